@@ -4,9 +4,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import process from "node:process";
-import { connect } from "@felix/felix/client";
-import { NotFoundError } from "@felix/felix/client/errors";
-import { tokenFile } from "@felix/felix/client/tokens";
+
+// The package has this name only where it is installed, so the checker here must not look for it.
+const installed = "@felix/felix/client";
+const { connect } = await import(installed);
+const { NotFoundError } = await import(`${installed}/errors`);
+const { tokenFile } = await import(`${installed}/tokens`);
 
 const dev = JSON.parse(readFileSync(".felix/dev.json", "utf8"));
 const client = await connect({
