@@ -24,7 +24,8 @@ export type ErrorCode =
   | "revoked"
   | "stale_width"
   | "feature_not_enabled"
-  | "stream_has_commits";
+  | "stream_has_commits"
+  | "below_baseline";
 
 /** In the order of their numbers, from 1. */
 const CODES: readonly ErrorCode[] = [
@@ -47,6 +48,7 @@ const CODES: readonly ErrorCode[] = [
   "stale_width",
   "feature_not_enabled",
   "stream_has_commits",
+  "below_baseline",
 ];
 
 /** In the order of their bytes, from 1. */
@@ -81,6 +83,7 @@ export const DEFAULT_RETRY: Readonly<Record<ErrorCode, RetryClass>> = {
   stale_width: "retry",
   feature_not_enabled: "fatal",
   stream_has_commits: "fatal",
+  below_baseline: "fatal",
 };
 
 /** The number of a code, also of `code_<n>`; `undefined` where it has none. */

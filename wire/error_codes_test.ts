@@ -31,6 +31,7 @@ const TABLE = [
   [17, "stale_width", "retry"],
   [18, "feature_not_enabled", "fatal"],
   [19, "stream_has_commits", "fatal"],
+  [20, "below_baseline", "fatal"],
 ] as const;
 
 Deno.test("every code has its number and its class", () => {
@@ -41,7 +42,7 @@ Deno.test("every code has its number and its class", () => {
 });
 
 Deno.test("an unknown number has a name that leads back to it", () => {
-  for (const number of [0, 20, 99, 999, 65535]) {
+  for (const number of [0, 21, 99, 999, 65535]) {
     assertEquals(codeName(number), `code_${number}`);
     if (number !== 0) assertEquals(codeNumber(`code_${number}`), number);
   }

@@ -1,21 +1,30 @@
 // Event batches, broker to client (spec/wire.md §5.6). A broker usually has the records in place
 // already and only writes the header in front of them (`writeEventHeader`).
 
+import {
+  blocksToWrite,
+  checkExtensionWord,
+  EXTENSION_WORD_BYTES,
+  splitRecords,
+} from "./block_layout.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 import {
+  EXTENSION_RECORD_HEADERS,
   FLAG_BINARY_EVENT_BATCH,
   FLAG_BINARY_EVENT_BATCH_SHARED,
   FLAG_EVENT_BATCH_OFFSETS,
   FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_SKIPPED,
   FLAG_EVENT_BATCH_TIMESTAMPS,
+  FLAG_EXTENDED,
 } from "./flags.ts";
 import { abandonFrame, beginFrame, endFrame, HEADER_BYTES, MAGIC, VERSION } from "./frame.ts";
+import { recordViews } from "./publish.ts";
 import { WireError } from "./wire_error.ts";
 
 const SERVED_FLAGS = FLAG_BINARY_EVENT_BATCH | FLAG_BINARY_EVENT_BATCH_SHARED |
   FLAG_EVENT_BATCH_OFFSETS | FLAG_EVENT_BATCH_SKIPPED | FLAG_EVENT_BATCH_PUBLISHER |
-  FLAG_EVENT_BATCH_TIMESTAMPS;
+  FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
 
 /** Room that `writeEventHeader` needs in front of a body at most. */
 export const EVENT_HEADROOM_BYTES = 24;
@@ -32,6 +41,8 @@ export interface EventBatchInput {
   readonly publisher?: string;
   /** Append time of every event, microseconds since the Unix epoch. */
   readonly timestamps?: readonly bigint[];
+  /** What `encodeRecordBlock` made, one for each payload; all empty = a plain frame. */
+  readonly blocks?: readonly Uint8Array[] | undefined;
   /** Makes it a legacy batch of one subscription. */
   readonly subscriptionId?: bigint;
 }
@@ -56,6 +67,8 @@ export interface EventBatch extends EventBatchHead {
   readonly payloads: Uint8Array[];
   /** Append time of every event, microseconds since the Unix epoch. */
   readonly timestamps?: bigint[];
+  /** The block of every event, empty where it has none; absent if none has one. */
+  readonly blocks?: Uint8Array[];
 }
 
 /** A batch of events that has not been taken apart. */
@@ -66,12 +79,14 @@ export interface EventRecords extends EventBatchHead {
   readonly prefixBytes: 4 | 12;
   /** Bytes of the events without what is in front of them. */
   readonly payloadBytes: number;
+  /** The blocks of the events, each behind its u32 length; absent if none has one. */
+  readonly blocks?: Uint8Array;
 }
 
 /**
  * Appends one event batch.
  * @throws {RangeError} skipped offsets without a base offset, a publisher over 255 bytes, or
- * timestamps that are not one per payload
+ * timestamps or blocks that are not one per payload
  */
 export function encodeEventBatch(out: ByteWriter, batch: EventBatchInput): void {
   const { payloads, baseOffset, publisher, timestamps, subscriptionId } = batch;
@@ -80,14 +95,17 @@ export function encodeEventBatch(out: ByteWriter, batch: EventBatchInput): void 
   if (timestamps !== undefined && timestamps.length !== payloads.length) {
     throw new RangeError("one timestamp per payload");
   }
+  const blocks = blocksToWrite(batch.blocks, payloads.length);
   const start = beginFrame(
     out,
     (subscriptionId === undefined ? FLAG_BINARY_EVENT_BATCH_SHARED : FLAG_BINARY_EVENT_BATCH) |
       (baseOffset === undefined ? 0 : FLAG_EVENT_BATCH_OFFSETS) |
       (skipped === 0n ? 0 : FLAG_EVENT_BATCH_SKIPPED) |
       (publisher === undefined ? 0 : FLAG_EVENT_BATCH_PUBLISHER) |
-      (timestamps === undefined ? 0 : FLAG_EVENT_BATCH_TIMESTAMPS),
+      (timestamps === undefined ? 0 : FLAG_EVENT_BATCH_TIMESTAMPS) |
+      (blocks === undefined ? 0 : FLAG_EXTENDED),
   );
+  if (blocks !== undefined) out.u32(EXTENSION_RECORD_HEADERS);
   if (subscriptionId !== undefined) out.u64(subscriptionId);
   if (baseOffset !== undefined) out.u64(baseOffset);
   if (skipped > 0n) out.u64(skipped);
@@ -105,6 +123,10 @@ export function encodeEventBatch(out: ByteWriter, batch: EventBatchInput): void 
   for (let index = 0; index < payloads.length; index++) {
     const payload = payloads[index]!;
     if (timestamps !== undefined) out.u64(timestamps[index]!);
+    if (blocks !== undefined) {
+      out.u32(blocks[index]!.length);
+      out.bytes(blocks[index]!);
+    }
     out.u32(payload.length);
     out.bytes(payload);
   }
@@ -139,7 +161,7 @@ export function writeEventHeader(
 
 /**
  * Decodes an event batch and leaves its events where they lie: every length is checked, nothing is
- * taken apart.
+ * taken apart. Those of an extended frame are copied into the plain layout.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
 export function decodeEventRecords(flags: number, payload: Uint8Array): EventRecords {
@@ -152,7 +174,9 @@ export function decodeEventRecords(flags: number, payload: Uint8Array): EventRec
     throw new WireError("unknown_flags", "skipped offsets without a base offset");
   }
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
-  let at = 0;
+  const extended = has(FLAG_EXTENDED);
+  if (extended) checkExtensionWord(payload);
+  let at = extended ? EXTENSION_WORD_BYTES : 0;
   const take = (bytes: number): number => {
     const from = at;
     at += bytes;
@@ -174,23 +198,30 @@ export function decodeEventRecords(flags: number, payload: Uint8Array): EventRec
   }
   const timed = has(FLAG_EVENT_BATCH_TIMESTAMPS);
   const prefixBytes = timed ? 12 : 4;
-  const start = at;
-  for (let left = count; left > 0; left--) {
-    at += prefixBytes;
-    if (at > payload.length) throw new WireError("incomplete", "the batch is cut short");
-    at += view.getUint32(at - 4);
-  }
-  if (at > payload.length) throw new WireError("incomplete", "the batch is cut short");
+  const apart = extended ? splitRecords(payload, at, count, timed ? 8 : 0) : undefined;
+  const records = apart?.records ?? payload.subarray(at, endOfEvents(view, at, count, prefixBytes));
   return {
     ...(subscriptionId === undefined ? {} : { subscriptionId }),
     ...(baseOffset === undefined ? {} : { baseOffset }),
     skippedBefore,
     ...(publisher === undefined ? {} : { publisher }),
     count,
-    records: payload.subarray(start, at),
+    records,
     prefixBytes,
-    payloadBytes: at - start - count * prefixBytes,
+    payloadBytes: records.length - count * prefixBytes,
+    ...(apart?.blocks ? { blocks: apart.blocks } : undefined),
   };
+}
+
+function endOfEvents(view: DataView, at: number, count: number, prefixBytes: number): number {
+  const { byteLength } = view;
+  for (let left = count; left > 0; left--) {
+    at += prefixBytes;
+    if (at > byteLength) throw new WireError("incomplete", "the batch is cut short");
+    at += view.getUint32(at - 4);
+  }
+  if (at > byteLength) throw new WireError("incomplete", "the batch is cut short");
+  return at;
 }
 
 /**
@@ -198,7 +229,8 @@ export function decodeEventRecords(flags: number, payload: Uint8Array): EventRec
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
 export function decodeEventBatch(flags: number, payload: Uint8Array): EventBatch {
-  const { records, prefixBytes, payloadBytes: _, ...batch } = decodeEventRecords(flags, payload);
+  const decoded = decodeEventRecords(flags, payload);
+  const { records, blocks, prefixBytes, payloadBytes: _, ...batch } = decoded;
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
   const payloads: Uint8Array[] = [];
   const timestamps: bigint[] = [];
@@ -208,7 +240,12 @@ export function decodeEventBatch(flags: number, payload: Uint8Array): EventBatch
     at = from + view.getUint32(from - 4);
     payloads.push(records.subarray(from, at));
   }
-  return { ...batch, payloads, ...(prefixBytes === 12 ? { timestamps } : {}) };
+  return {
+    ...batch,
+    payloads,
+    ...(prefixBytes === 12 ? { timestamps } : {}),
+    ...(blocks === undefined ? {} : { blocks: recordViews(blocks, batch.count) }),
+  };
 }
 
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

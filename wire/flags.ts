@@ -31,8 +31,13 @@ export const FLAG_BINARY_PUBLISH_ACK_OFFSET = 0x1000;
 export const FLAG_EVENT_BATCH_PUBLISHER = 0x2000;
 /** Modifier of an event batch: append time of every event. */
 export const FLAG_EVENT_BATCH_TIMESTAMPS = 0x4000;
+/** Modifier of a publish or event batch: an extension word in front (spec/wire-next.md §2.1). */
+export const FLAG_EXTENDED = 0x8000;
 
-/** Every bit that this version defines. */
+/** Bit of the extension word: every record has a block with its key and headers. */
+export const EXTENSION_RECORD_HEADERS = 1;
+
+/** Every bit but `FLAG_EXTENDED`, which is negotiated together with its extensions. */
 export const KNOWN_FLAGS = 0x7fff;
 /** What a peer that advertises nothing supports; frozen for ever. */
 export const ORIGINAL_FLAGS = 0x0007;

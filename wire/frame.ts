@@ -1,7 +1,7 @@
 // The frame header: magic, version, flags, length (spec/wire.md §2.1). Encoders append one whole
 // frame to a writer; a length that is known only at the end is filled in there.
 
-import { KNOWN_FLAGS } from "./flags.ts";
+import { FLAG_BINARY_PUBLISH_ACK, FLAG_EXTENDED, KNOWN_FLAGS, ORIGINAL_FLAGS } from "./flags.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 import { WireError } from "./wire_error.ts";
 
@@ -52,10 +52,13 @@ export function endFrame(out: ByteWriter, start: number): void {
  * @throws {WireError} `unknown_flags`
  */
 export function assertKnownFlags(flags: number): void {
-  if ((flags & ~KNOWN_FLAGS) !== 0) {
+  // The three original bases are those that carry records, and only they can be extended.
+  const hasRecords = (flags & ORIGINAL_FLAGS) !== 0 && (flags & FLAG_BINARY_PUBLISH_ACK) === 0;
+  const known = hasRecords ? KNOWN_FLAGS | FLAG_EXTENDED : KNOWN_FLAGS;
+  if ((flags & ~known) !== 0) {
     throw new WireError(
       "unknown_flags",
-      `unknown flag bits 0x${(flags & ~KNOWN_FLAGS).toString(16)}`,
+      `unknown flag bits 0x${(flags & ~known).toString(16)}`,
     );
   }
 }

@@ -46,14 +46,17 @@ Deno.test("a frame that is none gets its verdict", () => {
   for (const [hex, code] of cases) {
     assertEquals(codeOf(() => decodeFrame(Uint8Array.fromHex(hex))), code, hex);
   }
-  assertEquals(codeOf(() => assertKnownFlags(0x8001)), "unknown_flags");
+  assertEquals(codeOf(() => assertKnownFlags(0x8010)), "unknown_flags");
   assertEquals(codeOf(() => assertKnownFlags(0x7fff)), "read");
 });
 
 Deno.test("flag bits are those of the specification, each once", () => {
   const bits = Object.entries(flags).filter(([name]) => name.startsWith("FLAG_"));
-  assertEquals(bits.length, 15);
-  assertEquals(bits.reduce((all, [, bit]) => all + bit, 0), flags.KNOWN_FLAGS);
+  assertEquals(bits.length, 16);
+  assertEquals(
+    bits.reduce((all, [, bit]) => all + bit, 0),
+    flags.KNOWN_FLAGS | flags.FLAG_EXTENDED,
+  );
   assertEquals(flags.ORIGINAL_FLAGS, 7);
 });
 

@@ -18,6 +18,8 @@ export interface AuthMessage {
   readonly client_features?: number;
   /** Second word of the client's features. */
   readonly client_features_hi?: number;
+  /** Frame extensions that the client can read; counts only with `FLAG_EXTENDED`. */
+  readonly client_flags_ext?: number;
 }
 
 /** Accepts an `auth` that brought `client_flags` (§3.2). */
@@ -30,6 +32,8 @@ export interface AuthOkMessage {
   readonly server_features?: number;
   /** Second word of the broker's features. */
   readonly server_features_hi?: number;
+  /** Frame extensions that the broker accepts; counts only with `FLAG_EXTENDED`. */
+  readonly server_flags_ext?: number;
   /** All client ports of the broker. */
   readonly listener_ports?: readonly number[];
   /** Acked publishes that may be unanswered. */

@@ -15,6 +15,7 @@ export * from "./base64.ts";
 export * from "./publish.ts";
 export * from "./publish_ack.ts";
 export * from "./event_batch.ts";
+export * from "./record_block.ts";
 export * from "./routing.ts";
 export * from "./message_values.ts";
 export * from "./messages_session.ts";

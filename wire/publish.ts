@@ -1,12 +1,23 @@
 // Binary publish batches (spec/wire.md §5.1 to §5.4). Decoding checks every length and copies
 // nothing: names, key and records are views of the payload. The records keep their layout, which is
-// also that of an event batch, so a broker passes them on without encoding them again.
+// also that of an event batch, so a broker passes them on without encoding them again. Only the
+// records of an extended frame are copied, apart from their blocks (spec/wire-next.md §4.1).
 
+import { read16, read32, read64 } from "./big_endian.ts";
 import {
+  blocksToWrite,
+  checkExtensionWord,
+  checkName,
+  EXTENSION_WORD_BYTES,
+  splitRecords,
+} from "./block_layout.ts";
+import {
+  EXTENSION_RECORD_HEADERS,
   FLAG_BINARY_PUBLISH_ACKED,
   FLAG_BINARY_PUBLISH_BATCH,
   FLAG_BINARY_PUBLISH_IDEMPOTENT,
   FLAG_BINARY_PUBLISH_KEYED,
+  FLAG_EXTENDED,
 } from "./flags.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 import { abandonFrame, beginFrame, endFrame } from "./frame.ts";
@@ -16,7 +27,7 @@ import { WireError } from "./wire_error.ts";
 export type PublishAckMode = 0 | 1 | 2;
 
 const SERVED_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_PUBLISH_ACKED |
-  FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_IDEMPOTENT;
+  FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EXTENDED;
 /** Request id and ack mode in front of an acked publish. */
 const ACK_PREFIX_BYTES = 9;
 
@@ -49,6 +60,8 @@ export class PublishFrame {
     readonly records: Uint8Array,
     /** Bytes of the records without their lengths. */
     readonly payloadBytes: number,
+    /** Keys and headers: `count` blocks, laid out as `records`; `null` if no record has one. */
+    readonly blocks: Uint8Array | null = null,
   ) {}
 
   /** Tenant id. */
@@ -87,19 +100,20 @@ export function decodePublish(flags: number, payload: Uint8Array): PublishFrame 
   if ((flags & FLAG_BINARY_PUBLISH_BATCH) === 0 || (flags & ~SERVED_FLAGS) !== 0) {
     throw new WireError("malformed", `0x${flags.toString(16)} is not a publish`);
   }
+  const start = (flags & FLAG_EXTENDED) === 0 ? 0 : EXTENSION_WORD_BYTES;
   const idempotent = (flags & FLAG_BINARY_PUBLISH_IDEMPOTENT) !== 0;
   if ((flags & FLAG_BINARY_PUBLISH_ACKED) === 0) {
     if (idempotent) throw new WireError("malformed", "an idempotent publish is always acked");
-    return decodeBody(flags, payload, 0, 0n, 0);
+    return decodeBody(flags, payload, start, 0n, 0);
   }
-  if (payload.length < ACK_PREFIX_BYTES) {
+  if (payload.length < start + ACK_PREFIX_BYTES) {
     throw new WireError("incomplete", "the ack prefix is cut short");
   }
-  const ackMode = payload[8]!;
+  const ackMode = payload[start + 8]!;
   if (ackMode !== 1 && ackMode !== 2) throw new WireError("malformed", `ack mode ${ackMode}`);
-  const requestId = read64(payload, 0);
+  const requestId = read64(payload, start);
   try {
-    return decodeBody(flags, payload, ACK_PREFIX_BYTES, requestId, ackMode);
+    return decodeBody(flags, payload, start + ACK_PREFIX_BYTES, requestId, ackMode);
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     throw new WireError("malformed_body", error.message, { requestId, ackMode });
@@ -113,6 +127,8 @@ function decodeBody(
   requestId: bigint,
   ack: PublishAckMode,
 ): PublishFrame {
+  const extended = (flags & FLAG_EXTENDED) !== 0;
+  if (extended) checkExtensionWord(payload);
   let at = start;
   let producerId: bigint | undefined;
   let sequence: bigint | undefined;
@@ -138,8 +154,8 @@ function decodeBody(
   const count = read32(payload, at);
   at += 4;
   if (count > (payload.length - at) / 4) throw incomplete("records");
-  const end = endOfRecords(payload, at, count);
-  const records = payload.subarray(at, end);
+  const apart = extended ? splitRecords(payload, at, count, 0) : undefined;
+  const records = apart?.records ?? payload.subarray(at, endOfRecords(payload, at, count));
   const payloadBytes = records.length - 4 * count;
   return new PublishFrame(
     requestId,
@@ -151,6 +167,7 @@ function decodeBody(
     count,
     records,
     payloadBytes,
+    apart?.blocks,
   );
 }
 
@@ -171,19 +188,10 @@ function endOfText(bytes: Uint8Array, at: number, field: string): number {
   return end;
 }
 
-/** Names are UTF-8; plain ASCII, the usual case, needs no decoding to know. */
 function checkNames(scope: Uint8Array): void {
   for (let at = 0, name = 0; name < 3; name++) {
     const end = at + 2 + read16(scope, at);
-    for (let index = at + 2; index < end; index++) {
-      if (scope[index]! < 0x80) continue;
-      try {
-        strictUtf8.decode(scope.subarray(at + 2, end));
-      } catch {
-        throw new WireError("malformed", "a name is not UTF-8");
-      }
-      break;
-    }
+    checkName(scope, at + 2, end);
     at = end;
   }
 }
@@ -211,6 +219,8 @@ export interface PublishFields {
   readonly producerId?: bigint;
   /** Sequence of an idempotent publish. */
   readonly sequence?: bigint;
+  /** What `encodeRecordBlock` made, one for each payload; all empty = a plain frame. */
+  readonly blocks?: readonly Uint8Array[] | undefined;
 }
 
 /** A whole publish. */
@@ -251,17 +261,19 @@ export function encodeScope(
 
 /**
  * Appends one publish frame.
- * @throws {RangeError} a name or the key is longer than 65,535 bytes
+ * @throws {RangeError} a name or the key is longer than 65,535 bytes, or blocks that are not one
+ * per payload
  */
 export function encodePublish(out: ByteWriter, publish: PublishInput): void {
-  const start = encodePrefix(out, publish);
+  const blocks = blocksToWrite(publish.blocks, publish.payloads.length);
+  const start = encodePrefix(out, publish, blocks !== undefined);
   try {
     encodeScope(out, publish.tenant, publish.namespace, publish.stream);
   } catch (error) {
     abandonFrame(out, start);
     throw error;
   }
-  encodeRecords(out, publish.payloads);
+  encodeRecords(out, publish.payloads, blocks);
   endFrame(out, start);
 }
 
@@ -272,23 +284,25 @@ export function encodePublishScoped(
   payloads: readonly Uint8Array[],
   fields: PublishFields,
 ): void {
-  const start = encodePrefix(out, fields);
+  const blocks = blocksToWrite(fields.blocks, payloads.length);
+  const start = encodePrefix(out, fields, blocks !== undefined);
   out.bytes(scope);
-  encodeRecords(out, payloads);
+  encodeRecords(out, payloads, blocks);
   endFrame(out, start);
 }
 
-function encodePrefix(out: ByteWriter, fields: PublishFields): number {
+function encodePrefix(out: ByteWriter, fields: PublishFields, extended: boolean): number {
   const { key, ack = 0, requestId = 0, producerId, sequence = 0n } = fields;
   const keyed = key !== undefined && key !== null;
   const flags = FLAG_BINARY_PUBLISH_BATCH | (ack === 0 ? 0 : FLAG_BINARY_PUBLISH_ACKED) |
-    (keyed ? FLAG_BINARY_PUBLISH_KEYED : 0) |
+    (keyed ? FLAG_BINARY_PUBLISH_KEYED : 0) | (extended ? FLAG_EXTENDED : 0) |
     (producerId === undefined ? 0 : FLAG_BINARY_PUBLISH_IDEMPOTENT);
   if (producerId !== undefined && ack === 0) {
     throw new RangeError("an idempotent publish is always acked");
   }
   if (keyed && key.length > 0xffff) throw new RangeError("the key is longer than 65,535 bytes");
   const start = beginFrame(out, flags);
+  if (extended) out.u32(EXTENSION_RECORD_HEADERS);
   if (ack !== 0) {
     if (typeof requestId === "bigint") out.u64(requestId);
     else out.u64n(requestId);
@@ -305,10 +319,18 @@ function encodePrefix(out: ByteWriter, fields: PublishFields): number {
   return start;
 }
 
-function encodeRecords(out: ByteWriter, payloads: readonly Uint8Array[]): void {
+function encodeRecords(
+  out: ByteWriter,
+  payloads: readonly Uint8Array[],
+  blocks: readonly Uint8Array[] | undefined,
+): void {
   out.u32(payloads.length);
   for (let index = 0; index < payloads.length; index++) {
     const payload = payloads[index]!;
+    if (blocks !== undefined) {
+      out.u32(blocks[index]!.length);
+      out.bytes(blocks[index]!);
+    }
     out.u32(payload.length);
     out.bytes(payload);
   }
@@ -316,19 +338,4 @@ function encodeRecords(out: ByteWriter, payloads: readonly Uint8Array[]): void {
 
 function incomplete(field: string): WireError {
   return new WireError("incomplete", `the ${field} is cut short`);
-}
-
-function read16(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! << 8) | bytes[at + 1]!;
-}
-
-function read32(bytes: Uint8Array, at: number): number {
-  return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>>
-    0;
-}
-
-function read64(bytes: Uint8Array, at: number): bigint {
-  const high = read32(bytes, at);
-  const low = read32(bytes, at + 4);
-  return high === 0 ? BigInt(low) : (BigInt(high) << 32n) | BigInt(low);
 }

@@ -20,7 +20,7 @@ const coded = {
   message: text,
   code: fc.oneof(
     fc.constantFrom(...codes),
-    fc.integer({ min: 20, max: 0xffff }).map((n) => `code_${n}`),
+    fc.integer({ min: 21, max: 0xffff }).map((n) => `code_${n}`),
   ),
   retry,
 };
