@@ -41,6 +41,8 @@ export const LATER_SETTINGS = {
   retentionBytes: null,
   retentionSeconds: null,
   retentionIntervalSeconds: 60,
+  recordHeaders: true,
+  recordPublishers: false,
   indexSpacingBytes: 4096,
   maxRecordsPerRead: 10_000,
   verifyAllOnOpen: false,

@@ -10,12 +10,24 @@ export { decodeCommitEvent, encodeCommitBody } from "./format/commit_body.ts";
 export type { CommitBody, CommitBodyFault, CommitOperation } from "./format/commit_body.ts";
 export { crc32 } from "./format/crc32.ts";
 export type { Epoch } from "./format/epochs.ts";
+export { decodeExtension, encodeExtensions, MAX_PUBLISHER_BYTES } from "./format/extension.ts";
+export type { RecordExtension } from "./format/extension.ts";
 export { getU64, setU64 } from "./format/integers.ts";
-export { BODY_HEADROOM_BYTES, MAX_PAYLOAD_BYTES, RecordKind } from "./format/record.ts";
+export {
+  BODY_HEADROOM_BYTES,
+  bodyOf,
+  EXTENDED_VERSION,
+  holdsEvent,
+  MAX_PAYLOAD_BYTES,
+  RecordKind,
+} from "./format/record.ts";
 export type { BatchTag, LogRecord, NewRecord } from "./format/record.ts";
 export { RecordRun } from "./format/record_run.ts";
 export { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 export type { ShardKey } from "./format/shard_directory.ts";
+export { encodeTrimBody } from "./format/trim_body.ts";
+export type { TrimBody } from "./format/trim_body.ts";
+export type { Trim } from "./log/landmarks.ts";
 export { EncodeBuffer } from "./log/encode_buffer.ts";
 export type { BodyShape, LogBody } from "./log/log_bodies.ts";
 export type { BodyPage, LogPage, ReadLimits, RunPage } from "./log/log_read.ts";
@@ -39,6 +51,8 @@ export type {
   WatchStart,
 } from "./projections/cache_watchers.ts";
 export type { CacheCondition, WriteResult } from "./projections/cache_writes.ts";
+export { CommitState } from "./projections/commit_state.ts";
+export type { StateValue } from "./projections/commit_state.ts";
 export { CounterLog } from "./projections/counter_log.ts";
 export type { LogKeeper } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";

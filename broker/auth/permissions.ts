@@ -12,6 +12,7 @@ const KNOWN_ACTIONS: ReadonlySet<string> = new Set(BROKER_ACTIONS);
 const IMPLIED_BY = {
   "group.consume": "stream.subscribe",
   "group.manage": "stream.manage",
+  "stream.trim": "stream.manage",
 } as const satisfies Record<string, string>;
 
 const MEMO_ENTRIES = 256;
@@ -71,7 +72,7 @@ class TokenGrants implements Grants {
     return allowed;
   }
 
-  allowsGroup(action: keyof typeof IMPLIED_BY, stream: string, group: string): boolean {
+  allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean {
     const groups = groupsOf(stream);
     if (this.allows(action, groups + group)) return true;
     const namesGroups = [action, IMPLIED_BY[action]].some((each) =>

@@ -132,7 +132,6 @@ export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
     FELIX_KAFKA_AUTH_TIMEOUT_MS: null,
   }),
   ...without("absent", BOOLEAN, {
-    FELIX_RECORD_PUBLISHERS: "record_publishers",
     FELIX_DURABLE_PREALLOCATE: null,
     FELIX_KAFKA_TLS: null,
   }),

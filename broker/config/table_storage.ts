@@ -78,6 +78,16 @@ export const STORAGE_SETTINGS = {
         "bound.",
     },
   ),
+  recordHeaders: setting("FELIX_RECORD_HEADERS", BOOLEAN, "true", {
+    key: "record_headers",
+    summary:
+      "Take records with keys and headers. In a cluster the feature `record_headers` says it.",
+  }),
+  recordPublishers: setting("FELIX_RECORD_PUBLISHERS", BOOLEAN, "false", {
+    key: "record_publishers",
+    summary: "Store with every record who published it. In a cluster the feature " +
+      "`publisher_principal` says it.",
+  }),
   indexSpacingBytes: setting("FELIX_DURABLE_INDEX_SPACING_BYTES", BYTES, "4096", {
     summary: "Bytes between two entries of a segment's index.",
   }),

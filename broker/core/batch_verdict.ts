@@ -32,12 +32,19 @@ export interface OffsetRefusal {
   readonly tail: number;
 }
 
+/** A trim was not appended: it would hide nothing more, or would take the state of commits. */
+export interface TrimRefusal {
+  readonly kind: "trim_refused";
+  readonly reason: "hides_nothing" | "has_commits";
+}
+
 /** What became of a batch. */
 export type BatchVerdict =
   /** It is there, now or since before; `offset` = its first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
   | SequenceRefusal
-  | OffsetRefusal;
+  | OffsetRefusal
+  | TrimRefusal;
 
 /** Called once, with what became of a batch or why the log did not take it or may have lost it. */
 export type BatchDone = (verdict: BatchVerdict | KeepFailure) => void;

@@ -110,6 +110,7 @@ export class TestPublish implements PublishJob {
         return "shed";
       case "offset_refused":
         return `ends at ${outcome.tail}`;
+      case "trim_refused":
       case "sequence_refused":
         return outcome.reason;
       default:

@@ -74,6 +74,6 @@ export async function durableWorld(
     shard,
     disconnect: () => pipeline.closeBudget(budget),
     publish: (...texts) => publish(null, texts),
-    publishAt: (expected, ...texts) => publish({ expected }, texts),
+    publishAt: (expected, ...texts) => publish({ kind: "batch", expected }, texts),
   };
 }

@@ -3,7 +3,10 @@
 // its frames is encoded at most once, by whoever needs it first (spec/semantics.md §4.1).
 
 import { BODY_HEADROOM_BYTES } from "@felix/storage";
-import { RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
+import { invariant } from "./core_error.ts";
+import { blocksFrom, RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
+import type { RecordBatch } from "./record_batch.ts";
+import type { Slab } from "./slab.ts";
 
 /**
  * Free bytes in front of an envelope's body: an event frame's header is written there in place. As
@@ -42,6 +45,8 @@ export interface Delivery {
   readonly count: number;
   /** Bytes of those records without their lengths. */
   readonly payloadBytes: number;
+  /** Their keys and headers, as in a `RecordBatch`. */
+  readonly blocks: Uint8Array | null;
 }
 
 /** One append's records. */
@@ -49,6 +54,7 @@ export class Envelope implements Delivery {
   /** The frame of each shape, once somebody wanted it. */
   private plainFrame: Uint8Array | null = null;
   private offsetsFrame: Uint8Array | null = null;
+  private extended: { readonly flags: number; readonly frame: Uint8Array } | null = null;
 
   /** `storage`: `HEADROOM_BYTES` free bytes, then `count` records to its end. */
   constructor(
@@ -59,6 +65,9 @@ export class Envelope implements Delivery {
     private readonly stats: EncodeStats,
     /** When its records were appended to a log, microseconds since 1970; 0: nobody says. */
     public timestampMicros = 0,
+    readonly blocks: Uint8Array | null = null,
+    /** Who published all its records; `null`: nobody says. */
+    readonly publisher: string | null = null,
   ) {}
 
   /** The envelope itself: a whole envelope is its own delivery. */
@@ -81,7 +90,22 @@ export class Envelope implements Delivery {
     const end = skipRecords(this.storage, bodyStart, count);
     const storage = this.storage.slice(bodyStart - HEADROOM_BYTES, end);
     const payloadBytes = end - bodyStart - RECORD_PREFIX_BYTES * count;
-    return new Envelope(base, count, payloadBytes, storage, this.stats, this.timestampMicros);
+    const { stats, timestampMicros: micros, publisher } = this;
+    const blocks = blocksFrom(this.blocks, base - this.base, count);
+    return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
+  }
+
+  /** Its frame with keys and headers, shared by all who want the `flags` of the first; or `null`. */
+  extendedFrame(
+    flags: number,
+    encoder: (envelope: Envelope, flags: number) => Uint8Array,
+  ): Uint8Array | null {
+    if (this.extended === null) {
+      this.extended = { flags, frame: encoder(this, flags) };
+      this.stats.encodes++;
+    } else if (this.extended.flags === flags) this.stats.shares++;
+    else return null;
+    return this.extended.frame;
   }
 
   /** Whether somebody wanted the frame of `shape` before. */
@@ -110,6 +134,7 @@ export class EnvelopeTail implements Delivery {
   readonly base: number;
   readonly count: number;
   readonly payloadBytes: number;
+  readonly blocks: Uint8Array | null;
 
   /** The records of `envelope` from index `from` (1 or more) on. */
   constructor(readonly envelope: Envelope, readonly from: number) {
@@ -118,5 +143,42 @@ export class EnvelopeTail implements Delivery {
     this.base = envelope.base + from;
     this.count = envelope.count - from;
     this.payloadBytes = storage.length - this.bodyStart - 4 * this.count;
+    this.blocks = blocksFrom(envelope.blocks, from, this.count);
   }
+}
+
+/**
+ * Copies the first `length` of `batches` into one envelope. They are of one publisher, all or none
+ * have blocks, and they are not empty together.
+ */
+export function envelopeOf(
+  batches: readonly RecordBatch[],
+  length: number,
+  base: number,
+  slab: Slab,
+  stats: EncodeStats,
+): Envelope {
+  let count = 0;
+  let payloadBytes = 0;
+  let blockBytes = 0;
+  for (let at = 0; at < length; at++) {
+    const batch = batches[at]!;
+    count += batch.count;
+    payloadBytes += batch.payloadBytes;
+    blockBytes += batch.blocks?.length ?? 0;
+  }
+  invariant(count > 0, "B1: an append holds a record or more");
+  const storage = slab.allocate(HEADROOM_BYTES + payloadBytes + RECORD_PREFIX_BYTES * count);
+  const blocks = blockBytes === 0 ? null : slab.allocate(blockBytes);
+  let end = HEADROOM_BYTES;
+  for (let at = 0, blocksEnd = 0; at < length; at++) {
+    const batch = batches[at]!;
+    storage.set(batch.body, end);
+    end += batch.body.length;
+    if (blocks === null) continue;
+    blocks.set(batch.blocks!, blocksEnd);
+    blocksEnd += batch.blocks!.length;
+  }
+  invariant(end === storage.length, "B2: a body is its payloads and their lengths");
+  return new Envelope(base, count, payloadBytes, storage, stats, 0, blocks, batches[0]!.publisher);
 }

@@ -1,6 +1,12 @@
 // What a reader of a stream sees of a stored record (spec/storage.md §3.3).
 
-import { decodeCommitEvent, RecordKind, StorageError } from "@felix/storage";
+import {
+  decodeCommitEvent,
+  decodeExtension,
+  holdsEvent,
+  RecordKind,
+  StorageError,
+} from "@felix/storage";
 import type { LogRecord } from "@felix/storage";
 
 /**
@@ -8,9 +14,22 @@ import type { LogRecord } from "@felix/storage";
  * @throws {StorageError} `corruption`
  */
 export function eventOf({ kind, payload, offset }: LogRecord, label: string): Uint8Array | null {
-  if (kind === RecordKind.generationStart) return null;
+  if (!holdsEvent(kind)) return null;
   if (kind !== RecordKind.commit) return payload;
   const event = decodeCommitEvent(payload);
   if (typeof event !== "string") return event;
   throw new StorageError("corruption", `${label}: offset ${offset} is no commit: ${event}`);
+}
+
+/** Where a record came from. */
+export interface RecordOrigin {
+  /** When it was appended, microseconds since 1970. */
+  readonly timestampMicros: number;
+  /** Who published it; `null`: that was not recorded. */
+  readonly publisher: string | null;
+}
+
+/** What a stored record says of that. */
+export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
+  return { timestampMicros, publisher: extension ? decodeExtension(extension).publisher : null };
 }

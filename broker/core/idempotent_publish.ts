@@ -4,11 +4,11 @@
 // append and from nothing else, so a failed one changes nothing.
 
 import type { BatchTag } from "@felix/storage";
-import { markedRecords } from "./batch_part.ts";
-import type { BatchPart } from "./batch_part.ts";
+import { markedRecords } from "./stored_records.ts";
+import type { BatchPart } from "./stored_records.ts";
 import { answerWhenKept } from "./batch_verdict.ts";
 import type { BatchDone } from "./batch_verdict.ts";
-import { RECORD_PREFIX_BYTES, recordsAt, skipRecords } from "./record_batch.ts";
+import { blocksFrom, RECORD_PREFIX_BYTES, recordsAt, skipRecords } from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
 import type { StreamShard } from "./stream_shard.ts";
 
@@ -97,5 +97,7 @@ function withoutFirst(batch: RecordBatch, records: number): RecordBatch {
   if (records === 0) return batch;
   const body = batch.body.subarray(skipRecords(batch.body, 0, records));
   const count = batch.count - records;
-  return { body, count, payloadBytes: body.length - RECORD_PREFIX_BYTES * count };
+  const payloadBytes = body.length - RECORD_PREFIX_BYTES * count;
+  const { blocks = null, publisher = null } = batch;
+  return { body, count, payloadBytes, blocks: blocksFrom(blocks, records, count), publisher };
 }

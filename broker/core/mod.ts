@@ -17,6 +17,7 @@ export { GroupRefused } from "./groups/group_refused.ts";
 export { ShardGroups } from "./groups/shard_groups.ts";
 export { HEADROOM_BYTES } from "./envelope.ts";
 export type { Delivery, EncodeStats, Envelope, FrameEncoder, FrameShape } from "./envelope.ts";
+export type { RecordOrigin } from "./event_of.ts";
 export { FairQueue, QUANTUM } from "./fair_queue.ts";
 export type { Lane, QueuedJob, TenantQueue } from "./fair_queue.ts";
 export type { ProducerStamp } from "./idempotent_publish.ts";
@@ -33,6 +34,8 @@ export type {
 } from "./publish_job.ts";
 export { PublishPipeline } from "./publish_pipeline.ts";
 export type { Submitted } from "./publish_pipeline.ts";
+export type { LogCondition } from "./publish_condition.ts";
+export { publisherBytes } from "./queued_publish.ts";
 export { MAX_PAGE_BYTES, offsetForTime, readPage } from "./read_page.ts";
 export type { PageRequest, PageResult, ReadRecord } from "./read_page.ts";
 export {
@@ -41,6 +44,7 @@ export {
   RECORD_PREFIX_BYTES,
   recordBatchOf,
   recordsAt,
+  skipRecords,
 } from "./record_batch.ts";
 export type { RecordBatch } from "./record_batch.ts";
 export { MAX_SHARDS } from "./scope.ts";

@@ -1,7 +1,7 @@
 // What the publish pipeline is given and what it answers: a job per publish, exactly one outcome
 // per job (B10), and the byte budget that the jobs of one connection share.
 
-import type { OffsetRefusal, SequenceRefusal } from "./batch_verdict.ts";
+import type { OffsetRefusal, SequenceRefusal, TrimRefusal } from "./batch_verdict.ts";
 import type { PublishCondition } from "./publish_condition.ts";
 import type { RecordBatch } from "./record_batch.ts";
 import type { StreamShard } from "./stream_shard.ts";
@@ -27,6 +27,7 @@ export type PublishOutcome =
   | SequenceRefusal
   /** Nothing was appended: the batch would not begin where it was to. */
   | OffsetRefusal
+  | TrimRefusal
   /** An unacked publish was dropped; nothing was appended. */
   | { readonly kind: "shed" }
   /** It may be appended, or may yet be: the answer did not come in time. */

@@ -345,7 +345,7 @@ export class PublishPipeline {
     let bytesBehind = 0;
     while (taken.length < MAX_APPEND_JOBS) {
       const next = queue.behind(lane);
-      if (next === undefined || next.count === 0 || next.condition !== null) return;
+      if (next === undefined || !next.goesWith(first)) return;
       bytesBehind += next.bytes;
       if (bytesBehind > MAX_APPEND_BYTES_BEHIND) return;
       taken.push(queue.takeMore(lane));

@@ -19,9 +19,16 @@ export const DONE = 3;
 
 const NO_BYTES = new Uint8Array(0);
 
+/** About what a log takes for the publisher of a batch, whom it notes with every record. */
+export function publisherBytes({ log }: PublishJob["shard"], batch: RecordBatch): number {
+  return log === null ? 0 : batch.count * (batch.publisher?.length ?? 0);
+}
+
 /** A publish in the pipeline. */
 export class QueuedPublish implements RecordBatch, QueuedJob {
   body: Uint8Array;
+  blocks: Uint8Array | null;
+  readonly publisher: string | null;
   readonly count: number;
   readonly payloadBytes: number;
   readonly condition: PublishCondition | null;
@@ -51,9 +58,18 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     this.count = batch.count;
     this.payloadBytes = batch.payloadBytes;
     this.condition = job.condition ?? null;
-    this.bytes = batch.body.length;
-    this.cost = Math.max(1, batch.payloadBytes, batch.count);
+    this.blocks = batch.blocks ?? null;
+    this.publisher = batch.publisher ?? null;
+    const besides = (this.blocks?.length ?? 0) + publisherBytes(job.shard, batch);
+    this.bytes = batch.body.length + besides;
+    this.cost = Math.max(1, batch.payloadBytes + besides, batch.count);
     this.deadlineMs = deadlineMs;
+  }
+
+  /** Whether it may be in one append with `first`, which is plain too. */
+  goesWith(first: QueuedPublish): boolean {
+    return this.count > 0 && this.condition === null && this.publisher === first.publisher &&
+      (this.blocks === null) === (first.blocks === null);
   }
 
   /** Copies the body, which so far is a view of somebody's read buffer. */
@@ -66,6 +82,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   letGo(): void {
     this.owned = true;
     this.body = NO_BYTES;
+    this.blocks = null;
     if (this.job.shard.log?.isTimed) this.deadlineMs = Infinity;
   }
 
@@ -73,6 +90,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   finish(): void {
     this.state = DONE;
     this.body = NO_BYTES;
+    this.blocks = null;
   }
 
   /** Gives the job its outcome, once. */

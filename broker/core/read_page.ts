@@ -4,7 +4,8 @@
 
 import { TrimmedError } from "@felix/storage";
 import { invariant } from "./core_error.ts";
-import { eventOf } from "./event_of.ts";
+import { eventOf, originOf } from "./event_of.ts";
+import type { RecordOrigin } from "./event_of.ts";
 import type { StreamShard } from "./stream_shard.ts";
 
 /** Payload bytes of one page; a single record may be larger. */
@@ -23,11 +24,9 @@ export interface PageRequest {
 }
 
 /** A record of a page. */
-export interface ReadRecord {
+export interface ReadRecord extends RecordOrigin {
   readonly offset: number;
   readonly payload: Uint8Array;
-  /** When it was appended, microseconds since 1970. */
-  readonly timestampMicros: number;
 }
 
 /** What became of a read. */
@@ -76,9 +75,9 @@ async function read(
       const payload = eventOf(record, log.label);
       if (payload === null) continue;
       bytes += payload.length;
-      const { offset, timestampMicros } = record;
+      const { offset } = record;
       if (bytes > maxBytes && records.length > 0) return { kind: "page", records, next: offset };
-      records.push({ offset, payload, timestampMicros });
+      records.push({ offset, payload, ...originOf(record) });
     }
     next = page.next;
   }

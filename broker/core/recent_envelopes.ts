@@ -22,6 +22,7 @@ export interface RecentRecords {
   readonly payloads: Uint8Array[];
   /** When they were appended, microseconds since 1970. */
   readonly timestampMicros: number;
+  readonly publisher: string | null;
 }
 
 /** The newest envelopes, in order. */
@@ -46,12 +47,12 @@ export class RecentEnvelopes {
     const { ringRecords, ringBytes } = this.#bounds;
     const ring = this.#ring;
     ring.push(envelope);
-    this.bytes += envelope.storage.length;
+    this.bytes += bytesOf(envelope);
     const oldest = tail - ringRecords;
     for (let first = ring.front; first !== undefined; first = ring.front) {
       if (first.base + first.count > oldest && this.bytes <= ringBytes) break;
       ring.shift();
-      this.bytes -= first.storage.length;
+      this.bytes -= bytesOf(first);
     }
   }
 
@@ -63,10 +64,11 @@ export class RecentEnvelopes {
       if (this.#ring.at(middle)!.base <= offset) low = middle;
       else high = middle - 1;
     }
-    const { base: first, count, storage, timestampMicros } = this.#ring.at(low)!;
+    const { base: first, count, storage, timestampMicros, publisher } = this.#ring.at(low)!;
     // What is no record for readers is in the log alone.
     if (offset >= first + count) return null;
-    return { first, payloads: recordsAt(storage, HEADROOM_BYTES, count), timestampMicros };
+    const payloads = recordsAt(storage, HEADROOM_BYTES, count);
+    return { first, payloads, timestampMicros, publisher };
   }
 
   /** Gives `take` everything from offset `first` on, up to the envelope that holds `end`. */
@@ -85,4 +87,8 @@ export class RecentEnvelopes {
     this.#ring.clear();
     this.bytes = 0;
   }
+}
+
+function bytesOf({ storage, blocks }: Envelope): number {
+  return storage.length + (blocks?.length ?? 0);
 }

@@ -1,6 +1,8 @@
 // A record batch: `count` records back to back, each a big-endian u32 length and that many bytes.
 // It is what a publish carries and what an event frame carries, so it is copied, never re-encoded.
 
+import { bodyOf } from "@felix/storage";
+
 /** Bytes in front of every record of a body: its length. */
 export const RECORD_PREFIX_BYTES = 4;
 
@@ -12,26 +14,33 @@ export interface RecordBatch {
   readonly count: number;
   /** Sum of the records' own bytes: `body.length - 4 * count`. */
   readonly payloadBytes: number;
+  /** Key and headers of each record, laid out as `body` and never changed; `null`: none has any. */
+  readonly blocks?: Uint8Array | null;
+  /** Who published them; `null`: that is not recorded. */
+  readonly publisher?: string | null;
 }
 
-/** Bytes of a body by its counts, also after the memory it lies in has gone. */
-export function bodyBytes(batch: Pick<RecordBatch, "count" | "payloadBytes">): number {
-  return batch.payloadBytes + RECORD_PREFIX_BYTES * batch.count;
+/** Bytes of a body and its blocks, also after the memory that the body lies in has gone. */
+export function bodyBytes(batch: Pick<RecordBatch, "count" | "payloadBytes" | "blocks">): number {
+  return batch.payloadBytes + RECORD_PREFIX_BYTES * batch.count + (batch.blocks?.length ?? 0);
 }
 
 /** A batch of `payloads`, in a buffer of its own. */
 export function recordBatchOf(payloads: readonly Uint8Array[]): RecordBatch {
-  let payloadBytes = 0;
-  for (const payload of payloads) payloadBytes += payload.length;
-  const body = new Uint8Array(payloadBytes + RECORD_PREFIX_BYTES * payloads.length);
-  const view = new DataView(body.buffer);
-  let at = 0;
-  for (const payload of payloads) {
-    view.setUint32(at, payload.length);
-    body.set(payload, at + RECORD_PREFIX_BYTES);
-    at += RECORD_PREFIX_BYTES + payload.length;
-  }
-  return { body, count: payloads.length, payloadBytes };
+  const body = bodyOf(payloads);
+  const count = payloads.length;
+  return { body, count, payloadBytes: body.length - RECORD_PREFIX_BYTES * count };
+}
+
+/** The blocks of `count` records, from the one at place `from` on; a view. */
+export function blocksFrom(
+  blocks: Uint8Array | null,
+  from: number,
+  count: number,
+): Uint8Array | null {
+  if (blocks === null) return null;
+  const start = skipRecords(blocks, 0, from);
+  return blocks.subarray(start, skipRecords(blocks, start, count));
 }
 
 /** Where the record `skip` places after the one at `at` begins. */
@@ -55,13 +64,13 @@ export function recordsAt(bytes: Uint8Array, at: number, count: number): Uint8Ar
   return records;
 }
 
-/** Whether a record of `batch` is longer than `bytes`. */
-export function hasRecordOver({ body }: RecordBatch, bytes: number): boolean {
-  const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
-  for (let at = 0; at < body.length;) {
-    const length = view.getUint32(at);
-    if (length > bytes) return true;
-    at += RECORD_PREFIX_BYTES + length;
+/** Whether a record of `batch` is longer than `bytes`, with its key and headers. */
+export function hasRecordOver({ body, blocks }: RecordBatch, bytes: number): boolean {
+  for (let at = 0, block = 0; at < body.length;) {
+    const start = at + block;
+    at = skipRecords(body, at, 1);
+    if (blocks) block = skipRecords(blocks, block, 1);
+    if (at + block - start - (blocks ? 2 : 1) * RECORD_PREFIX_BYTES > bytes) return true;
   }
   return false;
 }

@@ -2,7 +2,7 @@
 // back. Rules: an append is handed on only when the log's promise for it is kept and every append
 // before it has been handed on (B12); an append that the log refused or may have lost never is.
 
-import { StorageError } from "@felix/storage";
+import { CommitState, RecordKind, StorageError, TrimmedError } from "@felix/storage";
 import type {
   BodyShape,
   LogPage,
@@ -10,16 +10,17 @@ import type {
   ReadLimits,
   SegmentLog,
   StagedAppend,
+  StateValue,
+  Trim,
 } from "@felix/storage";
-import { markedRecords } from "./batch_part.ts";
-import type { BatchPart } from "./batch_part.ts";
 import { invariant } from "./core_error.ts";
 import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
 import type { EncodeStats } from "./envelope.ts";
 import { UnkeptError } from "./keeper.ts";
 import type { Keeper, KeepFailure, SharedKeeper } from "./keeper.ts";
-import { recordsAt } from "./record_batch.ts";
 import { Ring } from "./ring.ts";
+import { storedRecords } from "./stored_records.ts";
+import type { StoredForm } from "./stored_records.ts";
 
 /** Appends of one shard that may wait for their flush (spec/semantics.md §3.3). */
 const MAX_FLUSHING = 32;
@@ -37,7 +38,7 @@ const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
 export type AppendDone = (failure: KeepFailure | null) => void;
 
 interface Append {
-  readonly envelope: Envelope;
+  readonly content: Envelope | Trim;
   /** `null`: it has been called, and readers still get the append if it is kept after all. */
   done: AppendDone | null;
   kept: boolean;
@@ -57,6 +58,8 @@ export interface ShardLogOwner {
   mayPublish(): boolean;
   /** Makes an append visible to readers. */
   publish(envelope: Envelope): void;
+  /** Readers go on at `next`, behind a record that is not for them. */
+  pass(next: number): void;
   /** Appending has become possible again. */
   onRoom(): void;
 }
@@ -72,6 +75,8 @@ export class ShardLog {
   #isPaused = false;
   /** An append is written once there is a new segment. */
   #isRolling = false;
+  #trim: Trim | null;
+  #state: CommitState | null = null;
 
   /**
    * `log` is open; nobody else appends records for readers to it, and others only while it is
@@ -79,6 +84,7 @@ export class ShardLog {
    */
   constructor(log: SegmentLog, owner: ShardLogOwner, encodeStats: EncodeStats, keeper: Keeper) {
     this.#log = log;
+    this.#trim = log.landmarks.trim;
     this.#keeper = keeper;
     this.#owner = owner;
     this.#encodeStats = encodeStats;
@@ -124,9 +130,25 @@ export class ShardLog {
     return isShared(this.#keeper) ? this.#keeper.confirm() : null;
   }
 
-  /** The oldest offset that is held. */
+  /** The oldest offset that is held and not hidden. */
   get base(): number {
-    return this.#log.base;
+    return Math.max(this.#log.base, this.#trim?.before ?? 0);
+  }
+
+  /** What a reader who asks for less than that is told by the trim that hid it, if anything. */
+  get trimHeaders(): Uint8Array | null {
+    const trim = this.#trim;
+    return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
+  }
+
+  /** The newest trim and commit that are staged, kept or not. */
+  get landmarks(): SegmentLog["landmarks"] {
+    return this.#log.landmarks;
+  }
+
+  /** What the commits below `until` have made of `key`. @throws {StorageError} */
+  stateOf(key: string, until: number): Promise<StateValue> {
+    return (this.#state ??= new CommitState(this.#log)).get(key, until);
   }
 
   /** Offset of the next record that is appended. */
@@ -175,23 +197,36 @@ export class ShardLog {
   /**
    * Writes an append, whose base is `tail`. `done` is called once: when it has been handed on, or
    * with why it was not. `null`: the next append may be staged; else when the promise resolves,
-   * which does not reject. `part`: its records belong to a batch of an idempotent producer.
+   * which does not reject.
    */
   stage(
     envelope: Envelope,
     done: AppendDone,
-    part: BatchPart | null = null,
+    form: StoredForm | null = null,
   ): Promise<void> | null {
-    invariant(envelope.base === this.#log.tail, "B12: a claim begins where the log ends");
+    invariant(envelope.base === this.#log.tail, "B12: an append begins where the log ends");
+    return this.#write(() => this.#stage(envelope, form), envelope, done);
+  }
+
+  /** The same for the payload of a trim record, which takes effect when it is handed on. */
+  stageTrim(payload: Uint8Array, done: AppendDone): Promise<void> | null {
+    return this.#write(() => this.#log.stage([{ payload, kind: RecordKind.trim }]), null, done);
+  }
+
+  #write(
+    stage: () => StagedAppend | Promise<StagedAppend>,
+    envelope: Envelope | null,
+    done: AppendDone,
+  ): Promise<void> | null {
     try {
-      const staged = this.#stage(envelope, part);
+      const staged = stage();
       if (!(staged instanceof Promise)) {
-        this.#commit(envelope, done);
+        this.#commit(staged, envelope, done);
         return null;
       }
       this.#isRolling = true;
       return staged.then(
-        () => this.#commit(envelope, done),
+        (written) => this.#commit(written, envelope, done),
         (error) => done(storageError(error)),
       ).finally(() => {
         this.#isRolling = false;
@@ -215,7 +250,12 @@ export class ShardLog {
     for (let first = appends.front; first !== undefined && first.kept; first = appends.front) {
       if (!this.#owner.mayPublish()) break;
       appends.shift();
-      this.#owner.publish(first.envelope);
+      const { content } = first;
+      if (content instanceof Envelope) this.#owner.publish(content);
+      else {
+        this.#trim = content;
+        this.#owner.pass(content.offset + 1);
+      }
       first.done?.(null);
     }
     if (full && this.hasRoom) this.#owner.onRoom();
@@ -226,12 +266,15 @@ export class ShardLog {
    * have their times when it `isTimed`.
    */
   async read(from: number, until: number, isTimed: boolean): Promise<HistoryPage> {
+    if (from < this.base) throw new TrimmedError(this.label, from, this.base);
     const limits = { maxBytes: PAGE_BYTES, until };
     const shape = isTimed ? TIMED_SHAPE : HISTORY_SHAPE;
     const { bodies, next } = await this.#log.readBodies(from, limits, shape);
-    const envelopes = bodies.map(({ first, count, payloadBytes, storage, timestampMicros }) =>
-      new Envelope(first, count, payloadBytes, storage, this.#encodeStats, timestampMicros)
-    );
+    const stats = this.#encodeStats;
+    const envelopes = bodies.map((body) => {
+      const { first, count, payloadBytes, storage, timestampMicros: at, blocks, publisher } = body;
+      return new Envelope(first, count, payloadBytes, storage, stats, at, blocks, publisher);
+    });
     return { envelopes, next };
   }
 
@@ -240,19 +283,19 @@ export class ShardLog {
     return this.#log.read(from, limits);
   }
 
-  #stage(
-    { storage, count }: Envelope,
-    part: BatchPart | null,
-  ): StagedAppend | Promise<StagedAppend> {
-    if (part === null) return this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count);
-    return this.#log.stage(markedRecords(recordsAt(storage, HEADROOM_BYTES, count), part));
+  #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
+    const { storage, count, blocks, publisher } = envelope;
+    return form === null && blocks === null && publisher === null
+      ? this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count)
+      : this.#log.stage(storedRecords(envelope, form));
   }
 
-  #commit(envelope: Envelope, done: AppendDone): void {
-    envelope.timestampMicros = this.#log.newestMicros;
-    const append: Append = { envelope, done, kept: false };
+  /** Waits for what has just been written: an envelope, or else a trim. */
+  #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
+    if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
+    const append: Append = { content: envelope ?? this.landmarks.trim!, done, kept: false };
     this.#appends.push(append);
-    this.#await(append, this.#keeper.commit({ next: envelope.base + envelope.count }));
+    this.#await(append, this.#keeper.commit(staged));
   }
 
   #await(append: Append, kept: Promise<void>): void {

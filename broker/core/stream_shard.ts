@@ -4,13 +4,12 @@
 // kept (spec/semantics.md §3.4, §4.1).
 
 import { invariant } from "./core_error.ts";
-import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
-import type { EncodeStats } from "./envelope.ts";
-import type { BatchPart } from "./batch_part.ts";
+import { envelopeOf } from "./envelope.ts";
+import type { EncodeStats, Envelope } from "./envelope.ts";
+import type { StoredForm } from "./stored_records.ts";
 import type { Keeper } from "./keeper.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
 import type { RecentRecords } from "./recent_envelopes.ts";
-import { RECORD_PREFIX_BYTES } from "./record_batch.ts";
 import type { RecordBatch } from "./record_batch.ts";
 import { ProducerTable } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -108,6 +107,7 @@ export class StreamShard implements SubscribedShard {
       {
         mayPublish: () => this.#full === 0,
         publish: (envelope) => this.#publish(envelope),
+        pass: (next) => this.#pass(next),
         onRoom: () => this.onRoom?.(),
       },
       options.encodeStats,
@@ -179,43 +179,32 @@ export class StreamShard implements SubscribedShard {
   stage(
     batches: readonly RecordBatch[],
     done: AppendDone,
-    part: BatchPart | null = null,
+    form: StoredForm | null = null,
   ): Promise<void> | null {
     invariant(this.log !== null, "B12: a durable stream has a log");
-    return this.log.stage(this.#envelopeOf(batches, batches.length, this.log.tail), done, part);
+    return this.log.stage(this.#envelopeOf(batches, batches.length, this.log.tail), done, form);
   }
 
   #envelopeOf(batches: readonly RecordBatch[], length: number, base: number): Envelope {
     invariant(this.#full === 0, "B6: nothing is appended while a `block` subscriber is full");
     invariant(!this.#fanningOut, "B1: an append ends before the next one begins");
-    let count = 0;
-    let payloadBytes = 0;
-    for (let at = 0; at < length; at++) {
-      const batch = batches[at]!;
-      count += batch.count;
-      payloadBytes += batch.payloadBytes;
-    }
-    invariant(count > 0, "B1: a claim holds a record or more");
-    const bytes = HEADROOM_BYTES + payloadBytes + RECORD_PREFIX_BYTES * count;
-    const storage = this.#slab.allocate(bytes);
-    let end = HEADROOM_BYTES;
-    for (let at = 0; at < length; at++) {
-      const { body } = batches[at]!;
-      storage.set(body, end);
-      end += body.length;
-    }
-    invariant(end === bytes, "B2: a body is its payloads and their lengths");
-    return new Envelope(base, count, payloadBytes, storage, this.#options.encodeStats);
+    return envelopeOf(batches, length, base, this.#slab, this.#options.encodeStats);
   }
 
   /** Lets readers see an append: the ring and every subscriber get it in one turn. */
   #publish(envelope: Envelope): void {
     // Between two appends there may be records that are for no reader.
-    invariant(envelope.base >= this.tail, "B1: claims become visible in append order");
+    invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
     this.tail = envelope.base + envelope.count;
     this.#recent.keep(envelope, this.tail);
     this.#fanOut(envelope);
     if (this.onPublished !== null) this.onPublished();
+  }
+
+  /** A trim is kept: readers begin at its floor, so they must not end before it. */
+  #pass(next: number): void {
+    this.tail = next;
+    this.onPublished?.();
   }
 
   /**

@@ -203,7 +203,7 @@ export class Subscriber {
     let after = 0;
     for (let next = this.#queue.front; next !== undefined; next = this.#queue.front) {
       events += next.count;
-      bytes += next.payloadBytes;
+      bytes += next.payloadBytes + (next.blocks?.length ?? 0);
       if (taken.length > 0 && (events > maxEvents || bytes > maxBytes || next.base !== after)) {
         break;
       }

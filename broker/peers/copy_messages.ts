@@ -1,6 +1,7 @@
 // What replicas say to each other as messages of the protocol, and back (spec/replication.md §3).
 // Pure. Rule: who asks is whoever proved to be at the other end, never what a message says.
 
+import { EXTENDED_VERSION } from "@felix/storage";
 import type { ShardKey } from "@felix/storage";
 import type { LogAnswer, LogRequest, RefusalCode } from "../replication/mod.ts";
 import { refusal } from "../replication/mod.ts";
@@ -36,7 +37,7 @@ export function requestMessage(
   const ref = { tenant, namespace, name, shard, generation };
   switch (request.kind) {
     case "records":
-      return { kind: Kind.replicateTimedRecords, shard: ref, log, ...request.batch };
+      return { kind: kindFor(request.batch), shard: ref, log, ...request.batch };
     case "bootstrap":
       return { kind: bootstrapKind(log), shard: ref, base: request.base };
     case "rebuild":
@@ -59,6 +60,7 @@ export function readRequest({ message, incarnation }: PeerFrame): CopyRequest | 
   const made = (log: LogName, request: LogRequest) => ({ ref, shard: key, log, request });
   switch (message.kind) {
     case Kind.replicateTimedRecords:
+    case Kind.replicateExtendedRecords:
       return made(message.log, { kind: "records", batch: batchOf(message) });
     case Kind.replicateBootstrap:
     case Kind.replicateCacheBootstrap:
@@ -89,7 +91,7 @@ export function answerMessage({ ref, log }: CopyRequest, answer: LogAnswer): Pee
       return { kind: Kind.fenceOk, end, commit, lastGeneration: lastGeneration ?? LOST };
     }
     case "fetched":
-      return { kind: Kind.replicateTimedRecords, shard: ref, log, ...answer.batch };
+      return { kind: kindFor(answer.batch), shard: ref, log, ...answer.batch };
     case "refused": {
       const { code, expected, detail } = answer;
       return { kind: Kind.replicateError, code, expected, detail };
@@ -108,6 +110,7 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
       return { kind: "fenced", end, commit, lastGeneration: last };
     }
     case Kind.replicateTimedRecords:
+    case Kind.replicateExtendedRecords:
       return { kind: "fetched", batch: batchOf(message) };
     case Kind.replicateError:
       return refusal(codeOf(message.code), message.detail, message.expected);
@@ -116,6 +119,12 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
     default:
       return null;
   }
+}
+
+/** Records that need the newer kind are written only once every broker reads it. */
+function kindFor({ records }: Pick<ReplicateRecords, "records">): ReplicateRecords["kind"] {
+  const isExtended = records.version >= EXTENDED_VERSION;
+  return isExtended ? Kind.replicateExtendedRecords : Kind.replicateTimedRecords;
 }
 
 function batchOf({ first, records, commit, epochs }: ReplicateRecords) {

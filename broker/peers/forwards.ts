@@ -27,6 +27,7 @@ export function isForward(message: PeerMessage): message is ForwardMessage {
   switch (message.kind) {
     case Kind.forwardPublish:
     case Kind.authorizedForwardPublish:
+    case Kind.extendedForwardPublish:
     case Kind.forwardCacheOp:
     case Kind.authorizedForwardCacheOp:
     case Kind.conditionalForwardCacheOp:

@@ -12,6 +12,7 @@ export function laneOf(message: PeerMessage, streams: number): number {
   switch (message.kind) {
     case Kind.forwardPublish:
     case Kind.authorizedForwardPublish:
+    case Kind.extendedForwardPublish:
     case Kind.forwardCacheOp:
     case Kind.authorizedForwardCacheOp:
     case Kind.conditionalForwardCacheOp: {

@@ -17,6 +17,7 @@ import { fetchKeysFrom } from "../routing/fetch_keys.ts";
 import { Membership } from "../routing/membership.ts";
 import { NodeCredential } from "../routing/node_credential.ts";
 import type { RefreshTokenFile } from "../routing/node_credential.ts";
+import { RECORD_FORMS } from "../server/record_forms.ts";
 import { applyCatalog } from "./catalog_reload.ts";
 import type { PeerIdentity } from "./certificates.ts";
 import { fileVersion, replaceFile, replaceSecret } from "./files.ts";
@@ -162,6 +163,7 @@ export class ClusterLink {
   async start(catalog: ListedCatalog, giveUp: AbortSignal): Promise<void> {
     const { controlplaneSyncIntervalMs: syncIntervalMs } = this.#settings;
     const log = this.#log;
+    let isFirstShard = true;
     const member = new ClusterMember({
       map: this.map,
       memory: this.#memory,
@@ -172,6 +174,9 @@ export class ClusterLink {
         await applyCatalog(catalog, file, null, log);
       },
       place: async (shard) => {
+        // A new cluster enables its features with its first shard, and heartbeats tell of them.
+        if (isFirstShard) this.#membership?.hurry();
+        isFirstShard = false;
         await this.#peers?.follow(shard);
         await catalog.place(shard);
       },
@@ -205,12 +210,17 @@ export class ClusterLink {
         client_addr: addr,
         region: regionId,
         // Records are kept by the incarnation of their stream or cache.
-        features: ["resource_incarnations", ...this.map.copies === null ? [] : COPIES],
+        features: [
+          "resource_incarnations",
+          ...RECORD_FORMS,
+          ...this.map.copies === null ? [] : COPIES,
+        ],
         ...(nodeZone === null ? {} : { zone: nodeZone }),
         ...(storeId === null ? {} : { store_id: storeId }),
       },
       counters: this.metrics,
       log: this.#log,
+      onFeatures: (features) => this.#takeFeatures(features),
       now: instant,
       random: Math.random,
       sleep: interruptibleSleep,
@@ -226,6 +236,12 @@ export class ClusterLink {
       })),
       this.#peers?.watchLeaders(signal, (nodes) => membership.suspect(nodes)),
     ]);
+  }
+
+  #takeFeatures(features: ReadonlySet<string>): void {
+    if (features.symmetricDifference(this.map.features).size === 0) return;
+    this.map.features = features;
+    this.#memory.keepMap(this.map.save());
   }
 
   /**

@@ -20,7 +20,7 @@ function publisher() {
   return (broker: Broker, expected: number) => {
     const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
     const job = { tenant: "t1", shard: shardOf(broker), batch: batchOf("x"), budget, acked: true };
-    pipeline.submit({ ...job, condition: { expected }, settle: resolve }, 0);
+    pipeline.submit({ ...job, condition: { kind: "batch", expected }, settle: resolve }, 0);
     pipeline.pump();
     pipeline.ownPending();
     return promise;

@@ -28,12 +28,14 @@ export function forwardMessage(
 ): ForwardMessage {
   const ref = { tenant, namespace, name, shard, generation };
   if (request.kind === "publish") {
+    const { blocks } = request;
     return {
-      kind: Kind.authorizedForwardPublish,
+      kind: blocks ? Kind.extendedForwardPublish : Kind.authorizedForwardPublish,
       shard: ref,
       ack: request.isAcked ? "on_commit" : "none",
       payloads: { count: request.count, parts: request.bodies },
       credential: token,
+      ...(blocks ? { blocks } : {}),
     };
   }
   const { operation, key, ttlMs, value, condition } = request;
@@ -59,8 +61,14 @@ export function shardIn(message: ForwardMessage): NamedShard {
 /** The request in a message. */
 export function requestIn(message: ForwardMessage): ForwardRequest {
   if ("payloads" in message) {
-    const { ack, payloads: { count, parts: bodies } } = message;
-    return { kind: "publish", isAcked: ack !== "none", count, bodies };
+    const { ack, payloads: { count, parts: bodies }, blocks } = message;
+    return {
+      kind: "publish",
+      isAcked: ack !== "none",
+      count,
+      bodies,
+      ...(blocks ? { blocks } : {}),
+    };
   }
   const { operation, key, ttlMs, value } = message;
   return {

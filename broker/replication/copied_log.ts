@@ -223,7 +223,7 @@ export class CopiedLog {
 }
 
 /** Whether a held record is the leader's; times do not count. */
-function isSame(held: LogRecord, { payload, kind, tag }: NewRecord): boolean {
+function isSame(held: LogRecord, { payload, kind, tag, extension }: NewRecord): boolean {
   const { tag: own } = held;
   if (own === null ? tag !== undefined || held.kind !== (kind ?? 0) : tag === undefined) {
     return false;
@@ -233,10 +233,11 @@ function isSame(held: LogRecord, { payload, kind, tag }: NewRecord): boolean {
     (own.producerId !== tag.producerId || own.sequence !== tag.sequence ||
       own.length !== tag.length)
   ) return false;
-  return isEqual(held.payload, payload);
+  return isEqual(held.payload, payload) && isEqual(held.extension, extension);
 }
 
-function isEqual(one: Uint8Array, other: Uint8Array): boolean {
+function isEqual(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
   if (one.length !== other.length) return false;
   for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
   return true;

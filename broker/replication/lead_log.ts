@@ -172,7 +172,8 @@ export class LeadLog {
     const { pace, isUrgent } = this.#setup;
     const isRebuilt = follower.endRebuild !== null;
     if (request.kind !== "records" || isUrgent || !isRebuilt && follower.isVoter) return false;
-    const restMs = pace.restMs(request.batch.records.body.length, isRebuilt);
+    const { body, extensionBytes } = request.batch.records;
+    const restMs = pace.restMs(body.length + extensionBytes, isRebuilt);
     if (restMs === 0) return false;
     this.#pause(follower, restMs);
     return true;

@@ -66,6 +66,8 @@ export interface SavedMap {
   readonly caches: readonly CacheOfControlPlane[];
   readonly assignments: readonly Assignment[];
   readonly brokers: readonly KnownBroker[];
+  /** Absent in what earlier releases kept. */
+  readonly features?: readonly string[];
 }
 
 /** Copies that this broker has of shards with several. */
@@ -84,6 +86,7 @@ export class ClusterMap implements ClusterView {
   readonly assignments = new AssignmentTable();
   /** `null`: this broker keeps no copies with others. */
   copies: LocalCopies | null = null;
+  features: ReadonlySet<string> = new Set();
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
   /** The directory that this broker had in its life before; `undefined`: nobody has said yet. */
@@ -226,11 +229,13 @@ export class ClusterMap implements ClusterView {
       caches: [...this.caches.values()],
       assignments: [...this.assignments.values()],
       brokers: [...this.#brokers.values()],
+      features: [...this.features],
     };
   }
 
   /** Knows what was known before, until the control plane says more. */
-  restore({ tenants, streams, caches, assignments, brokers }: SavedMap): void {
+  restore({ tenants, streams, caches, assignments, brokers, features }: SavedMap): void {
+    this.features = new Set(features);
     this.tenants.restore(tenants);
     this.streams.restore(streams);
     this.caches.restore(caches);

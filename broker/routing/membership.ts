@@ -36,6 +36,8 @@ export interface MembershipOptions {
   readonly registration: Registration;
   readonly counters: MembershipCounters;
   readonly log: Logger;
+  /** Told what the fleet has enabled, with every answer. */
+  readonly onFeatures?: (features: ReadonlySet<string>) => void;
   readonly now: () => Instant;
   /** From 0 to 1. */
   readonly random: () => number;
@@ -47,6 +49,7 @@ export interface MembershipOptions {
 interface Terms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
+  readonly fleet_features?: readonly string[];
 }
 
 interface Registered extends Terms {
@@ -67,6 +70,8 @@ export class Membership {
   /** When the last heartbeat or registration that was accepted was sent. */
   #accepted: Instant;
   #suspects: readonly string[] = [];
+  /** A registration replaces them; a heartbeat only adds (spec/controlplane.md §7.6). */
+  #features: ReadonlySet<string> = new Set();
   #hurry = new AbortController();
 
   constructor(options: MembershipOptions) {
@@ -83,7 +88,12 @@ export class Membership {
   suspect(nodes: readonly string[]): void {
     const isNew = nodes.some((node) => !this.#suspects.includes(node));
     this.#suspects = nodes;
-    if (isNew) this.#hurry.abort();
+    if (isNew) this.hurry();
+  }
+
+  /** Sends the next heartbeat now. */
+  hurry(): void {
+    this.#hurry.abort();
   }
 
   /**
@@ -135,6 +145,7 @@ export class Membership {
         });
         const { incarnation, lifecycle } = node.status;
         this.#incarnation = incarnation;
+        this.#features = new Set();
         this.#take(sent, lifecycle, terms);
         log.info("registered with the control plane", {
           node_id: registration.node_id,
@@ -198,6 +209,8 @@ export class Membership {
 
   #take(sent: Instant, lifecycle: string, terms: Terms) {
     this.#terms = terms;
+    this.#features = this.#features.union(new Set(terms.fleet_features));
+    this.#options.onFeatures?.(this.#features);
     this.#accepted = sent;
     const expiryTimeoutMs = terms.expiry_timeout_ms;
     return this.lease.answer(sent, this.#options.now(), { lifecycle, expiryTimeoutMs });

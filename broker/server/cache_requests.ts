@@ -16,7 +16,7 @@ import type { LogCacheRequest } from "./log_cache_requests.ts";
 import type { Peer } from "./negotiation.ts";
 import type { OrderedAnswers } from "./ordered_answers.ts";
 import type { Outbox } from "./outbox.ts";
-import { MAX_RECORD_BYTES } from "./publisher.ts";
+import { MAX_RECORD_BYTES } from "./record_forms.ts";
 import { QuickCache } from "./quick_cache.ts";
 import { cacheNotFound, errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";

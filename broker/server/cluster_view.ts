@@ -21,6 +21,8 @@ export interface CopySet {
 
 /** What this broker knows of its cluster. */
 export interface ClusterView {
+  /** What the fleet has enabled; absent: these are the workers of one broker. */
+  readonly features?: ReadonlySet<string>;
   /** Whether this broker serves a shard. */
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */

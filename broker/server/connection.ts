@@ -156,7 +156,8 @@ export class ClientConnection {
   /** Verifies the token of one stream; `null` = refused (counted and logged here). */
   async authenticate(auth: AuthMessage): Promise<Peer | null> {
     const { client_flags = "", client_features = "", client_features_hi = "" } = auth;
-    const offer = `${client_flags},${client_features},${client_features_hi}`;
+    const offer =
+      `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext}`;
     const key = `${offer}\n${auth.tenant_id}\n${auth.token}`;
     const known = this.#peers.get(key);
     if (known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs()) {

@@ -3,19 +3,24 @@
 // own.
 
 import {
+  beginFrame,
   ByteWriter,
+  endFrame,
+  EXTENSION_RECORD_HEADERS,
   FLAG_BINARY_EVENT_BATCH_SHARED,
   FLAG_EVENT_BATCH_OFFSETS,
+  FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_SKIPPED,
   FLAG_EVENT_BATCH_TIMESTAMPS,
+  FLAG_EXTENDED,
   writeEventHeader,
   writeFrameHeader,
 } from "@felix/wire";
-import { RECORD_PREFIX_BYTES } from "../core/mod.ts";
+import { bodyBytes, skipRecords } from "../core/mod.ts";
 import type { Delivery, Envelope, FrameShape } from "../core/mod.ts";
 
-/** Bytes that the time of an event takes. */
-const TIME_BYTES = 8;
+/** What puts something between the events of a frame. */
+const BETWEEN_EVENTS = FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
 
 /** A batch of no events, which clients pass over (spec/wire.md §5.6). */
 export const NO_EVENTS: Uint8Array = (() => {
@@ -29,13 +34,12 @@ export const NO_EVENTS: Uint8Array = (() => {
  * Encodes an envelope's frame, with or without the offset of its first record: in place in front of
  * its body, unless the other shape has that place. Once per envelope and shape.
  */
-export function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
+function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
   const { base, bodyStart, count, storage } = envelope;
   const taken = envelope.hasFrame(shape === "plain" ? "offsets" : "plain");
   const own = taken ? storage.slice() : storage;
-  const bodyBytes = own.length - bodyStart;
   const offset = shape === "plain" ? undefined : base;
-  return own.subarray(writeEventHeader(own, bodyStart, bodyBytes, count, offset));
+  return own.subarray(writeEventHeader(own, bodyStart, own.length - bodyStart, count, offset));
 }
 
 /** What frames tell beside the events. */
@@ -44,33 +48,81 @@ export interface FrameContent {
   readonly offsets: boolean;
   /** When each was appended. */
   readonly times: boolean;
+  /** Who published them, where that is known. */
+  readonly publishers: boolean;
+  /** Key and headers of each, where one has any. */
+  readonly headers: boolean;
 }
 
-/** Appends one frame with the events of several deliveries; `skipped` is told when it is not 0. */
+/** The frame that the subscribers of an envelope share; `null`: one of its own is due. */
+export function sharedFrame(batch: readonly Delivery[], content: FrameContent): Uint8Array | null {
+  const { envelope, from } = batch[0]!;
+  if (batch.length > 1 || from > 0) return null;
+  const flags = flagsOf(envelope, content);
+  if ((flags & FLAG_EXTENDED) !== 0) return envelope.extendedFrame(flags, encodeExtended);
+  if ((flags & (BETWEEN_EVENTS | FLAG_EVENT_BATCH_PUBLISHER)) !== 0) return null;
+  return envelope.frame(content.offsets ? "offsets" : "plain", encodeEnvelope);
+}
+
+/**
+ * Appends the events of consecutive deliveries, in one frame for each publisher that is told;
+ * `skipped` is told when it is not 0.
+ */
 export function appendEvents(
   out: ByteWriter,
   batch: readonly Delivery[],
-  { offsets, times }: FrameContent,
+  content: FrameContent,
   skipped: number,
 ): void {
-  let count = 0;
-  let bodyBytes = 0;
-  for (const { envelope, bodyStart, count: records } of batch) {
-    count += records;
-    bodyBytes += envelope.storage.length - bodyStart;
+  let flags = skipped > 0 ? FLAG_EVENT_BATCH_SKIPPED : 0;
+  for (let from = 0, to = 1; to <= batch.length; to++) {
+    const { envelope } = batch[to - 1]!;
+    flags |= flagsOf(envelope, content);
+    const goesOn = to < batch.length &&
+      (!content.publishers || batch[to]!.envelope.publisher === envelope.publisher);
+    if (goesOn) continue;
+    appendFrame(out, to - from === batch.length ? batch : batch.slice(from, to), flags, skipped);
+    from = to;
+    flags = 0;
   }
-  const flags = FLAG_BINARY_EVENT_BATCH_SHARED | (offsets ? FLAG_EVENT_BATCH_OFFSETS : 0) |
-    (skipped > 0 ? FLAG_EVENT_BATCH_SKIPPED : 0) | (times ? FLAG_EVENT_BATCH_TIMESTAMPS : 0);
-  if (times) bodyBytes += TIME_BYTES * count;
-  writeFrameHeader(out, flags, (offsets ? 12 : 4) + (skipped > 0 ? 8 : 0) + bodyBytes);
-  if (offsets) out.u64(BigInt(batch[0]!.base));
-  if (skipped > 0) out.u64(BigInt(skipped));
-  out.u32(count);
+}
+
+function flagsOf({ publisher, blocks }: Envelope, content: FrameContent): number {
+  return FLAG_BINARY_EVENT_BATCH_SHARED | (content.offsets ? FLAG_EVENT_BATCH_OFFSETS : 0) |
+    (content.times ? FLAG_EVENT_BATCH_TIMESTAMPS : 0) |
+    (content.publishers && publisher !== null ? FLAG_EVENT_BATCH_PUBLISHER : 0) |
+    (content.headers && blocks !== null ? FLAG_EXTENDED : 0);
+}
+
+function encodeExtended(envelope: Envelope, flags: number): Uint8Array {
+  const times = (flags & FLAG_EVENT_BATCH_TIMESTAMPS) === 0 ? 0 : 8 * envelope.count;
+  const out = new ByteWriter(32 + bodyBytes(envelope) + times);
+  appendFrame(out, [envelope], flags, 0);
+  return out.written();
+}
+
+function appendFrame(
+  out: ByteWriter,
+  batch: readonly Delivery[],
+  flags: number,
+  skipped: number,
+): void {
+  const { base, envelope: { publisher } } = batch[0]!;
+  const start = beginFrame(out, flags);
+  if ((flags & FLAG_EXTENDED) !== 0) out.u32(EXTENSION_RECORD_HEADERS);
+  if ((flags & FLAG_EVENT_BATCH_OFFSETS) !== 0) out.u64n(base);
+  if ((flags & FLAG_EVENT_BATCH_SKIPPED) !== 0) out.u64n(skipped);
+  if ((flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0) {
+    out.u8(0);
+    const bytes = out.utf8(publisher!);
+    out.buffer[out.length - bytes - 1] = bytes;
+  }
+  out.u32(batch.reduce((sum, { count }) => sum + count, 0));
   for (const delivery of batch) {
-    const { envelope: { storage }, bodyStart } = delivery;
-    if (times) appendTimed(out, delivery);
-    else out.bytes(bodyStart === 0 ? storage : storage.subarray(bodyStart));
+    if ((flags & BETWEEN_EVENTS) !== 0) appendEach(out, delivery, flags);
+    else out.bytes(delivery.envelope.storage.subarray(delivery.bodyStart));
   }
+  endFrame(out, start);
 }
 
 /** The deliveries of a batch as far as they lie before offset `end`. */
@@ -81,15 +133,15 @@ export function upTo(batch: readonly Delivery[], end: number): readonly Delivery
   });
 }
 
-/** The events of a delivery, each with its time in front. */
-function appendTimed(out: ByteWriter, { envelope, bodyStart }: Delivery): void {
-  const { storage } = envelope;
-  const time = BigInt(envelope.timestampMicros);
-  const view = new DataView(storage.buffer, storage.byteOffset, storage.length);
-  for (let at = bodyStart; at < storage.length;) {
-    const next = at + RECORD_PREFIX_BYTES + view.getUint32(at);
-    out.u64(time);
-    out.bytes(storage.subarray(at, next));
-    at = next;
+/** The events of a delivery, each with its time or its block in front, or both. */
+function appendEach(out: ByteWriter, delivery: Delivery, flags: number): void {
+  const { envelope: { storage, timestampMicros }, bodyStart, blocks } = delivery;
+  for (let at = bodyStart, block = 0; at < storage.length;) {
+    if ((flags & FLAG_EVENT_BATCH_TIMESTAMPS) !== 0) out.u64n(timestampMicros);
+    if ((flags & FLAG_EXTENDED) !== 0) {
+      if (blocks === null) out.u32(0);
+      else out.bytes(blocks.subarray(block, block = skipRecords(blocks, block, 1)));
+    }
+    out.bytes(storage.subarray(at, at = skipRecords(storage, at, 1)));
   }
 }

@@ -11,7 +11,8 @@ import type { Delivery, Subscriber } from "../core/mod.ts";
 import type { TenantRow } from "../metrics/tenant_counters.ts";
 import type { Feed } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
-import { appendEvents, encodeEnvelope, NO_EVENTS, upTo } from "./event_frames.ts";
+import { appendEvents, NO_EVENTS, sharedFrame, upTo } from "./event_frames.ts";
+import type { FrameContent } from "./event_frames.ts";
 import type { Peer } from "./negotiation.ts";
 import { QuietReader } from "./quiet_reader.ts";
 import { errorMessage } from "./refusal.ts";
@@ -27,13 +28,9 @@ const MIN_DELAY_US = 1000;
 const MAX_QUIET_MS = 30_000;
 
 /** What the client of a subscription is told beside the events. */
-export interface EventStreamContent {
-  /** Frames carry the offset of their first record. */
-  readonly offsets: boolean;
-  /** They may say how many offsets before it hold no event. */
+export interface EventStreamContent extends FrameContent {
+  /** Frames may say how many offsets before their first event hold none. */
   readonly skips: boolean;
-  /** They say when each event was appended; the subscriber is timed then. */
-  readonly times: boolean;
   /** A drop ends the stream with `subscription_lagged`. */
   readonly lagged: boolean;
 }
@@ -282,7 +279,7 @@ export class EventStream implements Deliverer, Feed {
     this.#behind = batch.length > 1 || subscriber.queuedEnvelopes > 0;
     this.#count(batch);
     let skipped = this.#skippedBefore(batch);
-    const frame = skipped > 0 ? null : this.#sharedFrame(batch);
+    const frame = skipped > 0 ? null : sharedFrame(batch, this.#options);
     // A frame that fills a write by itself is not copied to join others.
     const fills = frame !== null && frame.length >= subMaxBytesPerWrite / 2;
     if (frame !== null && (fills || subscriber.queuedEnvelopes === 0)) return frame;
@@ -295,7 +292,7 @@ export class EventStream implements Deliverer, Feed {
       if (batch.length === 0) break;
       this.#count(batch);
       skipped = this.#skippedBefore(batch);
-      const shared = skipped > 0 ? null : this.#sharedFrame(batch);
+      const shared = skipped > 0 ? null : sharedFrame(batch, this.#options);
       if (shared === null) appendEvents(out, batch, this.#options, skipped);
       else out.bytes(shared);
     }
@@ -322,14 +319,6 @@ export class EventStream implements Deliverer, Feed {
       this.#tenant.deliveredMessages += count;
       this.#tenant.deliveredBytes += payloadBytes;
     }
-  }
-
-  /** The frame that all subscribers of an envelope share; `null` = one of its own is due. */
-  #sharedFrame(batch: readonly Delivery[]): Uint8Array | null {
-    const first = batch[0]!;
-    const { offsets, times } = this.#options;
-    if (batch.length > 1 || first.from > 0 || times) return null;
-    return first.envelope.frame(offsets ? "offsets" : "plain", encodeEnvelope);
   }
 
   async #finish(): Promise<void> {

@@ -22,6 +22,8 @@ export interface PublishForward {
   readonly count: number;
   /** They lie back to back, each with its length in front, as in a `RecordBatch`. */
   readonly bodies: readonly Uint8Array[];
+  /** Their keys and headers in the same way; absent: none has any. */
+  readonly blocks?: readonly Uint8Array[];
 }
 
 /** An operation on a key of a cache, or on a counter. */

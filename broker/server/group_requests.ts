@@ -4,6 +4,7 @@
 
 import {
   encodeMessage,
+  FEATURE_GROUP_PUBLISHER,
   FEATURE_GROUP_SKIPPED,
   FEATURE_RECORD_TIMESTAMPS,
   GROUP_LIST,
@@ -23,7 +24,7 @@ import type {
 } from "@felix/wire";
 import { objectPath } from "../auth/object_path.ts";
 import { GroupRefused, isGroupName, UnkeptError } from "../core/mod.ts";
-import type { Group, GroupRecord, ShardGroups, StreamShard } from "../core/mod.ts";
+import type { Group, GroupRecord, RecordOrigin, ShardGroups, StreamShard } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import { confirmed } from "./confirmed.ts";
 import { encodeRedirect, namesOf, notServed } from "./elsewhere.ts";
@@ -267,10 +268,12 @@ export class GroupRequests {
     this.#context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
     const tellsSkipped = offers(this.#peer, FEATURE_GROUP_SKIPPED);
     const messages = records.map((record) => recordMessage(record, tellsSkipped));
-    const tellsTimes = offers(this.#peer, FEATURE_RECORD_TIMESTAMPS);
+    const tellsOrigins = offers(this.#peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
     return {
       type: "group_records",
-      records: tellsTimes ? withTimes(messages, await groups.timesOf(records)) : messages,
+      records: tellsOrigins
+        ? withOrigins(messages, await groups.originsOf(records), this.#peer)
+        : messages,
       request_id,
     };
   }
@@ -336,10 +339,19 @@ export class GroupRequests {
 
 type GroupRecordMessage = GroupRecordsMessage["records"][number];
 
-function withTimes(records: readonly GroupRecordMessage[], times: readonly (number | null)[]) {
+function withOrigins(
+  records: readonly GroupRecordMessage[],
+  origins: readonly (RecordOrigin | null)[],
+  peer: Peer,
+): GroupRecordMessage[] {
   return records.map((record, at) => {
-    const time = times[at] ?? null;
-    return time === null ? record : { ...record, timestamp_micros: BigInt(time) };
+    if (!origins[at]) return record;
+    const { publisher, timestampMicros: micros } = origins[at];
+    return {
+      ...record,
+      ...(publisher !== null && offers(peer, FEATURE_GROUP_PUBLISHER) ? { publisher } : {}),
+      ...(offers(peer, FEATURE_RECORD_TIMESTAMPS) ? { timestamp_micros: BigInt(micros) } : {}),
+    };
   });
 }
 

@@ -3,7 +3,9 @@
 // (spec/wire.md §3).
 
 import {
+  EXTENSION_RECORD_HEADERS,
   FEATURE_ACK_ON_COMMIT,
+  FEATURE_ATOMIC_COMMIT,
   FEATURE_CACHE_CONDITIONAL,
   FEATURE_CACHE_DELETE,
   FEATURE_CACHE_SHARDS,
@@ -17,9 +19,11 @@ import {
   FEATURE_GROUP_CLAIM_CONTROL,
   FEATURE_GROUP_CONSUMER,
   FEATURE_GROUP_DEAD_LETTERS,
+  FEATURE_GROUP_PUBLISHER,
   FEATURE_GROUP_SKIPPED,
   FEATURE_HI_ACK_DURABILITY,
   FEATURE_HI_EXPLICIT_SHARD,
+  FEATURE_HI_HEAD_TRIM,
   FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION,
   FEATURE_HI_PUBLISH_WIDTH,
   FEATURE_HI_STREAM_DELETED,
@@ -51,11 +55,22 @@ import {
   FLAG_BINARY_PUBLISH_IDEMPOTENT,
   FLAG_BINARY_PUBLISH_KEYED,
   FLAG_EVENT_BATCH_OFFSETS,
+  FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_SKIPPED,
   FLAG_EVENT_BATCH_TIMESTAMPS,
+  FLAG_EXTENDED,
 } from "@felix/wire";
 import type { AuthMessage, AuthOkMessage } from "@felix/wire";
 import type { Grants } from "../auth/grants.ts";
+import { principalOf } from "./record_forms.ts";
+import type { FormContext } from "./record_forms.ts";
+
+/**
+ * What a client of the 0.8 line offers at least, and without which it leaves a broker, whatever
+ * that keeps and wherever it stands (spec/wire-next.md §1.1). It is refused single requests instead.
+ */
+const CLIENT_BASELINE = { flags: 0x1FFF, features: 0x7B77_FFFF, high: 0x1FF };
+const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };
 
 /**
  * Flag bits this broker understands. `EVENT_BATCH_OFFSETS` is among them so that clients ask for
@@ -66,7 +81,7 @@ const SERVER_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
   FLAG_BINARY_EVENT_BATCH_SHARED | FLAG_BINARY_PUBLISH_ACKED | FLAG_BINARY_PUBLISH_ACK |
   FLAG_EVENT_BATCH_OFFSETS | FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_ACK_CODE |
   FLAG_BINARY_PUBLISH_ACK_DETAIL | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EVENT_BATCH_SKIPPED |
-  FLAG_BINARY_PUBLISH_ACK_OWNER;
+  FLAG_BINARY_PUBLISH_ACK_OWNER | FLAG_EVENT_BATCH_PUBLISHER;
 
 /** What only logs tell: offsets on acks, times of events. */
 const DURABLE_FLAGS = FLAG_BINARY_PUBLISH_ACK_OFFSET | FLAG_EVENT_BATCH_TIMESTAMPS;
@@ -80,7 +95,8 @@ const DURABLE_FEATURES = FEATURE_SUBSCRIPTION_LAGGED | FEATURE_STREAM_READ |
   FEATURE_PUBLISH_CONDITIONAL | FEATURE_RECORD_TIMESTAMPS | FEATURE_CACHE_WATCH |
   FEATURE_CACHE_WATCH_RETAINED | FEATURE_COUNTERS | FEATURE_CACHE_CONDITIONAL |
   FEATURE_CONSUMER_GROUP | FEATURE_GROUP_DEAD_LETTERS | FEATURE_GROUP_CONSUMER |
-  FEATURE_GROUP_SKIPPED | FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL;
+  FEATURE_GROUP_SKIPPED | FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL |
+  FEATURE_GROUP_PUBLISHER | FEATURE_ATOMIC_COMMIT;
 
 /** What only one of several can tell. */
 const CLUSTER_FEATURES = FEATURE_TOPOLOGY | FEATURE_REDIRECT | FEATURE_SHARD_MOVED |
@@ -121,6 +137,12 @@ export interface Peer {
   readonly answersOnCompletion: boolean;
   /** Whether `error` may carry code, retry class and detail. */
   readonly readsCodes: boolean;
+  /** Whether it sends and reads records with keys and headers. */
+  readonly readsHeaders: boolean;
+  /** Whether it is of the 0.8 line or a later one. */
+  readonly hasBaseline: boolean;
+  /** The publisher of its records. */
+  readonly principal: string | null;
 }
 
 /** Reads a client's offer (spec/wire.md §3.1): absent words mean nothing offered. */
@@ -130,16 +152,23 @@ export function peerOf(auth: AuthMessage, grants: Grants, settings: AdvertiseSet
   const extended = (features & FEATURE_EXTENDED) !== 0;
   const pipelines = negotiates && (features & FEATURE_PUBLISH_PIPELINE) !== 0;
   const featuresHigh = extended ? (auth.client_features_hi ?? 0) >>> 0 : 0;
+  const flags = auth.client_flags ?? 0;
+  const lacking = CLIENT_BASELINE.flags & ~flags | CLIENT_BASELINE.features & ~features |
+    CLIENT_BASELINE.high & ~featuresHigh;
   return {
     tenant: auth.tenant_id,
     grants,
     token: auth.token,
-    flags: auth.client_flags ?? 0,
+    flags,
     features,
     featuresHigh,
     publishWindow: pipelines ? settings.publishWindow : 0,
     answersOnCompletion: (featuresHigh & FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION) !== 0,
     readsCodes: offersCodes(auth),
+    readsHeaders: (flags & FLAG_EXTENDED) !== 0 &&
+      ((auth.client_flags_ext ?? 0) & EXTENSION_RECORD_HEADERS) !== 0,
+    hasBaseline: lacking === 0,
+    principal: principalOf(grants),
   };
 }
 
@@ -159,7 +188,10 @@ export function offersHigh(peer: Peer, feature: number): boolean {
 }
 
 /** The answer to an accepted `auth` with `client_flags` (spec/wire.md §3.2). */
-export function authOk(peer: Peer, settings: AdvertiseSettings): AuthOkMessage {
+export function authOk(
+  peer: Peer,
+  { settings, cluster }: { readonly settings: AdvertiseSettings } & Pick<FormContext, "cluster">,
+): AuthOkMessage {
   let features = BASE_FEATURES;
   if (settings.ackOnCommit) features |= FEATURE_ACK_ON_COMMIT;
   if (settings.publishWindow > 0) {
@@ -170,13 +202,21 @@ export function authOk(peer: Peer, settings: AdvertiseSettings): AuthOkMessage {
   if (settings.nodeId !== null || settings.workers > 1) features |= CLUSTER_FEATURES;
   const extended = (peer.features & FEATURE_EXTENDED) !== 0;
   if (extended) features |= FEATURE_EXTENDED;
-  const high = HIGH_FEATURES | (durable ? FEATURE_HI_SUBSCRIBE_END : 0) |
+  let high = HIGH_FEATURES | (durable ? FEATURE_HI_SUBSCRIBE_END | FEATURE_HI_HEAD_TRIM : 0) |
     (peer.publishWindow > 0 ? FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION : 0);
+  let flags = durable ? SERVER_FLAGS | DURABLE_FLAGS : SERVER_FLAGS;
+  if (peer.hasBaseline) {
+    flags |= BROKER_BASELINE.flags;
+    features |= BROKER_BASELINE.features;
+    high |= BROKER_BASELINE.high;
+  }
+  const takesHeaders = peer.readsHeaders && (cluster?.features?.has("record_headers") ?? true);
   return {
     type: "auth_ok",
-    server_flags: durable ? SERVER_FLAGS | DURABLE_FLAGS : SERVER_FLAGS,
+    server_flags: takesHeaders ? flags | FLAG_EXTENDED : flags,
     server_features: features >>> 0,
     ...(extended ? { server_features_hi: high } : {}),
+    ...(takesHeaders ? { server_flags_ext: EXTENSION_RECORD_HEADERS } : {}),
     ...(peer.publishWindow > 0 ? { publish_window: peer.publishWindow } : {}),
   };
 }

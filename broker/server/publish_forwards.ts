@@ -1,8 +1,9 @@
 // The publishes of one client stream that other brokers have to take (spec/replication.md §11).
-// Rules: of each shard one claim is on its way at a time, so that records keep their order whatever
+// Rules: of each shard one batch is on its way at a time, so that records keep their order whatever
 // has to be tried again; what waits is charged like what is queued here, and goes together.
 
 import type { PublishAckOwner } from "@felix/wire";
+import { bodyBytes } from "../core/mod.ts";
 import type { StreamShard } from "../core/mod.ts";
 import type { NamedShard } from "./cluster_view.ts";
 import type { BrokerContext } from "./context.ts";
@@ -13,7 +14,7 @@ import type { PublishRequest } from "./publish_request.ts";
 import { REFUSAL } from "./refusal.ts";
 
 /** Bytes that go together behind the first publish. */
-const MAX_CLAIM_BYTES = 1024 * 1024;
+const MAX_BATCH_BYTES = 1024 * 1024;
 /** Bytes of publishes with patience beyond which the stream is not read on. */
 const MAX_WAITING_BYTES = 1024 * 1024;
 /** What a publish takes beside its records. */
@@ -32,7 +33,7 @@ export class PublishForwards {
   readonly #context: BrokerContext;
   readonly #forwards: Forwards;
   readonly #token: string;
-  /** What waits behind the claim that is on its way. */
+  /** What waits behind the batch that is on its way. */
   readonly #lanes = new Map<StreamShard, Waiting[]>();
   #waitingBytes = 0;
 
@@ -56,13 +57,13 @@ export class PublishForwards {
   /** Takes a publish of no more than `MAX_FORWARDED_RECORDS`, and settles it. */
   take(request: PublishRequest): void {
     const { batch: { body }, shard, budget, acked } = request;
-    if (!this.#context.pipeline.admission.charge(budget, bytesOf(body))) {
+    if (!this.#context.pipeline.admission.charge(budget, bytesOf(request))) {
       request.refusal = REFUSAL.queueFull;
       return request.settle({ kind: "shed" });
     }
     this.#context.metrics.publish.result("forwarded", 0);
     const isPatient = acked || this.#context.settings.pubIngressWait;
-    if (isPatient) this.#waitingBytes += bytesOf(body);
+    if (isPatient) this.#waitingBytes += bytesOf(request);
     const waiting = { request, body: body.slice(), isPatient };
     const lane = this.#lanes.get(shard);
     if (lane !== undefined) return void lane.push(waiting);
@@ -74,14 +75,16 @@ export class PublishForwards {
   async #run(shard: StreamShard, lane: Waiting[]): Promise<void> {
     const named = namesOf(shard);
     while (lane.length > 0) {
-      const claim = lane.splice(0, claimOf(lane));
+      const taken = lane.splice(0, batchLength(lane));
+      const blocks = taken.flatMap(({ request }) => request.batch.blocks ?? []);
       const result = await this.#forwards.send(named, this.#token, {
         kind: "publish",
-        isAcked: claim[0]!.request.acked,
-        count: claim.reduce((sum, { request }) => sum + request.batch.count, 0),
-        bodies: claim.map(({ body }) => body),
+        isAcked: taken[0]!.request.acked,
+        count: taken.reduce((sum, { request }) => sum + request.batch.count, 0),
+        bodies: taken.map(({ body }) => body),
+        ...(blocks.length === 0 ? {} : { blocks }),
       });
-      this.#settle(claim, result, this.#ownerIn(result, named));
+      this.#settle(taken, result, this.#ownerIn(result, named));
     }
     this.#lanes.delete(shard);
   }
@@ -94,13 +97,13 @@ export class PublishForwards {
     return { nodeId, addr, generation: BigInt(generation) };
   }
 
-  #settle(claim: readonly Waiting[], result: Forwarded, owner: PublishAckOwner | null): void {
+  #settle(taken: readonly Waiting[], result: Forwarded, owner: PublishAckOwner | null): void {
     const { pipeline, turn } = this.#context;
     const first = result.kind === "published" ? result.first : null;
     let offset = first ?? 0;
-    for (const { request, body, isPatient } of claim) {
-      pipeline.admission.giveBack(request.budget, bytesOf(body));
-      if (isPatient) this.#waitingBytes -= bytesOf(body);
+    for (const { request, isPatient } of taken) {
+      pipeline.admission.giveBack(request.budget, bytesOf(request));
+      if (isPatient) this.#waitingBytes -= bytesOf(request);
       if (result.kind === "refusal") {
         request.refusal = result.refusal;
         request.settle({ kind: "shed" });
@@ -115,22 +118,22 @@ export class PublishForwards {
   }
 }
 
-function bytesOf(body: Uint8Array): number {
-  return body.length + OVERHEAD_BYTES;
+function bytesOf({ batch }: PublishRequest): number {
+  return bodyBytes(batch) + OVERHEAD_BYTES;
 }
 
 /** How many of those that wait go together: they are answered together as well. */
-function claimOf(lane: readonly Waiting[]): number {
+function batchLength(lane: readonly Waiting[]): number {
   const { acked, batch } = lane[0]!.request;
   let { count } = batch;
   let bytesBehind = 0;
   let length = 1;
   for (; length < lane.length; length++) {
-    const { request, body } = lane[length]!;
+    const { request } = lane[length]!;
     count += request.batch.count;
-    bytesBehind += body.length;
-    const fits = count <= MAX_FORWARDED_RECORDS && bytesBehind <= MAX_CLAIM_BYTES;
-    if (!fits || request.acked !== acked) break;
+    bytesBehind += bodyBytes(request.batch);
+    const fits = count <= MAX_FORWARDED_RECORDS && bytesBehind <= MAX_BATCH_BYTES;
+    if (!fits || request.acked !== acked || !request.batch.blocks !== !batch.blocks) break;
   }
   return length;
 }

@@ -5,6 +5,7 @@ import {
   decodeMessage,
   FLAG_BINARY_PUBLISH_BATCH,
   FLAG_BINARY_PUBLISH_KEYED,
+  FLAG_EXTENDED,
   FrameReader,
   WireError,
 } from "@felix/wire";
@@ -74,8 +75,9 @@ export class PublishOnlySession {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     const publisher = this.#publisher!;
+    const served = publisher.peer.readsHeaders ? SERVED_FLAGS | FLAG_EXTENDED : SERVED_FLAGS;
     if (flags === 0) this.#message(publisher, payload);
-    else if ((flags & ~SERVED_FLAGS) !== 0) this.#ended = true;
+    else if ((flags & ~served) !== 0) this.#ended = true;
     else if (publisher.frame(flags, payload) === "end") this.#ended = true;
     return publisher.full ? publisher.room() : null;
   }

@@ -62,6 +62,19 @@ export class PublishRequest implements PublishJob, Answer {
   }
 }
 
+/** Runs a publish that belongs to no client stream's turn. */
+export function submitAlone(
+  context: BrokerContext,
+  job: Omit<PublishJob, "tenant" | "settle">,
+): Promise<PublishOutcome> {
+  const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
+  const { tenant } = job.shard.stream.definition;
+  context.pipeline.submit({ ...job, tenant, settle: resolve }, context.nowMs());
+  context.pump();
+  context.pipeline.ownPending();
+  return promise;
+}
+
 /** Why nobody can say what became of a publish. */
 const UNKNOWN_BECAUSE = {
   unacknowledged: "the outcome of the publish did not come in time",
@@ -103,6 +116,8 @@ export function refusalOf(
       const message = `the shard ends at offset ${tail}; nothing was written`;
       return { code: "invalid_request", message, refused: { offset_mismatch: { tail } } };
     }
+    case "trim_refused":
+      return { code: "stream_has_commits", message: "a trim would take the state of commits" };
     case "shed":
       return { code: "overloaded", message: "server overloaded" };
   }

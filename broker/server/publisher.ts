@@ -18,7 +18,7 @@ import type {
   PublishMessage,
   PublishWidthMessage,
 } from "@felix/wire";
-import { bodyBytes, hasRecordOver, recordBatchOf } from "../core/mod.ts";
+import { bodyBytes, recordBatchOf } from "../core/mod.ts";
 import type {
   ConnectionBudget,
   ProducerStamp,
@@ -39,13 +39,11 @@ import type { Answer } from "./publish_answer.ts";
 import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "./publish_forwards.ts";
 import { PublishRequest, refusalOf } from "./publish_request.ts";
+import { batchRefusal, notEnabled, publisherOn, writes } from "./record_forms.ts";
 import { REFUSAL, streamNotFound } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
-
-/** Largest single record (spec/wire.md §1.7). */
-export const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 
 /**
  * Bytes that may wait for a shard which its readers hold up. The stream is then read no
@@ -219,20 +217,21 @@ export class Publisher {
     scope: PublishScope,
     key: Uint8Array | null,
     explicitShard: number | undefined,
-    publish: Pick<PublishFrame, "records" | "count" | "payloadBytes"> | RecordBatch,
+    publish: PublishFrame | RecordBatch,
     requestId: bigint,
     binary: boolean,
     acked: boolean,
     stamp: ProducerStamp | null,
   ): void {
-    const batch: RecordBatch = "body" in publish
-      ? publish
-      : { body: publish.records, count: publish.count, payloadBytes: publish.payloadBytes };
-    const shard = this.#target(scope, key, explicitShard, batch, acked);
-    if ("code" in shard || stamp !== null && batch.count === 0) {
-      const refusal = "code" in shard ? shard : REFUSAL.emptyBatch;
-      return this.#turnAway(refusal, requestId, binary, acked, stamp !== null);
-    }
+    const isNumbered = stamp !== null;
+    const shard = this.#target(scope, key, explicitShard, acked);
+    if ("code" in shard) return this.#turnAway(shard, requestId, binary, acked, isNumbered);
+    const { count, payloadBytes, blocks = null } = publish;
+    const body = "body" in publish ? publish.body : publish.records;
+    const publisher = publisherOn(this.#context, shard, this.peer.principal);
+    const batch = { body, count, payloadBytes, blocks, publisher };
+    const refusal = this.#unfit(shard, batch, isNumbered);
+    if (refusal !== null) return this.#turnAway(refusal, requestId, binary, acked, isNumbered);
     const now = this.#context.nowMs();
     const request = new PublishRequest(
       this,
@@ -266,7 +265,6 @@ export class Publisher {
     scope: PublishScope,
     key: Uint8Array | null,
     explicitShard: number | undefined,
-    batch: RecordBatch,
     acked: boolean,
   ): StreamShard | Refusal {
     const stream = scope.stream();
@@ -275,9 +273,13 @@ export class Publisher {
     const index = explicitShard ?? (shards === 1 ? 0 : shardForKey(key, shards, routing));
     const shard = stream.shards[index];
     if (shard === undefined) return REFUSAL.shardRange;
-    if (acked && isSentAway(this.#context, this.peer)) return REFUSAL.draining;
-    const mayBeTooLarge = batch.payloadBytes > MAX_RECORD_BYTES;
-    return mayBeTooLarge && hasRecordOver(batch, MAX_RECORD_BYTES) ? REFUSAL.recordTooLarge : shard;
+    return acked && isSentAway(this.#context, this.peer) ? REFUSAL.draining : shard;
+  }
+
+  #unfit(shard: StreamShard, batch: RecordBatch, isNumbered: boolean): Refusal | null {
+    if (isNumbered && batch.count === 0) return REFUSAL.emptyBatch;
+    const isKept = !batch.blocks || writes(this.#context, "record_headers");
+    return isKept ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
   }
 
   /** Has the shard's own broker take a publish; false: it is not for others, or cannot be sent. */

@@ -57,6 +57,11 @@ export const REFUSAL = {
   },
   emptyBatch: { code: "invalid_request", message: "a producer's batch has a record or more" },
   recordTooLarge: { code: "limit_exceeded", message: "a record is larger than 8 MiB" },
+  tooManyRecords: {
+    code: "limit_exceeded",
+    message: "too many records to note the publisher of each; send smaller batches",
+  },
+  reservedHeader: { code: "invalid_request", message: "header names with `felix.` are reserved" },
   queueFull: {
     code: "overloaded",
     message: "publish queue full; retry in 10 ms",

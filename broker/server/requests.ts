@@ -78,7 +78,7 @@ export class Requests {
       this.#caches ??= new CacheRequests(this.#context, peer, this.#outbox, this.#ordered());
       return this.#caches.serve(request);
     }
-    if (!hasStorage) return null;
+    if (!hasStorage && !(peer.hasBaseline && isShardRequest(request))) return null;
     if (isGroupRequest(request)) return this.#groupRequests(peer).serve(request);
     if (request.type === "extension" && request.name === GROUP_LIST) {
       return this.#groupRequests(peer).list(request);

@@ -5,7 +5,7 @@
 import { AuthRefused } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import { objectPath } from "../auth/object_path.ts";
-import { CacheLimitError, hasRecordOver, RECORD_PREFIX_BYTES, UnkeptError } from "../core/mod.ts";
+import { CacheLimitError, RECORD_PREFIX_BYTES, UnkeptError } from "../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
 import type { NamedShard } from "./cluster_view.ts";
@@ -18,7 +18,8 @@ import type {
   PublishForward,
   ServeForward,
 } from "./forward.ts";
-import { MAX_RECORD_BYTES } from "./publisher.ts";
+import { submitAlone } from "./publish_request.ts";
+import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "./record_forms.ts";
 import { retryOf } from "./refusal.ts";
 import { storageRefusal } from "./storage_refusal.ts";
 
@@ -52,25 +53,22 @@ async function servePublish(
   context: BrokerContext,
   grants: Grants,
   { tenant, namespace, name, shard: index }: NamedShard,
-  { isAcked: acked, count, bodies }: PublishForward,
+  { isAcked: acked, count, bodies, blocks }: PublishForward,
 ): Promise<Served> {
   const object = `stream:${objectPath(tenant, namespace, name)}`;
   if (!grants.allows("stream.publish", object)) return refused("unauthorized", "stream.publish");
   const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
   if (shard === undefined) return MOVED;
   const body = bodies[0] ?? new Uint8Array(0);
-  const batch = { body, count, payloadBytes: body.length - RECORD_PREFIX_BYTES * count };
-  if (hasRecordOver(batch, MAX_RECORD_BYTES)) {
-    return refused("malformed", "limit_exceeded: a record is larger than 8 MiB");
-  }
-  const { pipeline } = context;
-  const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
+  const payloadBytes = body.length - RECORD_PREFIX_BYTES * count;
+  const publisher = publisherOn(context, shard, principalOf(grants));
+  // Who hands on keys and headers knows that the fleet has enabled them.
+  const batch = { body, count, payloadBytes, blocks: blocks?.[0]?.slice() ?? null, publisher };
+  const refusal = batchRefusal(shard, batch);
+  if (refusal !== null) return refused("malformed", `${refusal.code}: ${refusal.message}`);
   // What one broker may have under way here is bounded where it is read.
-  const budget = pipeline.createBudget();
-  pipeline.submit({ tenant, shard, batch, budget, acked, settle: resolve }, context.nowMs());
-  context.pump();
-  pipeline.ownPending();
-  return answerTo(await promise);
+  const budget = context.pipeline.createBudget();
+  return answerTo(await submitAlone(context, { shard, batch, budget, acked }));
 }
 
 function answerTo(outcome: PublishOutcome): Served {
@@ -92,6 +90,7 @@ function answerTo(outcome: PublishOutcome): Served {
     case "sequence_refused":
       return refused("malformed", outcome.reason);
     case "offset_refused":
+    case "trim_refused":
       return refused("malformed", outcome.kind);
   }
 }

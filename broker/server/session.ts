@@ -147,7 +147,8 @@ export class Session {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     const peer = this.#peer;
-    if ((flags & ~KNOWN_FLAGS) !== 0) {
+    const mayBeExtended = peer?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
+    if ((flags & ~KNOWN_FLAGS) !== 0 && !mayBeExtended) {
       this.#context.metrics.wire.unknownFlags++;
       return this.#error(REFUSAL.unknownFlags);
     }
@@ -286,7 +287,7 @@ export class Session {
     this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
     const answer: Message = auth.client_flags === undefined
       ? { type: "ok" }
-      : authOk(peer, this.#context.settings);
+      : authOk(peer, this.#context);
     encodeMessage(answer, this.#outbox.writer);
   }
 

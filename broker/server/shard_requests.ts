@@ -3,7 +3,7 @@
 // another broker is sent there.
 
 import { encodeMessage } from "@felix/wire";
-import type { Message, PublishIfMessage } from "@felix/wire";
+import type { Message } from "@felix/wire";
 import { UnkeptError } from "../core/mod.ts";
 import type { ConnectionBudget, StreamShard } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
@@ -12,19 +12,20 @@ import { findShard } from "./find_shard.ts";
 import type { Peer } from "./negotiation.ts";
 import type { OrderedAnswers } from "./ordered_answers.ts";
 import type { Outbox } from "./outbox.ts";
-import { publishIf } from "./publish_if.ts";
 import { answerRead, isReadRequest, readBytes } from "./read_requests.ts";
 import type { ReadRequest } from "./read_requests.ts";
-import { errorMessage, REFUSAL } from "./refusal.ts";
+import { errorMessage, publishErrorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 import { storageRefusal } from "./storage_refusal.ts";
+import { answerWrite, isWriteRequest, writeBytes } from "./write_requests.ts";
+import type { WriteRequest } from "./write_requests.ts";
 
 /** A request to the log of a shard. */
-export type ShardRequest = ReadRequest | PublishIfMessage;
+export type ShardRequest = ReadRequest | WriteRequest;
 
 /** Whether a message is such a request. */
 export function isShardRequest(message: Message): message is ShardRequest {
-  return message.type === "publish_if" || isReadRequest(message);
+  return isWriteRequest(message) || isReadRequest(message);
 }
 
 /** What an owed answer counts beside payloads. */
@@ -54,15 +55,18 @@ export class ShardRequests {
 
   /** Serves one request. Answers whether the stream goes on. */
   serve(request: ShardRequest): boolean {
-    const action = request.type === "publish_if" ? "stream.publish" : "stream.subscribe";
-    const shard = findShard(this.#context, this.#peer, action, request);
-    if (shard === REFUSAL.tenantMismatch || shard === REFUSAL.forbidden) {
+    const isTrim = request.type === "trim_before";
+    const isWrite = isWriteRequest(request);
+    const action = isTrim ? "stream.trim" : isWrite ? "stream.publish" : "stream.subscribe";
+    const names = "entity_key" in request ? { ...request, key: request.entity_key } : request;
+    const shard = findShard(this.#context, this.#peer, action, names);
+    if (shard === REFUSAL.tenantMismatch || shard === REFUSAL.forbidden && !isTrim) {
       this.#answers.say(errorMessage(shard, this.#peer.readsCodes));
       return false;
     }
-    const refused = (refusal: Refusal) => encodeRedirect(refusal, this.#peer, this.#outbox.writer);
+    const refused = (refusal: Refusal) => this.#refuse(request, refusal);
     this.#answers.add(
-      ANSWER_BYTES + bytesOf(request),
+      ANSWER_BYTES + (isWrite ? writeBytes(request) : readBytes(request)),
       "code" in shard ? Promise.resolve(shard) : this.#answer(shard, request),
       (answer) => {
         if ("type" in answer) encodeMessage(answer, this.#outbox.writer);
@@ -73,13 +77,20 @@ export class ShardRequests {
     return true;
   }
 
+  #refuse({ type, request_id }: ShardRequest, refusal: Refusal): void {
+    const { writer } = this.#outbox;
+    if (type !== "trim_before" || refusal.leader) encodeRedirect(refusal, this.#peer, writer);
+    else encodeMessage(publishErrorMessage(request_id, refusal, this.#peer.readsCodes), writer);
+  }
+
   async #answer(shard: StreamShard, request: ShardRequest): Promise<Message | Refusal> {
     if (shard.log === null) {
       const message = `${request.type} not served: ${request.stream} is in memory and has no log`;
-      return { code: "invalid_request", message };
+      const reason = request.type === "trim_before" ? { reason: "not_durable" } : {};
+      return { code: "invalid_request", message, ...reason };
     }
-    if (request.type !== "publish_if") return await answerRead(shard, request);
-    return await publishIf(this.#context, this.#peer, this.#budget, shard, request);
+    if (isReadRequest(request)) return await answerRead(shard, request, this.#peer);
+    return await answerWrite(this.#context, this.#peer, this.#budget, shard, request);
   }
 
   /** Whatever went wrong, nothing has been written. */
@@ -88,10 +99,4 @@ export class ShardRequests {
     const message = `${type} not served: another broker may lead the shard by now`;
     return { code: error.code, message, retry: "retry" };
   }
-}
-
-/** Payload bytes that a request holds or its answer may have. */
-function bytesOf(request: ShardRequest): number {
-  if (request.type !== "publish_if") return readBytes(request);
-  return request.payloads.reduce((sum, { length }) => sum + length, 0);
 }

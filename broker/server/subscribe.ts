@@ -8,6 +8,7 @@ import {
   FEATURE_SHARD_MOVED,
   FEATURE_SUBSCRIPTION_LAGGED,
   FLAG_EVENT_BATCH_OFFSETS,
+  FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_SKIPPED,
   FLAG_EVENT_BATCH_TIMESTAMPS,
 } from "@felix/wire";
@@ -23,6 +24,7 @@ import { findShard } from "./find_shard.ts";
 import { offers, offersHigh } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import type { Outbox } from "./outbox.ts";
+import { cursorError } from "./read_requests.ts";
 import { REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -67,12 +69,7 @@ export async function subscribe(
   });
   if (result.kind !== "subscribed") {
     connection.releaseSubscription(id);
-    return encodeMessage({
-      type: "subscribe_cursor_error",
-      reason: result.kind,
-      requested: BigInt(result.requested),
-      available: BigInt(result.available),
-    }, outbox.writer);
+    return encodeMessage(cursorError(result, shard, peer), outbox.writer);
   }
   const { subscriber } = result;
   const stream = await connection.openEventStream();
@@ -134,6 +131,8 @@ function contentFor(
     offsets,
     skips: offsets && reads(FLAG_EVENT_BATCH_SKIPPED),
     times: reads(FLAG_EVENT_BATCH_TIMESTAMPS),
+    publishers: (peer.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
+    headers: peer.readsHeaders,
     // Who waits for an end has to know that it did not get there.
     lagged: offsets && (end !== undefined || offers(peer, FEATURE_SUBSCRIPTION_LAGGED)),
   };

@@ -29,6 +29,8 @@ import { withRests } from "./with_rests.ts";
  */
 const STREAMS = "replicated_streams";
 const CACHES = "replicated_caches";
+/** What a new cluster enables by itself. Not `publisher_principal`: every record pays for it. */
+const FROM_THE_START = [STREAMS, CACHES, "atomic_commit", "head_trim", "record_headers"];
 /** Assignments of one command. */
 const WRITES_AT_ONCE = 500;
 
@@ -170,7 +172,7 @@ export class ShardPlacement {
     const { store } = this.#options;
     const { generations, streams, caches, features } = store.state;
     if (generations.size > 0 || streams.size + caches.size === 0) return;
-    for (const feature of [STREAMS, CACHES]) {
+    for (const feature of FROM_THE_START) {
       const isMissing = !features.has(feature) && supportedFeatures(store.state).includes(feature);
       if (isMissing) await store.write({ op: "finalize_fleet_feature", feature });
     }

@@ -12,6 +12,7 @@ export const BROKER_ACTIONS = [
   "cache.manage",
   "stream.publish",
   "stream.subscribe",
+  "stream.trim",
   "cache.read",
   "cache.write",
   "group.consume",

@@ -12,9 +12,14 @@ export const TAG_BYTES = 20;
 /** Largest payload: 64 MiB. */
 export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
 
-const LENGTH_MASK = 0x0FFF_FFFF;
+const KIND_MASK = 0xF000_0000;
+/** Bit of the length field: the payload has an extension in front, and that its u32 length. */
+const EXTENDED = 0x0800_0000;
+const LENGTH_MASK = 0x07FF_FFFF;
+/** Oldest segment version that may hold extensions and trims. */
+export const EXTENDED_VERSION = 7;
 
-/** What a record is; the value is its bit of the length field. */
+/** What a record is; the value is its bits of the length field. */
 export const RecordKind = {
   plain: 0,
   /** Opens a producer batch and carries its tag. */
@@ -25,6 +30,8 @@ export const RecordKind = {
   generationStart: 0x2000_0000,
   /** An event and state changes, all or nothing. */
   commit: 0x1000_0000,
+  /** Hides the records below an offset from readers, who do not see it either. */
+  trim: 0x3000_0000,
 } as const;
 
 /** One of `RecordKind`. */
@@ -46,6 +53,8 @@ export interface NewRecord {
   /** Plain when absent; `tag` makes it `batchStart`. */
   readonly kind?: RecordKind;
   readonly tag?: BatchTag;
+  /** Its key, headers and publisher (`encodeExtensions`); not empty. */
+  readonly extension?: Uint8Array;
   /** Of a copy: when the original was appended, microseconds since 1970. Now when absent. */
   readonly timestampMicros?: number;
 }
@@ -58,6 +67,8 @@ export interface LogRecord {
   readonly kind: RecordKind;
   readonly tag: BatchTag | null;
   readonly payload: Uint8Array;
+  /** Its key, headers and publisher (`decodeExtension`), a view too; absent: it has none. */
+  readonly extension?: Uint8Array;
 }
 
 /** The kind that a new record has. */
@@ -74,15 +85,30 @@ export function versionFor(kind: RecordKind): number {
       return 4;
     case RecordKind.commit:
       return 5;
-    default:
+    case RecordKind.trim:
+      return EXTENDED_VERSION;
+    case RecordKind.batchStart:
+    case RecordKind.batchContinuation:
       return 3;
+    default:
+      return Infinity;
   }
+}
+
+/** Whether readers of a stream see something of a record of this kind. */
+export function holdsEvent(kind: RecordKind): boolean {
+  return kind !== RecordKind.generationStart && kind !== RecordKind.trim;
+}
+
+/** Bytes that the length field of a record counts: its payload, and its extension in front. */
+export function contentBytes({ payload, extension }: NewRecord): number {
+  return payload.length + (extension === undefined ? 0 : BODY_PREFIX_BYTES + extension.length);
 }
 
 /** Bytes that a record takes in a segment. */
 export function recordSize(record: NewRecord): number {
   const tag = record.tag === undefined ? 0 : TAG_BYTES;
-  return RECORD_HEADER_BYTES + tag + record.payload.length;
+  return RECORD_HEADER_BYTES + tag + contentBytes(record);
 }
 
 /**
@@ -97,13 +123,19 @@ export function encodeRecord(
   offset: number,
   timestampMicros: number,
 ): number {
-  const { payload, tag } = record;
-  const word = (payload.length | kindOf(record)) >>> 0;
+  const { payload, tag, extension } = record;
+  const extended = extension === undefined ? 0 : EXTENDED;
+  const word = (contentBytes(record) | kindOf(record) | extended) >>> 0;
   const headerSum = encodeRecordHeader(bytes, view, at, word, offset, timestampMicros);
   let end = at + RECORD_HEADER_BYTES;
   if (tag !== undefined) {
     writeTag(view, end, tag);
     end += TAG_BYTES;
+  }
+  if (extension !== undefined) {
+    view.setUint32(end, extension.length);
+    bytes.set(extension, end + BODY_PREFIX_BYTES);
+    end += BODY_PREFIX_BYTES + extension.length;
   }
   bytes.set(payload, end);
   const next = end + payload.length;
@@ -121,6 +153,21 @@ export function writeTag(view: DataView, at: number, tag: BatchTag): void {
 /** Bytes in front of every record of a body: its length, big-endian. */
 export const BODY_PREFIX_BYTES = 4;
 
+/** The body of these parts, in a buffer of its own. */
+export function bodyOf(parts: readonly Uint8Array[]): Uint8Array {
+  let bytes = BODY_PREFIX_BYTES * parts.length;
+  for (const part of parts) bytes += part.length;
+  const body = new Uint8Array(bytes);
+  const view = new DataView(body.buffer);
+  let at = 0;
+  for (const part of parts) {
+    view.setUint32(at, part.length);
+    body.set(part, at + BODY_PREFIX_BYTES);
+    at += BODY_PREFIX_BYTES + part.length;
+  }
+  return body;
+}
+
 /** Bytes that the `count` plain records of a body of `bodyBytes` take in a segment. */
 export function bodySize(bodyBytes: number, count: number): number {
   return bodyBytes + (RECORD_HEADER_BYTES - BODY_PREFIX_BYTES) * count;
@@ -131,7 +178,7 @@ export const BODY_HEADROOM_BYTES: number = RECORD_HEADER_BYTES - BODY_PREFIX_BYT
 
 /**
  * Turns `count` records, which begin at `from` and have been verified, into a body in their place:
- * headers and tags go, lengths come, and the first payload stays where it is unless it has a tag.
+ * headers, tags and extensions go, lengths come, and a first payload without either stays put.
  * The body begins `BODY_HEADROOM_BYTES` behind `from`. Returns where it ends; `view` covers the
  * same bytes.
  */
@@ -144,9 +191,14 @@ export function extractBody(
   let to = from + BODY_HEADROOM_BYTES;
   for (let left = count; left > 0; left--) {
     const word = view.getUint32(from);
-    const length = word & LENGTH_MASK;
-    const kind = (word & ~LENGTH_MASK) >>> 0;
+    let length = word & LENGTH_MASK;
+    const kind = (word & KIND_MASK) >>> 0;
     from += RECORD_HEADER_BYTES + (kind === RecordKind.batchStart ? TAG_BYTES : 0);
+    if ((word & EXTENDED) !== 0) {
+      const extension = BODY_PREFIX_BYTES + view.getUint32(from);
+      from += extension;
+      length -= extension;
+    }
     view.setUint32(to, length);
     to += BODY_PREFIX_BYTES;
     if (to !== from) bytes.copyWithin(to, from, from + length);
@@ -188,7 +240,7 @@ export function sealRecord(
 /** Size of the record at `at` by a length that nothing has verified: a hint and no more. */
 export function claimedSize(view: DataView, at: number): number {
   const word = view.getUint32(at);
-  const tag = (word & ~LENGTH_MASK) >>> 0 === RecordKind.batchStart ? TAG_BYTES : 0;
+  const tag = (word & KIND_MASK) >>> 0 === RecordKind.batchStart ? TAG_BYTES : 0;
   return RECORD_HEADER_BYTES + tag + (word & LENGTH_MASK);
 }
 
@@ -198,7 +250,9 @@ export class RecordCursor {
   kind: RecordKind = RecordKind.plain;
   offset = 0;
   timestampMicros = 0;
+  /** Its extension included. */
   payloadBytes = 0;
+  isExtended = false;
   /** Whole size in the segment. */
   size = 0;
 
@@ -209,12 +263,14 @@ export class RecordCursor {
   readHeader(bytes: Uint8Array, view: DataView, at: number, version: number): FormatKind | null {
     if (view.getUint32(at + 20) !== crc32(bytes, at, at + 20)) return "RecordHeaderChecksum";
     const word = view.getUint32(at);
-    const kind = (word & ~LENGTH_MASK) >>> 0;
-    this.payloadBytes = word & LENGTH_MASK;
+    const kind = (word & KIND_MASK) >>> 0;
+    // In older segments that bit belongs to a length, which is too large then.
+    this.isExtended = version >= EXTENDED_VERSION && (word & EXTENDED) !== 0;
+    this.payloadBytes = word & (this.isExtended ? LENGTH_MASK : ~KIND_MASK);
     this.kind = kind as RecordKind;
     this.size = RECORD_HEADER_BYTES + this.payloadBytes +
       (kind === RecordKind.batchStart ? TAG_BYTES : 0);
-    if ((kind & (kind - 1)) !== 0 || versionFor(this.kind) > version) return "RecordFlags";
+    if (versionFor(this.kind) > version) return "RecordFlags";
     if (this.payloadBytes > MAX_PAYLOAD_BYTES) return "RecordTooLarge";
     this.offset = getU64(view, at + 4);
     this.timestampMicros = Math.max(0, getU64(view, at + 12));
@@ -223,12 +279,22 @@ export class RecordCursor {
 
   /**
    * Whether the whole record at `at`, whose header was read last and verified, has the checksum it
-   * claims.
+   * claims, and room for its extension.
    */
   verifies(bytes: Uint8Array, view: DataView, at: number): boolean {
     const head = crc32(bytes, at + 20, at + 24, view.getUint32(at + 20));
     const sum = crc32(bytes, at + RECORD_HEADER_BYTES, at + this.size, head);
-    return sum === view.getUint32(at + 24);
+    if (sum !== view.getUint32(at + 24)) return false;
+    if (!this.isExtended) return true;
+    const room = this.payloadBytes - BODY_PREFIX_BYTES;
+    return room > 0 && view.getUint32(at + this.size - this.payloadBytes) <= room;
+  }
+
+  /** A view of the extension of the verified record at `at`; `null`: it has none. */
+  extension(bytes: Uint8Array, view: DataView, at: number): Uint8Array | null {
+    if (!this.isExtended) return null;
+    const start = at + this.size - this.payloadBytes + BODY_PREFIX_BYTES;
+    return bytes.subarray(start, start + view.getUint32(start - BODY_PREFIX_BYTES));
   }
 
   /** The tag of the record at `at`, whose header was read last; `null` unless it opens a batch. */
@@ -245,12 +311,16 @@ export class RecordCursor {
   /** The record at `at`, whose header was read last; its payload is a view of `bytes`. */
   record(bytes: Uint8Array, view: DataView, at: number): LogRecord {
     const end = at + this.size;
-    return {
+    const record = {
       offset: this.offset,
       timestampMicros: this.timestampMicros,
       kind: this.kind,
       tag: this.tag(view, at),
       payload: bytes.subarray(end - this.payloadBytes, end),
     };
+    const extension = this.extension(bytes, view, at);
+    if (extension === null) return record;
+    const payload = record.payload.subarray(BODY_PREFIX_BYTES + extension.length);
+    return { ...record, payload, extension };
   }
 }

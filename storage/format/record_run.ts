@@ -4,8 +4,10 @@
 
 import {
   BODY_PREFIX_BYTES,
+  bodyOf,
   bodySize,
   encodeRecordHeader,
+  EXTENDED_VERSION,
   RECORD_HEADER_BYTES,
   RecordKind,
   sealRecord,
@@ -28,19 +30,13 @@ export class RecordRun implements Iterable<NewRecord> {
     readonly kinds: readonly RecordKind[] | null = null,
     /** Of those that open a producer's batch, in their order. */
     readonly tags: readonly BatchTag[] = [],
+    /** Each one's extension, or `null`; `null`: none has one. */
+    readonly extensions: readonly (Uint8Array | null)[] | null = null,
   ) {}
 
   /** The run of these records. */
   static of(records: readonly NewRecord[]): RecordRun {
-    const bytes = records.reduce((sum, { payload }) => sum + payload.length, 0);
-    const body = new Uint8Array(bytes + BODY_PREFIX_BYTES * records.length);
-    const view = new DataView(body.buffer);
-    let at = 0;
-    for (const { payload } of records) {
-      view.setUint32(at, payload.length);
-      body.set(payload, at + BODY_PREFIX_BYTES);
-      at += BODY_PREFIX_BYTES + payload.length;
-    }
+    const body = bodyOf(records.map(({ payload }) => payload));
     const isTimed = records.some(({ timestampMicros }) => timestampMicros !== undefined);
     const kinds = records.map(({ kind, tag }) =>
       tag === undefined ? kind ?? RecordKind.plain : RecordKind.batchStart
@@ -51,6 +47,7 @@ export class RecordRun implements Iterable<NewRecord> {
       isTimed ? Float64Array.from(records, ({ timestampMicros }) => timestampMicros ?? 0) : null,
       kinds.some((kind) => kind !== RecordKind.plain) ? kinds : null,
       records.flatMap(({ tag }) => tag ?? []),
+      unlessNone(records.map(({ extension }) => extension ?? null)),
     );
   }
 
@@ -71,16 +68,27 @@ export class RecordRun implements Iterable<NewRecord> {
       Float64Array.from(runs.flatMap(({ times }) => [...times ?? []])),
       runs.every(({ kinds }) => kinds === null) ? null : runs.flatMap(kindsOf),
       runs.flatMap(({ tags }) => tags),
+      unlessNone(runs.flatMap(({ extensions, length }) => extensions ?? Array(length).fill(null))),
     );
   }
 
   /** Bytes that they take in a segment. */
   get size(): number {
-    return bodySize(this.body.length, this.length) + TAG_BYTES * this.tags.length;
+    return bodySize(this.body.length, this.length) + TAG_BYTES * this.tags.length +
+      this.extensionBytes;
+  }
+
+  /** Those of them that extensions take. */
+  get extensionBytes(): number {
+    let bytes = 0;
+    if (this.extensions === null) return bytes;
+    for (const each of this.extensions) if (each !== null) bytes += BODY_PREFIX_BYTES + each.length;
+    return bytes;
   }
 
   /** Oldest segment version that may hold them. */
   get version(): number {
+    if (this.extensions !== null) return EXTENDED_VERSION;
     if (this.kinds === null) return versionFor(RecordKind.plain);
     return Math.max(...new Set(this.kinds).values().map(versionFor));
   }
@@ -95,10 +103,12 @@ export class RecordRun implements Iterable<NewRecord> {
       const start = at + BODY_PREFIX_BYTES;
       at = start + view.getUint32(at);
       const kind = kinds?.[index] ?? RecordKind.plain;
+      const extension = this.extensions?.[index] ?? null;
       yield {
         payload: body.subarray(start, at),
         ...(kind === RecordKind.batchStart ? { tag: tags[opened++]! } : { kind }),
         ...(times === null ? {} : { timestampMicros: times[index]! }),
+        ...(extension === null ? {} : { extension }),
       };
     }
   }
@@ -117,6 +127,7 @@ export class RecordRun implements Iterable<NewRecord> {
       times?.subarray(count) ?? null,
       kinds?.slice(count) ?? null,
       tags.slice(opened ?? 0),
+      unlessNone(this.extensions?.slice(count) ?? []),
     );
   }
 
@@ -124,7 +135,7 @@ export class RecordRun implements Iterable<NewRecord> {
    * Writes them at the begin of `bytes`, where they must fit, as records of a segment from offset
    * `first` on; `view` covers the same bytes. Who has no time gets `nowMicros`. Answers the last
    * one's. No object is made for a record: the body is put at the end of the room and pulled apart
-   * from the front, each payload moved once.
+   * from the front, each payload moved once. Only for a run without extensions.
    */
   encode(bytes: Uint8Array, view: DataView, first: number, nowMicros: number): number {
     const { body, times, kinds, tags } = this;
@@ -152,4 +163,8 @@ export class RecordRun implements Iterable<NewRecord> {
     }
     return time;
   }
+}
+
+function unlessNone(extensions: (Uint8Array | null)[]): (Uint8Array | null)[] | null {
+  return extensions.some((extension) => extension !== null) ? extensions : null;
 }

@@ -12,13 +12,15 @@ const MAGIC = 0x464C_5347;
 /** Versions that are read (§3.4). */
 const OLDEST_VERSION = 2;
 /** The newest that is read; every kind of record may be in it. */
-export const NEWEST_VERSION = 5;
+export const NEWEST_VERSION = 7;
+/** Another implementation's, whose layout is not known. */
+const FOREIGN_VERSION = 6;
 /** Version of a new segment that holds nothing but plain and producer records. */
 export const BASE_VERSION = 3;
 
 /** What a segment header says. */
 export interface SegmentHeader {
-  /** 2 to 5; which kinds of record may follow. */
+  /** 2 to 5, or 7; which kinds of record may follow. */
   readonly version: number;
   /** Offset of the segment's first record. */
   readonly base: number;
@@ -44,7 +46,9 @@ export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | FormatKi
   const view = new DataView(bytes.buffer, bytes.byteOffset, SEGMENT_HEADER_BYTES);
   if (view.getUint32(0) !== MAGIC) return "SegmentMagic";
   const version = view.getUint16(4);
-  if (version < OLDEST_VERSION || version > NEWEST_VERSION) return "SegmentVersion";
+  if (version < OLDEST_VERSION || version > NEWEST_VERSION || version === FOREIGN_VERSION) {
+    return "SegmentVersion";
+  }
   if (view.getUint16(6) !== 0) return "SegmentFlags";
   if (view.getUint32(24) !== crc32(bytes, 0, 24)) return "SegmentHeaderChecksum";
   const base = getU64(view, 8);

@@ -15,6 +15,7 @@ const KIND_NAMES: Readonly<Record<RecordKind, string>> = {
   [RecordKind.batchContinuation]: "batch-continuation",
   [RecordKind.generationStart]: "generation-start",
   [RecordKind.commit]: "commit",
+  [RecordKind.trim]: "trim",
 };
 
 /** Offset, time, kind, size and payload, which is text where it is printable, else hex. */
@@ -29,7 +30,8 @@ export function recordLine(record: LogRecord): string {
 }
 
 /** The whole record as a JSON object; producer and sequence are strings, as they have 64 bits. */
-export function recordJson({ offset, timestampMicros, kind, tag, payload }: LogRecord): string {
+export function recordJson(record: LogRecord): string {
+  const { offset, timestampMicros, kind, tag, payload, extension } = record;
   const text = decode(payload);
   const readable = text !== null && !/\p{C}/u.test(text.replace(/[\t\r\n]/g, ""));
   return JSON.stringify({
@@ -42,6 +44,7 @@ export function recordJson({ offset, timestampMicros, kind, tag, payload }: LogR
       sequence: String(tag.sequence),
       batchLength: tag.length,
     }),
+    ...(extension === undefined ? {} : { extensionHex: extension.toHex() }),
     bytes: payload.length,
     ...(readable ? { text } : { hex: payload.toHex() }),
   });

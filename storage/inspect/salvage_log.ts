@@ -3,11 +3,8 @@
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { encodeRecord, RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
-import {
-  encodeSegmentHeader,
-  NEWEST_VERSION,
-  SEGMENT_HEADER_BYTES,
-} from "../format/segment_header.ts";
+import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
+import { LANDMARKS_FILE } from "../log/landmark_state.ts";
 import { MARK_FILE } from "../log/mark_file.ts";
 import { PRODUCERS_FILE } from "../log/producer_state.ts";
 import { writeAll } from "../log/segment.ts";
@@ -32,7 +29,7 @@ export async function salvageLog(
 async function replace(
   disk: Disk,
   directory: string,
-  { segment, base, parts }: SavedSegment,
+  { segment, base, version, parts }: SavedSegment,
   nowMicros: number,
 ): Promise<void> {
   const path = `${directory}/${segmentFileName(segment)}`;
@@ -41,7 +38,7 @@ async function replace(
   if (base !== null) {
     const [from, to] = [disk.open(path, "read"), disk.open(written, "create")];
     try {
-      const header = { version: NEWEST_VERSION, base, createdAtMicros: nowMicros };
+      const header = { version, base, createdAtMicros: nowMicros };
       writeAll(to, encodeSegmentHeader(header), SEGMENT_HEADER_BYTES, 0);
       let position = SEGMENT_HEADER_BYTES;
       for (const part of parts) position = await append(from, to, part, position, nowMicros);
@@ -52,7 +49,7 @@ async function replace(
     }
   }
   // What they say is of the records as they were.
-  for (const name of [indexFileName(segment), MARK_FILE, PRODUCERS_FILE]) {
+  for (const name of [indexFileName(segment), MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);
   }
   await disk.syncDirectory(directory);

@@ -3,7 +3,7 @@
 
 import type { DiskFile } from "../disk/disk.ts";
 import { getU64 } from "../format/integers.ts";
-import { RECORD_HEADER_BYTES, RecordCursor } from "../format/record.ts";
+import { RECORD_HEADER_BYTES, RecordCursor, RecordKind, versionFor } from "../format/record.ts";
 import { NEWEST_VERSION, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import type { DirectoryView } from "../recovery/directory_view.ts";
 import { FileWindow } from "../recovery/file_window.ts";
@@ -32,6 +32,8 @@ export type SavedPart =
 export interface SavedSegment {
   readonly segment: number;
   readonly base: number | null;
+  /** No newer than its records need, so that the release that wrote them reads it. */
+  readonly version: number;
   readonly parts: readonly SavedPart[];
 }
 
@@ -54,7 +56,7 @@ export async function planSalvage(
   for (const segment of view.ids) {
     const saved = new SegmentSalvage(view.file(segment), view.length(segment), segment);
     await saved.run(expected);
-    const { parts, next } = saved;
+    const { parts, next, version } = saved;
     // Nobody knows where a log began whose first segment says nothing.
     if (isOpen && expected === null) lost.push({ from: 0, until: saved.base });
     // Without records only the last segment has something to say: where the log ends.
@@ -64,7 +66,7 @@ export async function planSalvage(
       ...parts.flatMap(({ kind, from, until }) => kind === "lost" ? [{ from, until }] : []),
     );
     if (isEmpty || damaged.has(segment) || parts.some(({ kind }) => kind === "lost")) {
-      segments.push({ segment, base, parts });
+      segments.push({ segment, base, version, parts });
     }
     // What its end has lost shows where the next one begins.
     isOpen = saved.isCutShort;
@@ -80,6 +82,8 @@ class SegmentSalvage {
   next: number | null = null;
   /** Nothing verifies from some byte on. */
   isCutShort = false;
+  /** Lost offsets are filled with generation starts. */
+  version = versionFor(RecordKind.generationStart);
   readonly parts: SavedPart[] = [];
 
   constructor(
@@ -107,6 +111,7 @@ class SegmentSalvage {
     for (;;) {
       const from = walk.position;
       for (let more = walk.advance(); more instanceof Promise ? await more : more;) {
+        this.version = Math.max(this.version, walk.version);
         more = walk.advance();
       }
       if (walk.position > from) this.parts.push({ kind: "bytes", from, until: walk.position });

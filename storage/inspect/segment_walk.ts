@@ -3,7 +3,7 @@
 // kind.
 
 import type { DiskFile } from "../disk/disk.ts";
-import { RecordCursor } from "../format/record.ts";
+import { EXTENDED_VERSION, RecordCursor, versionFor } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 import { NEWEST_VERSION, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import { FileWindow } from "../recovery/file_window.ts";
@@ -90,6 +90,11 @@ export class SegmentWalk {
     return read instanceof Promise
       ? read.then((failure) => this.#settle(failure))
       : this.#settle(read);
+  }
+
+  /** Oldest segment version that may hold the record that `advance` just passed. */
+  get version(): number {
+    return this.#cursor.isExtended ? EXTENDED_VERSION : versionFor(this.#cursor.kind);
   }
 
   /** The record that `advance` just passed. */

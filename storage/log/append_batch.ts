@@ -4,7 +4,9 @@
 
 import {
   BODY_PREFIX_BYTES,
+  contentBytes,
   encodeRecord,
+  EXTENDED_VERSION,
   kindOf,
   MAX_PAYLOAD_BYTES,
   RECORD_HEADER_BYTES,
@@ -16,15 +18,18 @@ import {
 import type { NewRecord } from "../format/record.ts";
 import { RecordRun } from "../format/record_run.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
-import type { ProducerTable } from "../producers/producer_table.ts";
 import { StorageError } from "../storage_error.ts";
 import type { EncodeSpace } from "./encode_buffer.ts";
+import type { LogState } from "./log_state.ts";
 
 /** Records to be appended; a run comes from another log. */
 export type NewRecords = readonly NewRecord[] | RecordRun;
 
 /** Appends that need an older segment than this carry no producer marks. */
 const MARKS_VERSION = versionFor(RecordKind.batchStart);
+
+/** What is derived from records as they are appended. */
+type Observers = Pick<LogState, "producers" | "landmarks">;
 
 /** The records of one append. */
 export interface AppendBatch {
@@ -38,20 +43,26 @@ export interface AppendBatch {
   encode(space: EncodeSpace, first: number, nowMicros: number): number;
   /** Tells the index of the active segment where they are: from `position` on. */
   addTo(index: SparseIndex, first: number, position: number): void;
-  /** Tells `producers` of those that carry marks. */
-  observeBy(producers: ProducerTable, first: number): void;
+  /** Tells of those that are not plain. */
+  observeBy(observers: Observers, first: number): void;
 }
 
 /** Checks `records`; `label` names their log. Errors: `too_large`, `invalid_range`. */
 export function batchOfRecords(records: NewRecords, label: string): AppendBatch {
   if (records instanceof RecordRun) {
     checkBody(records.body, records.length, label);
-    return new RunBatch(records);
+    return records.extensions === null
+      ? new RunBatch(records)
+      : batchOfRecords([...records], label);
   }
   let size = 0;
   let version = 0;
   for (const record of records) {
-    checkLength(record.payload.length, label);
+    checkLength(contentBytes(record), label);
+    if (record.extension?.length === 0) {
+      throw new StorageError("invalid_range", `${label}: an extension of no bytes`);
+    }
+    if (record.extension !== undefined) version = EXTENDED_VERSION;
     size += recordSize(record);
     version = Math.max(version, versionFor(kindOf(record)));
   }
@@ -125,9 +136,8 @@ class RecordsBatch implements AppendBatch {
     }
   }
 
-  observeBy(producers: ProducerTable, first: number): void {
-    if (this.version < MARKS_VERSION) return;
-    this.records.forEach((record, at) => producers.observe(first + at, record));
+  observeBy(observers: Observers, first: number): void {
+    if (this.version >= MARKS_VERSION) observe(observers, this.records, first);
   }
 }
 
@@ -162,9 +172,18 @@ class RunBatch implements AppendBatch {
     }
   }
 
-  observeBy(producers: ProducerTable, first: number): void {
-    if (this.version < MARKS_VERSION) return;
-    let offset = first;
-    for (const record of this.run) producers.observe(offset++, record);
+  observeBy(observers: Observers, first: number): void {
+    if (this.version >= MARKS_VERSION) observe(observers, this.run, first);
+  }
+}
+
+function observe(
+  { producers, landmarks }: Observers,
+  records: Iterable<NewRecord>,
+  offset: number,
+): void {
+  for (const record of records) {
+    producers?.observe(offset, record);
+    landmarks.observe(offset++, record);
   }
 }

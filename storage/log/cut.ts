@@ -8,6 +8,7 @@ import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
+import { openLandmarks, removeLandmarksAfter } from "./landmark_state.ts";
 import type { LogState } from "./log_state.ts";
 import { openProducers, removeProducersAfter } from "./producer_state.ts";
 import { newActive } from "./roll.ts";
@@ -57,11 +58,13 @@ async function cutting(
     state.cuts++;
     try {
       await removeProducersAfter(state, cut);
+      await removeLandmarksAfter(state, cut);
       const firstMark = await work();
       const { active } = state;
       await state.mark.moveBack({ segment: active.id, syncedBytes: active.bytes });
       state.commits.move(active.next);
       if (state.producers !== null) await openProducers(state, firstMark);
+      await openLandmarks(state, firstMark);
     } catch (error) {
       throw state.poison("cutting the log failed", error);
     } finally {

@@ -3,9 +3,13 @@
 // come in, each is read no more once it is in a body, and no body spans a gap in what is seen.
 
 import { decodeCommitEvent } from "../format/commit_body.ts";
+import { decodeExtension } from "../format/extension.ts";
 import {
   BODY_HEADROOM_BYTES,
+  BODY_PREFIX_BYTES,
+  bodyOf,
   extractBody,
+  holdsEvent,
   RECORD_HEADER_BYTES,
   RecordKind,
 } from "../format/record.ts";
@@ -39,9 +43,14 @@ export interface LogBody {
    * that many bytes. Nobody else writes there; the buffer it lies in holds all bodies of its page.
    */
   readonly storage: Uint8Array;
+  /** Who published them all; absent: that was not recorded. */
+  readonly publisher?: string;
+  /** Key and headers of each, laid out as the records are; absent: none has any. */
+  readonly blocks?: Uint8Array;
 }
 
 const NOTHING = new Uint8Array(0);
+const NO_EXTENSION = { publisher: null, block: NOTHING };
 
 /** Gathers records into bodies. */
 export class BodyCollector {
@@ -54,19 +63,24 @@ export class BodyCollector {
   #count = 0;
   #payloadBytes = 0;
   #timestampMicros = 0;
+  #publisher: string | null = null;
+  /** Of the records that have one, by their place in the run: views that making the body spoils. */
+  #blocks: Uint8Array[] = [];
 
   constructor(private readonly shape: BodyShape) {}
 
   /** Takes in the record that `cursor` describes, whole at `position` in `window`. */
   take(cursor: RecordCursor, window: FileWindow, position: number): void {
-    const { kind, payloadBytes, offset } = cursor;
-    if (kind === RecordKind.generationStart) return this.finish();
+    const { kind, offset } = cursor;
+    if (!holdsEvent(kind)) return this.finish();
     const at = position - window.start;
-    if (kind === RecordKind.commit) {
-      this.finish();
-      this.#add(offset, eventOf(cursor, window, at));
-      return;
-    }
+    const stored = cursor.extension(window.bytes, window.view, at);
+    const { publisher, block } = stored === null ? NO_EXTENSION : decodeExtension(stored);
+    if (kind === RecordKind.commit || publisher !== this.#publisher) this.finish();
+    this.#publisher = publisher;
+    if (kind === RecordKind.commit) return this.#add(offset, eventOf(cursor, window, at));
+    let { payloadBytes } = cursor;
+    if (stored !== null) payloadBytes -= BODY_PREFIX_BYTES + stored.length;
     const { maxRecords, maxBytes } = this.shape;
     if (
       this.#bytes !== window.bytes || this.#count >= maxRecords ||
@@ -78,6 +92,7 @@ export class BodyCollector {
       this.#start = at;
       this.#first = offset;
     }
+    if (block.length > 0) this.#blocks[this.#count] = block;
     this.#count++;
     this.#payloadBytes += payloadBytes;
   }
@@ -96,13 +111,15 @@ export class BodyCollector {
     const count = this.#count;
     if (count === 0) return;
     const bytes = this.#bytes;
+    const blocks = this.#takeBlocks();
     const end = extractBody(bytes, this.#view, this.#start, count);
-    this.bodies.push({
+    this.#push({
       first: this.#first,
       count,
       payloadBytes: this.#payloadBytes,
       timestampMicros: this.#timestampMicros,
       storage: bytes.subarray(this.#start, end),
+      ...blocks,
     });
     this.#count = 0;
     this.#payloadBytes = 0;
@@ -115,7 +132,19 @@ export class BodyCollector {
     storage.set(payload, RECORD_HEADER_BYTES);
     const timestampMicros = this.#timestampMicros;
     const payloadBytes = payload.length;
-    this.bodies.push({ first, count: 1, payloadBytes, timestampMicros, storage });
+    this.#push({ first, count: 1, payloadBytes, timestampMicros, storage });
+  }
+
+  #push(body: LogBody): void {
+    const publisher = this.#publisher;
+    this.bodies.push(publisher === null ? body : { ...body, publisher });
+  }
+
+  #takeBlocks(): Pick<LogBody, "blocks"> | null {
+    const some = this.#blocks;
+    if (some.length === 0) return null;
+    this.#blocks = [];
+    return { blocks: bodyOf(Array.from({ length: this.#count }, (_, at) => some[at] ?? NOTHING)) };
   }
 }
 
@@ -126,6 +155,8 @@ export class RunCollector {
   readonly #times: number[] = [];
   readonly #kinds: RecordKind[] = [];
   readonly #tags: BatchTag[] = [];
+  /** Copies, of the records that have one, by their place in the run. */
+  readonly #extensions: Uint8Array[] = [];
 
   /** Takes in the record that `cursor` describes, whole at `position` in `window`. */
   take(cursor: RecordCursor, window: FileWindow, position: number): void {
@@ -134,6 +165,8 @@ export class RunCollector {
       this.#window = window;
       this.#start = at;
     }
+    const extension = cursor.extension(window.bytes, window.view, at);
+    if (extension !== null) this.#extensions[this.#times.length] = extension.slice();
     this.#times.push(cursor.timestampMicros);
     this.#kinds.push(cursor.kind);
     const tag = cursor.tag(window.view, at);
@@ -149,7 +182,9 @@ export class RunCollector {
     const body = bytes.subarray(this.#start + BODY_HEADROOM_BYTES, end);
     const isPlain = this.#kinds.every((kind) => kind === RecordKind.plain);
     const times = Float64Array.from(this.#times);
-    return new RecordRun(count, body, times, isPlain ? null : this.#kinds, this.#tags);
+    const some = this.#extensions;
+    const extensions = some.length === 0 ? null : this.#times.map((_, at) => some[at] ?? null);
+    return new RecordRun(count, body, times, isPlain ? null : this.#kinds, this.#tags, extensions);
   }
 }
 

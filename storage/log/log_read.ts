@@ -77,6 +77,20 @@ export function readLog(state: LogState, start: number, limits: ReadLimits): Pro
   });
 }
 
+/** Shows `observer` every record from `from` to before `until`. */
+export async function observeLog(
+  state: LogState,
+  observer: { observe(offset: number, record: LogRecord): void },
+  from: number,
+  until: number,
+): Promise<void> {
+  for (let next = from; next < until;) {
+    const page = await readLog(state, next, { until });
+    for (const record of page.records) observer.observe(record.offset, record);
+    next = page.next;
+  }
+}
+
 /**
  * Reads what readers of a stream see: payloads, of a commit its event, of a generation start
  * nothing. Otherwise as `readLog`, but a page also ends where going on would cost another read.
@@ -113,7 +127,7 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
       });
       const run = collector.finish();
       runs.push(run);
-      bytes -= run.body.length;
+      bytes -= run.body.length + run.extensionBytes;
       const goesOn = next === end && next < Math.min(limits.until ?? Infinity, state.readable);
       if (!goesOn || bytes <= 0) return { records: RecordRun.join(runs), next };
     }

@@ -4,6 +4,7 @@
 import { StorageError, TrimmedError } from "../storage_error.ts";
 import type { Generations } from "./generations.ts";
 import { GroupCommit } from "./group_commit.ts";
+import { Landmarks } from "./landmarks.ts";
 import type { MarkFile } from "./mark_file.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
@@ -30,6 +31,8 @@ export class LogState {
   readonly commits: GroupCommit;
   /** What the records say of idempotent producers; `null`: nobody asked to know. */
   producers: ProducerTable | null = null;
+  /** The newest trim and commit among the records. */
+  landmarks: Landmarks = new Landmarks();
   /** Who wrote the records and what this replica has promised; set when the log is opened. */
   generations!: Generations;
 

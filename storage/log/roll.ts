@@ -3,6 +3,7 @@
 // that cannot be made (disk full) only refuses the append, and the next append tries again.
 
 import { StorageError } from "../storage_error.ts";
+import { saveLandmarks } from "./landmark_state.ts";
 import type { LogState } from "./log_state.ts";
 import { saveProducers } from "./producer_state.ts";
 import { createSegment, writeFileSynced } from "./segment.ts";
@@ -40,6 +41,7 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
     state.mark.advance({ segment: active.id, syncedBytes: SEGMENT_HEADER_BYTES });
     counters.segmentRolls++;
     await saveProducers(state);
+    await saveLandmarks(state);
   });
 }
 

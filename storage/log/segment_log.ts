@@ -3,23 +3,21 @@
 // resolves only when the mode's promise is kept; an operation that failed either changed nothing or
 // says, by poisoning the log, that its outcome is known only after the next open.
 
-import { checkLogSettings } from "./settings.ts";
 import type { LogEnvironment } from "./settings.ts";
-import { applyPlan, planOf } from "../recovery/recover.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
 import { OffsetMismatchError, StorageError } from "../storage_error.ts";
 import { batchOfBody, batchOfRecords } from "./append_batch.ts";
 import type { AppendBatch, NewRecords } from "./append_batch.ts";
 import { beginGeneration } from "./begin_generation.ts";
 import { resetLog, truncateLog } from "./cut.ts";
-import { Generations, readPromises } from "./generations.ts";
+import type { Generations } from "./generations.ts";
+import type { Landmarks } from "./landmarks.ts";
 import type { BodyShape } from "./log_bodies.ts";
 import { readBodies, readLog, readRun } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
-import { LogState } from "./log_state.ts";
-import { MarkFile } from "./mark_file.ts";
+import type { LogState } from "./log_state.ts";
+import { openLog } from "./open_log.ts";
 import { OperationQueue } from "./operation_queue.ts";
-import { openProducers } from "./producer_state.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
 import {
   condemn,
@@ -31,7 +29,7 @@ import {
 } from "./retention.ts";
 import type { RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
-import { createSegment, segmentOf, writeAll } from "./segment.ts";
+import { writeAll } from "./segment.ts";
 
 /** Records that are written and may not be durable yet. */
 export interface StagedAppend {
@@ -75,48 +73,8 @@ export class SegmentLog {
     base = 0,
     producers = false,
   ): Promise<SegmentLog> {
-    const { disk, settings, counters, nowMicros } = environment;
-    checkLogSettings(settings);
-    const plan = await planOf(environment, directory, label);
-    if (plan.newest === null) await disk.makeDirectory(directory);
-    const promises = await readPromises(disk, directory, plan.newest?.next ?? base, label);
-    await applyPlan(disk, directory, plan, counters);
-    const { newest } = plan;
-    const active = newest === null
-      ? await createSegment(disk, {
-        directory,
-        id: 0,
-        version: 3,
-        base,
-        createdAtMicros: nowMicros(),
-        indexSpacingBytes: settings.indexSpacingBytes,
-      })
-      : {
-        ...segmentOf(newest, directory),
-        index: newest.index!,
-        file: disk.open(segmentOf(newest, directory).path, "write"),
-      };
-    let mark: MarkFile | null = null;
-    try {
-      if (!plan.isSettled) {
-        // What a killed process left in the page cache is vouched for only after a sync.
-        await active.file.sync();
-        await disk.syncDirectory(directory);
-      }
-      const synced = { segment: active.id, syncedBytes: active.bytes };
-      mark = await MarkFile.open(disk, directory, synced, plan.isSettled);
-      const sealed = plan.sealed.map((found) => segmentOf(found, directory));
-      const holding = sealed.filter(({ base, next }) => next > base);
-      const state = new LogState(label, directory, environment, mark, holding, active);
-      state.condemned = sealed.filter(({ base, next }) => next === base);
-      state.generations = await Generations.open(state, promises);
-      if (producers) await openProducers(state, newest?.firstMark ?? null);
-      return new SegmentLog(state, { removals: plan.removals, cuts: plan.cuts });
-    } catch (error) {
-      active.file.close();
-      await mark?.close().catch(() => {});
-      throw error;
-    }
+    const { state, plan } = await openLog(environment, directory, label, base, producers);
+    return new SegmentLog(state, { removals: plan.removals, cuts: plan.cuts });
   }
 
   /** What the log is called in errors. */
@@ -152,6 +110,11 @@ export class SegmentLog {
   /** What the records say of idempotent producers; `null` when the log was not opened to know. */
   get producers(): ProducerTable | null {
     return this.#state.producers;
+  }
+
+  /** The newest trim and commit that are written, durable or not. */
+  get landmarks(): Readonly<Pick<Landmarks, "trim" | "commit">> {
+    return this.#state.landmarks;
   }
 
   /** Which leadership generations wrote the records, and what this replica has promised. */
@@ -258,16 +221,20 @@ export class SegmentLog {
   }
 
   /**
-   * Removes what `policy` lets go at `nowMicros`; resolves to the bytes that this freed. An active
-   * segment that is due is sealed, so that its records can go the next time.
+   * Removes what `policy` lets go at `nowMicros`, and what a trim has hidden for good; resolves to
+   * the bytes that this freed. An active segment that is due is sealed, so that it can go later.
    */
   async retain(policy: RetentionPolicy, nowMicros: number): Promise<number> {
     this.#state.check();
     const { sealed, active, environment: { counters, settings } } = this.#state;
     this.segmentBytes = partBytes(policy, settings.segmentBytes);
-    const isDue = isRollDue(active.bytes, this.#sinceMicros, policy, nowMicros);
+    const { landmarks, generations } = this.#state;
+    const hidden = landmarks.hiddenBelow(Math.min(this.durable, generations.floor));
+    const isDue = hidden > active.base ||
+      isRollDue(active.bytes, this.#sinceMicros, policy, nowMicros);
     try {
-      const bytes = await this.#remove(countExpired(sealed, active.bytes, policy, nowMicros));
+      const expired = countExpired(sealed, active.bytes, policy, nowMicros);
+      const bytes = await this.#remove(Math.max(expired, countBelow(this.#state, hidden)));
       counters.retentionBytesReclaimed += bytes;
       if (isDue) await this.roll();
       return bytes;
@@ -373,7 +340,7 @@ export class SegmentLog {
     active.newestTimestampMicros = newest;
     counters.appendedRecords += count;
     counters.appendedBytes += size;
-    if (state.producers !== null) batch.observeBy(state.producers, first);
+    batch.observeBy(state, first);
     this.#changed();
     return { first, next: active.next };
   }
@@ -382,6 +349,7 @@ export class SegmentLog {
     const state = this.#state;
     state.environment.counters.retentionSegmentsDeleted += condemn(state, count);
     state.producers?.forgetBelow(state.base);
+    state.landmarks.forgetBelow(state.base);
     const removal = this.#removal.then(() => removeCondemned(state));
     this.#removal = removal.then(() => {}, () => {});
     return removal;

@@ -11,7 +11,8 @@ import { CorruptionError } from "../storage_error.ts";
 import type { FormatKind } from "../storage_error.ts";
 import { FileWindow } from "./file_window.ts";
 
-const MARKS = RecordKind.batchStart | RecordKind.batchContinuation;
+/** A trim has the bit of a commit too. */
+const MARKS = RecordKind.batchStart | RecordKind.batchContinuation | RecordKind.commit;
 
 /** What may be taken for an unfinished write. */
 export interface TailRepair {
@@ -53,7 +54,7 @@ export interface SegmentScan {
   /** Made from the head only. */
   readonly index: SparseIndex | null;
   readonly torn: TornTail | null;
-  /** Offset of the first record seen that carries a producer mark. */
+  /** Offset of the first record seen that carries a producer mark, or is a commit or a trim. */
   readonly firstMark: number | null;
 }
 

@@ -369,7 +369,7 @@ export class Group {
 
   /** Settles what retention removed from the log, and takes it off the dead letters. */
   async #trim({ tracker, cursor }: State): Promise<void> {
-    const { log: { base }, environment: { counters } } = this.#on;
+    const { shard: { base }, environment: { counters } } = this.#on;
     if (base <= this.#trimmedTo && !tracker.reachesBelow(base)) return;
     this.#trimmedTo = base;
     const letters = [...this.#letters].filter(([offset]) => offset < base);

@@ -3,7 +3,8 @@
 
 import { StorageError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";
-import { eventOf } from "../event_of.ts";
+import { eventOf, originOf } from "../event_of.ts";
+import type { RecordOrigin } from "../event_of.ts";
 import type { StreamShard } from "../stream_shard.ts";
 
 /** Payload bytes that one read brings, or one record. */
@@ -13,14 +14,12 @@ const MAX_PAGES = 4;
 /** A larger page is not kept. */
 const MAX_KEPT_BYTES = 512 * 1024;
 
-/** Consecutive records. */
-export interface RecordPage {
+/** Consecutive records: of one append, or as the log has them. */
+export type RecordPage = (RecordOrigin | { readonly stored: readonly LogRecord[] }) & {
   readonly first: number;
   /** Not to be changed; `null`: the offset holds nothing for a group. */
   readonly payloads: readonly (Uint8Array | null)[];
-  /** When all of them were appended, microseconds since 1970, or each as the log has it. */
-  readonly timestampMicros: number | readonly LogRecord[];
-}
+};
 
 /** Finds records by their offsets. */
 export class RecordPages {
@@ -46,11 +45,10 @@ export class RecordPages {
     return recent === null ? this.#read(offset) : this.#keep(recent);
   }
 
-  /** When the record at `offset`, which readers may see, was appended. @throws {StorageError} */
-  async timeOf(offset: number): Promise<number> {
-    const { first, timestampMicros } = await this.at(offset);
-    if (typeof timestampMicros === "number") return timestampMicros;
-    return timestampMicros[offset - first]!.timestampMicros;
+  /** Where the record at `offset`, which readers may see, came from. @throws {StorageError} */
+  async originOf(offset: number): Promise<RecordOrigin> {
+    const page = await this.at(offset);
+    return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
   }
 
   async #read(first: number): Promise<RecordPage> {
@@ -59,8 +57,11 @@ export class RecordPages {
       throw new StorageError("io", `${this.#log.label}: no record can be read at offset ${first}`);
     }
     const payloads = records.map((record) => eventOf(record, this.#log.label));
-    const page = { first, payloads, timestampMicros: records };
-    const bytes = records.reduce((sum, { payload }) => sum + payload.length, 0);
+    const page = { first, payloads, stored: records };
+    const bytes = records.reduce(
+      (sum, { payload, extension }) => sum + payload.length + (extension?.length ?? 0),
+      0,
+    );
     return bytes > MAX_KEPT_BYTES ? page : this.#keep(page);
   }
 

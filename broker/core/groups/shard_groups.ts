@@ -5,6 +5,7 @@
 
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
+import type { RecordOrigin } from "../event_of.ts";
 import type { StreamShard } from "../stream_shard.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
 import { Group } from "./group.ts";
@@ -90,20 +91,20 @@ export class ShardGroups {
   }
 
   /**
-   * When records that were handed out were appended, microseconds since 1970; `null` where
-   * retention has removed one since. @throws {StorageError}
+   * Where records that were handed out came from; `null` where retention has removed one since.
+   * @throws {StorageError}
    */
-  async timesOf(records: readonly GroupRecord[]): Promise<(number | null)[]> {
-    const times: (number | null)[] = [];
+  async originsOf(records: readonly GroupRecord[]): Promise<(RecordOrigin | null)[]> {
+    const origins: (RecordOrigin | null)[] = [];
     for (const { offset } of records) {
-      times.push(
-        await this.#on.pages.timeOf(offset).catch((error) => {
+      origins.push(
+        await this.#on.pages.originOf(offset).catch((error) => {
           if (error instanceof TrimmedError) return null;
           throw error;
         }),
       );
     }
-    return times;
+    return origins;
   }
 
   /** Answers every waiting poll with nothing. */

@@ -1,6 +1,7 @@
 // Requests of clients that one broker hands on to the shard's leader, and what that one answers
 // (spec/replication.md §11).
 
+import { decodeRecordBlock, WireError } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
 import { MAX_CREDENTIAL_BYTES, MAX_KEY_BYTES } from "./body_reader.ts";
 import type { BodyReader, ShardRef } from "./body_reader.ts";
@@ -10,6 +11,7 @@ import { Kind } from "./kinds.ts";
 import type { ErrorName } from "./kinds.ts";
 import { readPayloads, writePayloads } from "./payloads.ts";
 import type { PayloadRun } from "./payloads.ts";
+import { malformed } from "./protocol_error.ts";
 
 const ACK_MODES = ["none", "on_accept", "on_commit"] as const;
 const CACHE_OPERATIONS = ["put", "get", "delete", "counter_add", "counter_get"] as const;
@@ -21,12 +23,17 @@ export type CacheOperation = typeof CACHE_OPERATIONS[number];
 
 /** Records to append. */
 export interface ForwardPublish {
-  readonly kind: typeof Kind.forwardPublish | typeof Kind.authorizedForwardPublish;
+  readonly kind:
+    | typeof Kind.forwardPublish
+    | typeof Kind.authorizedForwardPublish
+    | typeof Kind.extendedForwardPublish;
   readonly shard: ShardRef;
   readonly ack: AckMode;
   readonly payloads: PayloadRun;
   /** The client's own token; `null` in the legacy kind, and only there. */
   readonly credential: string | null;
+  /** Key and headers of each record, laid out as the payloads; in the extended kind alone. */
+  readonly blocks?: readonly Uint8Array[];
 }
 
 /** Where records are: `last` is the last one itself, and below `first` where there is no log. */
@@ -104,15 +111,29 @@ const publish: BodyCodec<ForwardPublish> = {
     const payloads = readPayloads(body);
     const isLegacy = kind === Kind.forwardPublish;
     const credential = isLegacy ? null : body.text(MAX_CREDENTIAL_BYTES, 1);
-    return { kind: kind as ForwardPublish["kind"], shard, ack, payloads, credential };
+    const message = { kind: kind as ForwardPublish["kind"], shard, ack, payloads, credential };
+    if (kind !== Kind.extendedForwardPublish) return message;
+    return { ...message, blocks: [readBlocks(body, payloads.count)] };
   },
-  write(out, { kind, shard, ack, payloads, credential }) {
+  write(out, { kind, shard, ack, payloads, credential, blocks = [] }) {
     writeShard(out, shard);
     out.u8(ACK_MODES.indexOf(ack));
     writePayloads(out, payloads);
     if (kind !== Kind.forwardPublish) writeText(out, credential!, MAX_CREDENTIAL_BYTES);
+    for (const part of blocks) out.bytes(part);
   },
 };
+
+/** Subscribers get these bytes as they are, so each is checked like one that a client sends. */
+function readBlocks(body: BodyReader, count: number): Uint8Array {
+  const { at } = body;
+  try {
+    for (let left = count; left > 0; left--) decodeRecordBlock(body.blob());
+  } catch (error) {
+    throw error instanceof WireError ? malformed(error.message) : error;
+  }
+  return body.bytes.subarray(at, body.at);
+}
 
 const publishOk: BodyCodec<ForwardPublishOk> = {
   read: (body) => ({ kind: Kind.forwardPublishOk, first: body.u64(), last: body.u64() }),
@@ -219,6 +240,7 @@ function writeOptional(out: ByteWriter, value: Uint8Array | null): void {
 export const FORWARDS: readonly (readonly [Kind, BodyCodec<Forward>])[] = [
   [Kind.forwardPublish, publish],
   [Kind.authorizedForwardPublish, publish],
+  [Kind.extendedForwardPublish, publish],
   [Kind.forwardPublishOk, publishOk],
   [Kind.forwardPublishError, refusal],
   [Kind.forwardCacheError, refusal],

@@ -58,6 +58,8 @@ export const Kind = {
   challenge: 1001,
   proof: 1002,
   proven: 1003,
+  extendedForwardPublish: 1004,
+  replicateExtendedRecords: 1005,
 } as const;
 
 /** One of `Kind`. */

@@ -24,6 +24,8 @@ const KINDS = [
   RecordKind.batchContinuation,
   RecordKind.generationStart,
   RecordKind.commit,
+  undefined, // Another implementation's.
+  RecordKind.trim,
 ];
 const NOBODY: Publishers = new Map();
 const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NOBODY };

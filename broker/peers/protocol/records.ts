@@ -2,11 +2,11 @@
 // replication takes: payloads are copied once into the frame and are views of it when read, and one
 // call sums them, since they lie on the wire as the checksum wants them.
 
-import { crc32, RecordRun } from "@felix/storage";
+import { crc32, RecordKind, RecordRun } from "@felix/storage";
 import type { Epoch } from "@felix/storage";
 import type { ByteWriter } from "@felix/wire";
 import type { BodyReader, ShardRef } from "./body_reader.ts";
-import { writeLog, writeShard } from "./body_writer.ts";
+import { writeBlob, writeLog, writeShard } from "./body_writer.ts";
 import type { BodyCodec } from "./body_writer.ts";
 import { Kind } from "./kinds.ts";
 import type { LogName } from "./kinds.ts";
@@ -18,12 +18,16 @@ import { malformed, ProtocolError } from "./protocol_error.ts";
 /** Most generations that a batch names; the newest are sent. */
 export const MAX_LABELS = 512;
 
+const NOTHING = new Uint8Array(0);
+
 /** What the body of a kind has behind its payloads, and which log it is for if it does not say. */
 interface Layout {
   readonly log: LogName | null;
   readonly hasMarks?: true;
   readonly hasLabels?: true;
   readonly hasTimes?: true;
+  /** Trims come with them, and never without. */
+  readonly hasExtensions?: true;
 }
 
 const LAYOUTS = {
@@ -36,9 +40,16 @@ const LAYOUTS = {
   [Kind.replicateCommittedRecords]: { log: null, hasMarks: true },
   [Kind.replicateLabelledRecords]: { log: null, hasMarks: true, hasLabels: true },
   [Kind.replicateTimedRecords]: { log: null, hasMarks: true, hasLabels: true, hasTimes: true },
+  [Kind.replicateExtendedRecords]: {
+    log: null,
+    hasMarks: true,
+    hasLabels: true,
+    hasTimes: true,
+    hasExtensions: true,
+  },
 } satisfies Readonly<Record<number, Layout>>;
 
-/** Records of a log. Ours are all of kind 36; the others leave out what their layout lacks. */
+/** Records of a log. Ours are of kind 36 or 1005; others leave out what their layout lacks. */
 export interface ReplicateRecords {
   readonly kind: keyof typeof LAYOUTS;
   readonly shard: ShardRef;
@@ -73,6 +84,10 @@ const records: BodyCodec<ReplicateRecords> = {
     const commit = layout.log === null ? readCommit(body, layout) : null;
     const epochs = layout.hasLabels ? readLabels(body) : [];
     const times = layout.hasTimes ? readTimes(body, count) : null;
+    const extensionsAt = body.at;
+    const extensions = layout.hasExtensions ? readExtensions(body, count) : null;
+    if (layout.hasExtensions) sum = crc32(body.bytes, extensionsAt, body.at, sum);
+    else if (marks?.kinds?.includes(RecordKind.trim)) throw malformed(`a trim in kind ${kind}`);
     if (sum !== checksum) {
       throw new ProtocolError("checksum", "the records are not what was sent");
     }
@@ -81,7 +96,7 @@ const records: BodyCodec<ReplicateRecords> = {
       shard,
       log,
       first,
-      records: new RecordRun(count, payloads, times, marks?.kinds, marks?.tags),
+      records: new RecordRun(count, payloads, times, marks?.kinds, marks?.tags, extensions),
       ...(marks === null || marks.publishers.size === 0 ? {} : { publishers: marks.publishers }),
       commit,
       epochs,
@@ -102,7 +117,6 @@ const records: BodyCodec<ReplicateRecords> = {
     const marksAt = out.length;
     const isMarked = layout.hasMarks && writeMarks(out, count, { kinds, tags, publishers });
     if (isMarked) sum = crc32(out.buffer, marksAt, out.length, sum);
-    out.u32At(checksumAt, sum);
     if (layout.log === null) {
       writeLog(out, log);
       if (layout.hasLabels) out.u8(commit === null ? 0 : 1);
@@ -110,8 +124,20 @@ const records: BodyCodec<ReplicateRecords> = {
     }
     if (layout.hasLabels) writeLabels(out, epochs);
     if (layout.hasTimes) { for (let at = 0; at < count; at++) out.u64n(times?.[at] ?? 0); }
+    if (layout.hasExtensions) {
+      const extensionsAt = out.length;
+      for (let at = 0; at < count; at++) writeBlob(out, records.extensions?.[at] ?? NOTHING);
+      sum = crc32(out.buffer, extensionsAt, out.length, sum);
+    }
+    out.u32At(checksumAt, sum);
   },
 };
+
+function readExtensions(body: BodyReader, count: number): RecordRun["extensions"] {
+  const each = Array.from({ length: count }, () => body.blob());
+  if (each.every(({ length }) => length === 0)) return null;
+  return each.map((extension) => extension.length === 0 ? null : extension);
+}
 
 function readTimes(body: BodyReader, count: number): Float64Array {
   const times = new Float64Array(count);

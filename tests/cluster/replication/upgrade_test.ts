@@ -3,6 +3,7 @@
 // brokers begin without certificates: so they are members as those of that release were.
 
 import { assertEquals, assertMatch } from "@std/assert";
+import { H } from "../../conformance/baseline_client.ts";
 import { expected, moveMembers, type StoredCluster, unpack } from "../../formats/archive.ts";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
@@ -123,4 +124,24 @@ Deno.test("a cluster of 0.1.0 gets copies while it is written to, and gives them
   } catch (error) {
     throw new ServerFailed(`${error}\n${await cluster.describe()}`, { cause: error });
   }
+});
+
+Deno.test("a cluster of 0.1.0 writes no newer form of record before it is enabled", async () => {
+  await using cluster = await startStored();
+  const leader = await cluster.leaderOf("orders");
+  const reasons = async () => {
+    await using client = await cluster.connectNewest(leader, "orders");
+    return [
+      client.welcome["server_flags_ext"],
+      (await client.ask("trim_before", { before: 0, expected_offset: 0 })).detail?.reason,
+      (await client.commit("a", {})).detail?.reason,
+      (await client.publish(["a", H])).reason,
+    ];
+  };
+  const forms = ["head_trim", "atomic_commit", "record_headers"];
+  assertEquals(await reasons(), [undefined, ...forms]);
+  const felix = felixIn(cluster.directory);
+  for (const form of forms) await done(felix, `feature finalize ${form} --yes`);
+  await cluster.takesHeaders(leader);
+  assertEquals(await reasons(), [1, undefined, undefined, undefined]);
 });

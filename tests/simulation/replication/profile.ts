@@ -34,6 +34,8 @@ export interface Profile {
   readonly firstCopies?: number;
   /** Retention removes what is older than the newest so many bytes; 0: nothing. */
   readonly keptBytes: number;
+  /** Clients write commits, trims and records with headers too. */
+  readonly hasAllForms?: true;
 }
 
 const ROUGH: Profile = {
@@ -67,6 +69,7 @@ export const PROFILES: readonly Profile[] = [
     restartMs: 8000,
     keptBytes: 300,
   },
+  { ...ROUGH, name: "forms", troubles: ["power", "partition"], pauseMs: 700, hasAllForms: true },
   { ...ROUGH, name: "spare", troubles: ["kill", "partition"], brokers: 4, restartMs: 8000 },
   { ...ROUGH, name: "pair", troubles: ["power", "partition"], copies: 2 },
   { ...ROUGH, name: "grow", troubles: ["power", "partition"], firstCopies: 1 },

@@ -3,13 +3,12 @@
 
 import type { SegmentLog } from "@felix/storage";
 import { readAll } from "../storage/history.ts";
+import { textOf } from "./records.ts";
 
 /** A promise that was not kept. */
 export class Breach extends Error {
   override readonly name = "Breach";
 }
-
-const decoder = new TextDecoder();
 
 /** What was acknowledged, and who led when. */
 export class Witness {
@@ -66,5 +65,5 @@ export class Witness {
 /** Records of a log by offset. */
 export async function textsOf(log: SegmentLog): Promise<Map<number, string>> {
   const records = await readAll(log);
-  return new Map(records.map(({ offset, payload }) => [offset, decoder.decode(payload)]));
+  return new Map(records.map((record) => [record.offset, textOf(record)]));
 }

@@ -11,6 +11,7 @@ import type { Report } from "../report.ts";
 import { ControlPlane, SHARD } from "./control_plane.ts";
 import { CONTROL_PLANE, Network } from "./network.ts";
 import type { Profile } from "./profile.ts";
+import { anyRecord, plainRecord, textOf } from "./records.ts";
 import { isCrash, SimulatedBroker } from "./simulated_broker.ts";
 import { Breach, textsOf, Witness } from "./witness.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -129,9 +130,10 @@ export class World implements Surroundings {
   }
 
   #retain({ log }: SimulatedBroker): void {
-    const { keptBytes: maxBytes } = this.profile;
-    if (maxBytes === 0 || log === null || log.failure !== null || this.random.chance(0.8)) return;
-    log.retain({ maxBytes }, this.queue.now * 1000).catch((error) => {
+    const { keptBytes: maxBytes, hasAllForms } = this.profile;
+    if (maxBytes === 0 && !hasAllForms) return;
+    if (log === null || log.failure !== null || this.random.chance(0.8)) return;
+    log.retain(hasAllForms ? {} : { maxBytes }, this.queue.now * 1000).catch((error) => {
       if (!(error instanceof StorageError)) this.ignoreCrash(error);
     });
   }
@@ -185,7 +187,9 @@ export class World implements Surroundings {
         { length: 1 + random.below(3) },
         () => `${client}.${this.#written++}`,
       );
-      const records = texts.map((text) => ({ payload: new TextEncoder().encode(text) }));
+      const records = texts.map((text) =>
+        this.profile.hasAllForms ? anyRecord(text, broker.log!.tail, random) : plainRecord(text)
+      );
       let isAnswered = false;
       const next = () => {
         if (!isAnswered) this.#write(client);
@@ -194,7 +198,7 @@ export class World implements Surroundings {
       this.after(2000, next);
       broker.run(() =>
         broker.write(records).then(({ first }) => {
-          texts.forEach((text, at) => witness.acked(first + at, text));
+          records.forEach((record, at) => witness.acked(first + at, textOf(record)));
           this.#hash = Math.imul(this.#hash ^ first ^ Math.floor(this.queue.now), 0x0100_0193);
           next();
         }).catch((error) => {
@@ -276,6 +280,22 @@ export class World implements Surroundings {
       for (const [offset, text] of await textsOf(copy)) {
         if (offset < log!.base || texts.get(offset) === text) continue;
         throw new Breach(`offset ${offset} of ${id} is ${text}, not ${texts.get(offset)}`);
+      }
+    }
+    if (this.profile.hasAllForms) this.#checkLandmarks([leader, ...replicas]);
+  }
+
+  /** Whoever came to lead would hide the same records, and has all the others. */
+  #checkLandmarks(ids: readonly string[]): void {
+    const { trim, commit } = this.brokers.get(ids[0]!)!.log!.landmarks;
+    const floor = trim?.before ?? 0;
+    for (const id of ids) {
+      const { landmarks, base } = this.brokers.get(id)!.log!;
+      if (base > floor) throw new Breach(`${id} begins at ${base}, hidden is all below ${floor}`);
+      if (
+        landmarks.trim?.offset !== trim?.offset || commit >= floor && landmarks.commit !== commit
+      ) {
+        throw new Breach(`${id} takes another trim or commit for the newest than its leader`);
       }
     }
   }

@@ -1,0 +1,42 @@
+// What a record has beside its payload (spec/storage.md §3.2): who published it, and its key and
+// headers. Rule: the last two are one block of bytes here, kept as the client sent it.
+
+import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
+
+/** Longest publisher, in bytes of UTF-8. */
+export const MAX_PUBLISHER_BYTES = 255;
+
+/** What an extension says. */
+export interface RecordExtension {
+  /** `null`: it was not recorded. */
+  readonly publisher: string | null;
+  /** Key and headers (spec/wire-next.md §4.2); empty: it has neither. */
+  readonly block: Uint8Array;
+}
+
+/** The extensions of one publisher's records, one for each block; `null` where nothing is said. */
+export function encodeExtensions(
+  publisher: string | null,
+  blocks: readonly Uint8Array[],
+): (Uint8Array | null)[] {
+  const name = encodeUtf8(publisher ?? "");
+  if (name.length > MAX_PUBLISHER_BYTES) throw new RangeError("a publisher has 255 bytes at most");
+  const head = Uint8Array.of(name.length, ...name);
+  let size = 0;
+  for (const { length } of blocks) if (length > 0) size += head.length + length;
+  const bytes = new Uint8Array(size);
+  let at = 0;
+  return blocks.map((block) => {
+    if (block.length === 0) return name.length === 0 ? null : head;
+    bytes.set(head, at);
+    bytes.set(block, at + head.length);
+    return bytes.subarray(at, at += head.length + block.length);
+  });
+}
+
+/** Reads an extension; its block is a view. */
+export function decodeExtension(bytes: Uint8Array): RecordExtension {
+  const end = 1 + (bytes[0] ?? 0);
+  const publisher = end === 1 ? null : decodeUtf8(bytes.subarray(1, end));
+  return { publisher, block: bytes.subarray(end) };
+}

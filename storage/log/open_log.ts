@@ -1,0 +1,66 @@
+// Opening a log: its directory is recovered, then what the records lead to is restored
+// (spec/storage.md §10.3). Rule: when that fails no file stays open.
+
+import { applyPlan, planOf } from "../recovery/recover.ts";
+import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
+import { Generations, readPromises } from "./generations.ts";
+import { openLandmarks } from "./landmark_state.ts";
+import { LogState } from "./log_state.ts";
+import { MarkFile } from "./mark_file.ts";
+import { openProducers } from "./producer_state.ts";
+import { createSegment, segmentOf } from "./segment.ts";
+import { checkLogSettings } from "./settings.ts";
+import type { LogEnvironment } from "./settings.ts";
+
+/** What `SegmentLog.open` makes a log of, and what had to be done for it. */
+export async function openLog(
+  environment: LogEnvironment,
+  directory: string,
+  label: string,
+  base: number,
+  producers: boolean,
+): Promise<{ readonly state: LogState; readonly plan: RecoveryPlan }> {
+  const { disk, settings, counters, nowMicros } = environment;
+  checkLogSettings(settings);
+  const plan = await planOf(environment, directory, label);
+  if (plan.newest === null) await disk.makeDirectory(directory);
+  const promises = await readPromises(disk, directory, plan.newest?.next ?? base, label);
+  await applyPlan(disk, directory, plan, counters);
+  const { newest } = plan;
+  const active = newest === null
+    ? await createSegment(disk, {
+      directory,
+      id: 0,
+      version: 3,
+      base,
+      createdAtMicros: nowMicros(),
+      indexSpacingBytes: settings.indexSpacingBytes,
+    })
+    : {
+      ...segmentOf(newest, directory),
+      index: newest.index!,
+      file: disk.open(segmentOf(newest, directory).path, "write"),
+    };
+  let mark: MarkFile | null = null;
+  try {
+    if (!plan.isSettled) {
+      // What a killed process left in the page cache is vouched for only after a sync.
+      await active.file.sync();
+      await disk.syncDirectory(directory);
+    }
+    const synced = { segment: active.id, syncedBytes: active.bytes };
+    mark = await MarkFile.open(disk, directory, synced, plan.isSettled);
+    const sealed = plan.sealed.map((found) => segmentOf(found, directory));
+    const holding = sealed.filter(({ base, next }) => next > base);
+    const state = new LogState(label, directory, environment, mark, holding, active);
+    state.condemned = sealed.filter(({ base, next }) => next === base);
+    state.generations = await Generations.open(state, promises);
+    if (producers) await openProducers(state, newest?.firstMark ?? null);
+    await openLandmarks(state, newest?.firstMark ?? null);
+    return { state, plan };
+  } catch (error) {
+    active.file.close();
+    await mark?.close().catch(() => {});
+    throw error;
+  }
+}

@@ -1,0 +1,103 @@
+// The keyed state that the commits of a stream's log add up to (spec/semantics.md §5.3). Rules: it
+// is brought up to what readers see when it is asked, so an event is never ahead of its changes;
+// keys are in memory, values in the log; what retention removes takes its state along.
+
+import { decodeCommitBody } from "../format/commit_body.ts";
+import type { CommitOperation } from "../format/commit_body.ts";
+import { RecordKind } from "../format/record.ts";
+import type { LogRecord } from "../format/record.ts";
+import type { SegmentLog } from "../log/segment_log.ts";
+import { StorageError, TrimmedError } from "../storage_error.ts";
+
+/** What a key holds. */
+export interface StateValue {
+  /** `null`: nothing. */
+  readonly value: Uint8Array | null;
+  /** Offset of the commit that wrote it. */
+  readonly version: number | null;
+  /** Offset of the newest commit that the answer reflects; `null`: there is none. */
+  readonly asOf: number | null;
+}
+
+/** The state of one log, of which nothing that was asked about is ever cut off. */
+export class CommitState {
+  readonly #log: SegmentLog;
+  /** The commit that wrote each key, oldest first. */
+  readonly #versions = new Map<string, number>();
+  /** Where the log began when keys were last forgotten. */
+  #base = 0;
+  /** Every record below has been applied. */
+  #next = 0;
+  #asOf = -1;
+  #reading: Promise<void> | null = null;
+
+  /** Nothing is read before the first `get`. */
+  constructor(log: SegmentLog) {
+    this.#log = log;
+  }
+
+  /** What `key` holds once the records below `until` are applied. @throws {StorageError} */
+  async get(key: string, until: number): Promise<StateValue> {
+    for (;;) {
+      try {
+        while (this.#next < until) {
+          await (this.#reading ??= this.#readOn(until).finally(() => this.#reading = null));
+        }
+        return await this.#lookUp(key);
+      } catch (error) {
+        // Retention was quicker.
+        if (!(error instanceof TrimmedError)) throw error;
+      }
+    }
+  }
+
+  async #readOn(until: number): Promise<void> {
+    const log = this.#log;
+    const from = Math.max(this.#next, log.base);
+    if (from >= until || log.landmarks.commit < from) {
+      this.#next = until;
+      return;
+    }
+    const { records, next } = await log.read(from, { until });
+    if (next === from) throw this.#unreadable(from);
+    for (const record of records) {
+      if (record.kind !== RecordKind.commit) continue;
+      for (const { op, key } of this.#operationsOf(record)) {
+        this.#versions.delete(key);
+        if (op === "put") this.#versions.set(key, record.offset);
+      }
+      this.#asOf = record.offset;
+    }
+    this.#next = next;
+  }
+
+  async #lookUp(key: string): Promise<StateValue> {
+    if (this.#base < this.#log.base) this.#forgetBelow(this.#log.base);
+    const asOf = this.#asOf < this.#base ? null : this.#asOf;
+    const version = this.#versions.get(key) ?? -1;
+    if (version < this.#base) return { value: null, version: null, asOf };
+    const { records: [record] } = await this.#log.read(version, { maxBytes: 1 });
+    const last = record && this.#operationsOf(record).findLast((each) => each.key === key);
+    if (last?.op !== "put") throw this.#unreadable(version);
+    return { value: last.value, version, asOf };
+  }
+
+  #forgetBelow(base: number): void {
+    this.#base = base;
+    for (const [key, version] of this.#versions) {
+      if (version >= base) break;
+      this.#versions.delete(key);
+    }
+  }
+
+  #operationsOf({ offset, payload }: LogRecord): readonly CommitOperation[] {
+    const body = decodeCommitBody(payload);
+    if (typeof body === "string") throw this.#unreadable(offset);
+    return body.operations;
+  }
+
+  #unreadable(offset: number): StorageError {
+    const { failure, label } = this.#log;
+    return failure ?? new StorageError("corruption", `${label}: offset ${offset} cannot be read`);
+  }
+}

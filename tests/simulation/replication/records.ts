@@ -1,0 +1,34 @@
+// What clients write: plain records, or every form that there is. Rule: the text of a record says
+// all that it holds, so that two are the same when their texts are.
+
+import { encodeCommitBody, encodeExtensions, encodeTrimBody, RecordKind } from "@felix/storage";
+import type { NewRecord } from "@felix/storage";
+import type { Random } from "../random.ts";
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** A plain record. */
+export function plainRecord(text: string): NewRecord {
+  return { payload: encoder.encode(text) };
+}
+
+/** A record of any form for a log that ends at `tail`. Some differ in their extension alone. */
+export function anyRecord(text: string, tail: number, random: Random): NewRecord {
+  const bytes = encoder.encode(text);
+  if (random.chance(0.03)) {
+    return { kind: RecordKind.trim, payload: encodeTrimBody({ before: tail, headers: bytes }) };
+  }
+  if (random.chance(0.2)) {
+    const operations = [{ op: "put", key: "last", value: bytes } as const];
+    return { kind: RecordKind.commit, payload: encodeCommitBody({ event: bytes, operations }) };
+  }
+  if (random.chance(0.3)) return plainRecord(text);
+  return { payload: new Uint8Array(0), extension: encodeExtensions("ann", [bytes])[0]! };
+}
+
+/** All that a record holds. */
+export function textOf({ kind, payload, extension }: Omit<NewRecord, "tag">): string {
+  const text = kind ? `${kind.toString(16)}:${payload.toHex()}` : decoder.decode(payload);
+  return extension === undefined ? text : `${text}+${decoder.decode(extension.subarray(1))}`;
+}
