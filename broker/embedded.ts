@@ -119,6 +119,7 @@ export function allGrants(grants: Grants): AllGrants {
     tenant,
     subject,
     expiresAtSeconds,
+    viewsCluster: grants.viewsCluster ?? false,
     allows: (action, object) => grants.allows(action, object),
     allowsGroup: (action, stream, group) =>
       grants.allowsGroup?.(action, stream, group) ??

@@ -17,6 +17,7 @@ import { FelixGroup } from "./groups/group_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import { Groups } from "./groups/groups.ts";
 import { HookRunner } from "./hooks.ts";
+import { inspectorOf } from "./inspect/inspector.ts";
 import type { Broker } from "./link/broker.ts";
 import type { ClientCore } from "./link/client_core.ts";
 import { Fleet } from "./link/fleet.ts";
@@ -83,6 +84,7 @@ function tokenProvider(
 /** The client behind the interface. */
 export class Client implements FelixClient {
   readonly tenant: string;
+  readonly inspect: FelixClient["inspect"];
   readonly #core: Core;
   readonly #fleet: Fleet;
   readonly #queries: Queries;
@@ -121,6 +123,7 @@ export class Client implements FelixClient {
     this.#subscriptions = new Subscriptions(context, this.#queries);
     this.#watches = new Watches(context, this.#queries);
     this.#groups = new Groups(context, this.#queries);
+    this.inspect = inspectorOf(context, this.#queries, this.#ask.bind(this));
   }
 
   /** Connects to the first broker that can be reached, for as long as the policy says. */

@@ -5,6 +5,7 @@ import type { CacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import type { FeatureName } from "./features.ts";
+import type { Inspector } from "./inspect/inspect_types.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
@@ -29,6 +30,8 @@ export interface FelixClient extends AsyncDisposable {
   readonly tenant: string;
   /** Whether it was closed. */
   readonly closed: boolean;
+  /** An operator's questions about shards and subscriptions. */
+  readonly inspect: Inspector;
   /** A view on one namespace. */
   namespace(name: string): NamespaceView;
   /** A stream; nothing is asked of a broker yet. */

@@ -19,6 +19,7 @@ import {
   FEATURE_GROUP_DEAD_LETTERS,
   FEATURE_GROUP_PUBLISHER,
   FEATURE_GROUP_SKIPPED,
+  FEATURE_HI_INSPECT,
   FEATURE_HI_PUBLISH_WIDTH,
   FEATURE_HI_STREAM_DELETED,
   FEATURE_IDEMPOTENT_PRODUCER,
@@ -74,6 +75,7 @@ export type FeatureName =
   | "groupDeadLetters"
   | "groupSkipped"
   | "idempotentProducer"
+  | "inspect"
   | "publishConditional"
   | "publishers"
   | "publishPipeline"
@@ -128,6 +130,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   groupDeadLetters: ["features", FEATURE_GROUP_DEAD_LETTERS],
   groupSkipped: ["features", FEATURE_GROUP_SKIPPED],
   idempotentProducer: ["features", FEATURE_IDEMPOTENT_PRODUCER],
+  inspect: ["featuresHigh", FEATURE_HI_INSPECT],
   publishConditional: ["features", FEATURE_PUBLISH_CONDITIONAL],
   publishers: ["flags", FLAG_EVENT_BATCH_PUBLISHER],
   publishPipeline: ["features", FEATURE_PUBLISH_PIPELINE],

@@ -104,3 +104,11 @@ export type {
   SendStream,
   Transport,
 } from "@felix/transport";
+export type {
+  InspectedCopy,
+  InspectedShard,
+  InspectedSubscription,
+  InspectOptions,
+  Inspector,
+  InspectSubscriptionsOptions,
+} from "./inspect/inspect_types.ts";

@@ -67,6 +67,8 @@ export interface Grants {
   readonly subject: string;
   /** `exp` of the token, in seconds since the epoch. */
   readonly expiresAtSeconds: number;
+  /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
+  readonly viewsCluster?: boolean;
   /**
    * Whether `action` over `object` is allowed, as
    * `allows("stream.publish", "stream:t1/ns/events")`.

@@ -2,7 +2,7 @@
 // its object stands for any run of bytes, `/` included. A permission with an action that this
 // broker does not know grants nothing and takes nothing from the others (spec/auth.md §4.2).
 
-import { BROKER_ACTIONS, splitPermission } from "@felix/service";
+import { BROKER_ACTIONS, splitPermission, VIEW_CLUSTER } from "@felix/service";
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
@@ -36,6 +36,7 @@ export function grantsFrom(claims: GrantClaims): ParsedGrants {
   const patterns = new Map<string, ObjectPatterns>();
   let unknown = 0;
   for (const permission of claims.permissions) {
+    if (permission === VIEW_CLUSTER) continue;
     const [action, object] = splitPermission(permission);
     if (!KNOWN_ACTIONS.has(action) || object === "") {
       unknown++;
@@ -52,6 +53,7 @@ class TokenGrants implements Grants {
   readonly tenant: string;
   readonly subject: string;
   readonly expiresAtSeconds: number;
+  readonly viewsCluster: boolean;
   readonly #patterns: ReadonlyMap<string, ObjectPatterns>;
   readonly #memo = new Map<string, Map<string, boolean>>();
 
@@ -59,6 +61,7 @@ class TokenGrants implements Grants {
     this.tenant = claims.tenant;
     this.subject = claims.subject;
     this.expiresAtSeconds = claims.expiresAtSeconds;
+    this.viewsCluster = claims.permissions.includes(VIEW_CLUSTER);
     this.#patterns = patterns;
   }
 

@@ -60,7 +60,7 @@ Deno.test("a permission that means nothing is counted and takes nothing away", (
     tenant: "t1",
     subject: "p",
     expiresAtSeconds: 1,
-    permissions: ["node.view:cluster:*", "x", "", "cache.read:", ":o", "cache.read:cache:t1/n/c"],
+    permissions: ["node.view:*", "x", "", "cache.read:", ":o", "cache.read:cache:t1/n/c"],
   });
   assertEquals(unknown, 5);
   assertEquals(grants.allows("cache.read", "cache:t1/n/c"), true);

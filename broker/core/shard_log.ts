@@ -129,6 +129,11 @@ export class ShardLog {
     return this.#log.base;
   }
 
+  /** Why the log takes nothing any more; `null`: it does. */
+  get failure(): Error | null {
+    return this.#log.failure;
+  }
+
   /** Offset of the next record that is appended. */
   get tail(): number {
     return this.#log.tail;

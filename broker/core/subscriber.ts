@@ -64,6 +64,8 @@ export interface DeliveryCounters {
 /** What a subscription asks of its shard. */
 export interface SubscribedShard {
   readonly stream: RegisteredStream;
+  readonly index: number;
+  readonly tail: number;
   /** Gives it its next page of history. */
   replay(subscriber: Subscriber): Promise<void>;
   /** Ends it. */

@@ -60,6 +60,7 @@ export function developmentPermissions(tenant: string): string[] {
     ...streams.map((action) => `${action}:stream:${tenant}/*/*`),
     ...["cache.read", "cache.write"].map((action) => `${action}:cache:${tenant}/*/*`),
     ...groups.map((action) => `${action}:group:${tenant}/*/*/*`),
+    "node.view:cluster:*",
   ];
 }
 

@@ -215,6 +215,7 @@ export class ClusterLink {
       random: Math.random,
       sleep: interruptibleSleep,
     });
+    this.map.leaseMs = () => membership.lease.remainingMs(instant());
     const { signal } = this.#ending;
     this.#membering = membership.run(this.#leaving.signal).catch(refused);
     this.#running = Promise.all([

@@ -10,6 +10,7 @@ import type { LedLog } from "../core/mod.ts";
 import { CopyCounters, CopyPace, joinReports, ReplicationDriver } from "../replication/mod.ts";
 import type {
   AskReplica,
+  CopyStanding,
   FollowerStanding,
   Later,
   Leadership,
@@ -110,6 +111,10 @@ export class Copies implements LocalCopies {
     const { followers = [], learners = [] } = this.#copiesOf(shard)?.set ?? {};
     const isOnlyVoter = followers.every((node) => learners.includes(node));
     return (isOnlyVoter || shard.kind === "cache") && catalog.isServed(shard);
+  }
+
+  inspect(shard: CatalogShard): CopyStanding | null {
+    return this.#drivers[shard.kind].inspect(shard);
   }
 
   /** What leads or follows a log of a shard here; `null` when nothing does. */

@@ -8,7 +8,7 @@ import type { CopyCounters } from "./copy_counters.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
 import { ShardCopy } from "./shard_copy.ts";
-import type { CopySetup, LeadPhase } from "./shard_copy.ts";
+import type { CopySetup, CopyStanding, LeadPhase } from "./shard_copy.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 import type { ShardReplica } from "./shard_replica.ts";
 import type { ShardReport } from "./shard_report.ts";
@@ -127,6 +127,11 @@ export class ReplicationDriver {
   /** All of them. */
   *replicas(): Generator<ShardReplica> {
     for (const { replica } of this.#copies.values()) if (replica !== null) yield replica;
+  }
+
+  /** How a copy is; `null`: there is none. */
+  inspect(shard: ShardKey): CopyStanding | null {
+    return this.#copies.get(nameOf(shard))?.standing ?? null;
   }
 
   /** The log of a copy; `null` while it is not open. */

@@ -22,7 +22,7 @@ export type {
 } from "./messages.ts";
 export { refusal } from "./messages.ts";
 export type { ReplicaSet } from "./rules/judge_sender.ts";
-export type { CopySetup, LeadPhase, OpenCopy } from "./shard_copy.ts";
+export type { CopySetup, CopyStanding, LeadPhase, OpenCopy } from "./shard_copy.ts";
 export { NotLeadingError } from "./replica_setup.ts";
 export { ShardReplica } from "./shard_replica.ts";
 export type { LeadState, ReplicaSetup } from "./replica_setup.ts";

@@ -63,6 +63,16 @@ export interface OpenCopy {
   readonly replica: ShardReplica;
 }
 
+/** A copy, for an operator. */
+export interface CopyStanding {
+  readonly phase: LeadPhase | null;
+  /** Why its log cannot be opened. */
+  readonly failure: string | null;
+  readonly lead: ShardReplica["lead"];
+  /** `null` while its log is not open. */
+  readonly ends: Readonly<Record<"tail" | "committed" | "acceptedGeneration", number>> | null;
+}
+
 interface HeldCopy extends OpenCopy {
   readonly groups: GroupLogs;
   /** The generation at which those are shipped; `null`: they are not. */
@@ -119,6 +129,18 @@ export class ShardCopy {
     const { lead, isServing } = this.#held.replica;
     if (lead?.isDraining) return "draining";
     return isServing ? "active" : "fencing";
+  }
+
+  /** How it is now. */
+  get standing(): CopyStanding {
+    const { phase } = this;
+    if (this.#held === null) {
+      return { phase, failure: this.#failure?.message ?? null, lead: null, ends: null };
+    }
+    const { log: { tail, generations }, replica: { lead, kept } } = this.#held;
+    const committed = lead === null ? generations.commit : kept;
+    const ends = { tail, committed, acceptedGeneration: generations.accepted };
+    return { phase, failure: null, lead, ends };
   }
 
   /** What the control plane has to know; `null`: another broker leads, or nobody yet. */

@@ -2,16 +2,17 @@
 // only remembers and answers; who keeps it up to date is `ClusterMember`.
 
 import type { RetentionPolicy } from "@felix/storage";
-import type { BrokerAddress, ShardOwner } from "@felix/wire";
+import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import type { CatalogFile, ListedStream } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { CacheDefinition } from "../core/mod.ts";
 import { assignedShard } from "../replication/mod.ts";
-import type { AssignedShard } from "../replication/mod.ts";
+import type { AssignedShard, CopyStanding } from "../replication/mod.ts";
 import type { ClusterView, NamedShard } from "../server/cluster_view.ts";
 import type { Assignment, ShardKey } from "./assignment.ts";
 import { AssignmentTable } from "./assignment_table.ts";
 import { CatalogTable } from "./catalog_table.ts";
+import { shardView } from "./shard_view.ts";
 
 /** A stream as the control plane lists it, as much of it as a broker goes by. */
 export interface ListedByControlPlane {
@@ -74,6 +75,8 @@ export interface LocalCopies {
   has(shard: NamedShard): boolean;
   /** Whether the shard that it leads is ready for clients. */
   isServing(shard: NamedShard): boolean;
+  /** How its copy is; `null`: it has none. */
+  inspect(shard: NamedShard): CopyStanding | null;
 }
 
 /** The cluster as `self` knows it. */
@@ -84,6 +87,8 @@ export class ClusterMap implements ClusterView {
   readonly assignments = new AssignmentTable();
   /** `null`: this broker keeps no copies with others. */
   copies: LocalCopies | null = null;
+  /** How long this broker counts itself a member yet, in milliseconds. */
+  leaseMs: () => number = () => 0;
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
   /** The directory that this broker had in its life before; `undefined`: nobody has said yet. */
@@ -177,6 +182,22 @@ export class ClusterMap implements ClusterView {
   retentionOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): RetentionPolicy {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
     return listed === undefined ? {} : listedStream(listed).retention ?? {};
+  }
+
+  get nodeId(): string {
+    return this.self.node_id;
+  }
+
+  inspect(shard: NamedShard): Partial<ShardView> {
+    const assignment = this.assignments.get(keyOf(shard));
+    return assignment === undefined ? {} : shardView({
+      self: this.nodeId,
+      assignment,
+      isHeld: this.#holds(assignment),
+      isServed: this.serves(shard),
+      copy: this.copies?.inspect(shard) ?? null,
+      leaseMs: this.leaseMs(),
+    });
   }
 
   brokers(): BrokerAddress[] {

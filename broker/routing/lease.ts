@@ -61,7 +61,12 @@ export class Lease {
 
   /** Whether the broker is a member at this moment. */
   isValid(now: Instant): boolean {
-    return this.#sent !== null && elapsedMs(this.#sent, now) < this.#usableMs;
+    return this.remainingMs(now) > 0;
+  }
+
+  /** How long it stays one without another heartbeat. */
+  remainingMs(now: Instant): number {
+    return this.#sent === null ? 0 : Math.max(0, this.#usableMs - elapsedMs(this.#sent, now));
   }
 
   /** Gives the lease up at once; answers to what was sent before do not bring it back. */

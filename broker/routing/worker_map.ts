@@ -20,6 +20,10 @@ export class WorkerMap implements ClusterView {
     this.#workers = workers;
   }
 
+  get nodeId(): string {
+    return nodeIdOf(this.self);
+  }
+
   /** Takes the addresses at which clients reach the workers, as `host:port` in their order. */
   setAddresses(addresses: readonly string[]): void {
     this.#addresses = addresses;

@@ -12,6 +12,8 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
     ...context,
     advertisedAddress: advertisedAddress === null ? null : shift(advertisedAddress, distance),
     cluster: cluster === null ? null : {
+      nodeId: cluster.nodeId ?? "",
+      inspect: (shard) => cluster.inspect?.(shard) ?? {},
       serves: (shard) => cluster.serves(shard),
       brokers: () => cluster.brokers().map(shifted),
       ownerOf: (shard) => shifted(cluster.ownerOf(shard)),

@@ -1,6 +1,6 @@
 // A cluster as its clients are told about it.
 
-import type { BrokerAddress, ShardOwner } from "@felix/wire";
+import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 
 /** A shard of a stream or cache by its names. */
 export interface NamedShard {
@@ -21,6 +21,10 @@ export interface CopySet {
 
 /** What this broker knows of its cluster. */
 export interface ClusterView {
+  /** What the others call this broker. */
+  readonly nodeId?: string;
+  /** What an operator is told of a shard's assignment and copies; absent: there are none. */
+  inspect?(shard: NamedShard): Partial<ShardView>;
   /** Whether this broker serves a shard. */
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */

@@ -1,6 +1,7 @@
 // What every connection and stream of one broker shares. Built once by `startBroker`.
 
 import type { Logger } from "@felix/service";
+import type { SubscriptionInfo } from "@felix/wire";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
@@ -36,6 +37,8 @@ export interface BrokerContext {
   onAuthRefused(reason: AuthRefusal, remoteAddress: string): void;
   /** A subscription id that no other subscription of this process has. */
   nextSubscriptionId(): bigint;
+  /** The subscriptions of all connections, as they are now. */
+  subscriptions(): Iterable<SubscriptionInfo>;
   /** `true` once shutdown began. */
   draining(): boolean;
   /** Address that topology answers name; `null` = none. */

@@ -57,6 +57,7 @@ export class EventStream implements Deliverer, Feed {
   readonly #options: EventStreamOptions;
   readonly #tenant: TenantRow;
   readonly #onEnd: () => void;
+  readonly #sinceMs: number;
   #scratch: ByteWriter | null = null;
   /** A write is under way, or delivery has not begun yet. */
   #busy = true;
@@ -92,6 +93,7 @@ export class EventStream implements Deliverer, Feed {
     this.#subscriber = subscriber;
     this.#tenant = context.metrics.tenants.row(subscriber.shard.stream.definition.tenant);
     this.#onEnd = onEnd;
+    this.#sinceMs = context.nowMs();
     subscriber.onReady = (): void => {
       if (!this.#busy) context.turn.deliverLater(this);
     };
@@ -100,6 +102,11 @@ export class EventStream implements Deliverer, Feed {
   /** Whether events are on their way or queued. */
   get busy(): boolean {
     return !this.#ended && (this.#busy || this.#subscriber.queuedEnvelopes > 0);
+  }
+
+  /** Its queue, the offset that it writes next, and when it began. */
+  get standing(): { subscriber: Subscriber; next: number; sinceMs: number } {
+    return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
   }
 
   /** Writes the hello, which must come before anything else on the stream. Never rejects. */

@@ -22,6 +22,7 @@ import { Forwards } from "./forwards.ts";
 import { WriterPool } from "./outbox.ts";
 import { QuickRequest } from "./quick_cache.ts";
 import { forwardServer } from "./serve_forward.ts";
+import { subscriptionsOf } from "./subscription_info.ts";
 import { TurnQueue } from "./turn.ts";
 
 /** What a broker is made of. */
@@ -180,6 +181,7 @@ class BrokerServer implements RunningBroker {
       onStorageFailure: (what, error) => this.#storageFailed(what, error),
       onAuthRefused: (reason, remoteAddress) => this.#authRefused(reason, remoteAddress),
       nextSubscriptionId: () => ++this.#subscriptionId,
+      subscriptions: () => subscriptionsOf(this.#connections, nowMs()),
       draining: () => this.#draining,
       advertisedAddress: settings.clientAdvertiseAddr,
     };

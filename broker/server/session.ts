@@ -17,6 +17,7 @@ import type { ByteStream } from "@felix/transport";
 import { watchCache } from "./cache_watch.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
+import { inspect } from "./inspect.ts";
 import { authOk, offers, offersCodes } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import { Outbox } from "./outbox.ts";
@@ -195,6 +196,11 @@ export class Session {
       case "cache_shards":
       case "shard_owners":
         return this.#query(peer, message);
+      case "shard_inspect":
+      case "subscriptions_list": {
+        const answer = inspect(this.#context, peer, message);
+        return "type" in answer ? this.#say(answer) : this.#error(answer);
+      }
       case "publish_width":
         this.#publish(peer).declareWidth(message);
         return null;

@@ -9,8 +9,6 @@ const REQUESTS: ReadonlySet<string> = new Set([
   "commit",
   "state_get",
   "trim_before",
-  "shard_inspect",
-  "subscriptions_list",
   // Served and advertised with durable storage.
   "publish_if",
   "stream_read",

@@ -16,6 +16,7 @@ import { CONTEXT_COMMANDS } from "./context_commands.ts";
 import { GROUP_CLAIM_COMMANDS } from "./group_claims.ts";
 import { GROUP_POSITION_COMMANDS } from "./group_positions.ts";
 import { GROUP_STATE_COMMANDS } from "./group_state.ts";
+import { INSPECT_COMMAND } from "./inspect_command.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
 import { READ_COMMAND } from "./read_command.ts";
 import { STREAM_COMMANDS } from "./stream_commands.ts";
@@ -26,6 +27,7 @@ const ADMIN: readonly Command[] = [
   ...TENANCY_COMMANDS,
   ...STREAM_ADMIN_COMMANDS,
   ...NODE_COMMANDS,
+  INSPECT_COMMAND,
   ...PLACEMENT_ADMIN_COMMANDS,
   ...RIGHTS_COMMANDS,
   ...TRUST_COMMANDS,

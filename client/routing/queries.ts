@@ -16,7 +16,15 @@ import type { BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
 /** Answers that name their question. */
 type Numbered = Extract<
   Message,
-  { type: "stream_shards_view" | "cache_shards_view" | "shard_owners_view" | "extension" }
+  {
+    type:
+      | "stream_shards_view"
+      | "cache_shards_view"
+      | "shard_owners_view"
+      | "shard_inspect_info"
+      | "subscriptions_list_info"
+      | "extension";
+  }
 >;
 
 /** Asks questions. */
@@ -43,7 +51,7 @@ export class Queries {
     operation = "routing",
   ): Promise<StreamRouting> {
     const context = { operation, resource: `${namespace}/${stream}` };
-    const { shards, routing } = await this.#ask("streamShards", "stream_shards_view", context, {
+    const { shards, routing } = await this.ask("streamShards", "stream_shards_view", context, {
       type: "stream_shards",
       ...this.#names(namespace),
       stream,
@@ -55,7 +63,7 @@ export class Queries {
   /** Width of a cache. @throws {NotFoundError} when it is unknown */
   async cacheShards(namespace: string, cache: string): Promise<number> {
     const context = { operation: "cache.shards", resource: `${namespace}/${cache}` };
-    const { shards } = await this.#ask("cacheShards", "cache_shards_view", context, {
+    const { shards } = await this.ask("cacheShards", "cache_shards_view", context, {
       type: "cache_shards",
       ...this.#names(namespace),
       cache,
@@ -71,7 +79,7 @@ export class Queries {
     name: string,
   ): Promise<ShardOwner[]> {
     const context = { operation: "shardOwners", resource: `${namespace}/${name}` };
-    const { owners } = await this.#ask("shardOwners", "shard_owners_view", context, {
+    const { owners } = await this.ask("shardOwners", "shard_owners_view", context, {
       type: "shard_owners",
       ...this.#names(namespace),
       name,
@@ -90,7 +98,7 @@ export class Queries {
     const context = { operation: "groups", resource: `${namespace}/${stream}` };
     const { request_id, ...names } = this.#names(namespace);
     // Whether a broker knows an extension shows only when it is asked.
-    const { body } = await this.#ask("unsupported", "extension", context, {
+    const { body } = await this.ask("unsupported", "extension", context, {
       type: "extension",
       name: GROUP_LIST,
       request_id,
@@ -118,7 +126,8 @@ export class Queries {
     return { tenant_id: this.#core.settings.tenant, namespace, request_id };
   }
 
-  async #ask<Type extends Numbered["type"]>(
+  /** Asks `whom`, or the entry broker, for an answer of `type`. @throws {UnsupportedError} */
+  async ask<Type extends Numbered["type"]>(
     feature: FeatureName,
     type: Type,
     context: { operation: string; resource: string },

@@ -2,6 +2,7 @@
 // out is covered by what went in, a hint that cannot be read covers nothing, and so does an empty
 // list of hints.
 
+import { VIEW_CLUSTER } from "@felix/service";
 import type { Narrowing } from "../model/records.ts";
 import { formatPermission, isBrokerAction, parsePermission } from "./permissions.ts";
 import type { Permission } from "./permissions.ts";
@@ -37,9 +38,11 @@ export function narrow(
   return unique(kept.flatMap((held) => scopes.flatMap((scope) => cut(held, scope))));
 }
 
-/** What a token for brokers may carry of `permissions`: actions that brokers know. */
+/** What a token for brokers may carry of `permissions`: those that brokers know. */
 export function forBrokers(permissions: readonly Permission[]): Permission[] {
-  return permissions.filter(({ action }) => isBrokerAction(action));
+  return permissions.filter((each) =>
+    isBrokerAction(each.action) || formatPermission(each) === VIEW_CLUSTER
+  );
 }
 
 /**

@@ -75,8 +75,8 @@ Deno.test("a request to narrow is checked", () => {
 });
 
 Deno.test("a token for brokers carries no action that only the control plane knows", () => {
-  const known = ["group.consume:group:t1/a/b/c", "rbac.view:tenant:t1"];
-  const unknown = ["node.view:cluster:*", "node.manage:node:a", "token.delegate:tenant:t1"];
+  const known = ["group.consume:group:t1/a/b/c", "rbac.view:tenant:t1", "node.view:cluster:*"];
+  const unknown = ["node.view:node:a", "node.manage:node:a", "token.delegate:tenant:t1"];
   assertEquals(forBrokers(read([...known, ...unknown])).map(formatPermission), known);
 });
 

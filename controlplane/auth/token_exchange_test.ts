@@ -74,14 +74,14 @@ Deno.test("a person gets what policies, roles and groups give him", async () => 
   assertEquals(rest, { expires_in: 900, token_type: "Bearer", refresh_expires_in: 86_400 });
   const claims = await claimsOf(tokens);
   assertEquals([claims.audience, claims.subject], ["felix-broker", alice]);
-  assertEquals([claims.permissions, claims.expiresAtSeconds], [BROKER_RIGHTS, NOW + 900]);
+  const rights = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_RIGHTS[1]!];
+  assertEquals([claims.permissions, claims.expiresAtSeconds], [rights, NOW + 900]);
   const [record] = state.records.values();
   assertEquals(record!.token_id, refresh_token.split(".")[0]!);
   assertEquals(record!.narrowing, { audience: "felix-broker" });
   assertEquals(JSON.stringify(record).includes(refresh_token.split(".")[1]!), false);
   assertEquals(told, ["exchange"]);
   const api = await login({ audience: "felix-controlplane" }, { groups: "staff" });
-  const rights = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_RIGHTS[1]!];
   assertEquals((await claimsOf(api)).permissions, rights);
 });
 

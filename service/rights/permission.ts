@@ -18,6 +18,9 @@ export const BROKER_ACTIONS = [
   "group.manage",
 ] as const;
 
+/** The one right outside every tenant that a broker knows, in this spelling only. */
+export const VIEW_CLUSTER = "node.view:cluster:*";
+
 /** Action and object of a right as text; the action is empty where there is none. */
 export function splitPermission(text: string): readonly [action: string, object: string] {
   const colon = text.indexOf(":");

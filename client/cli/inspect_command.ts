@@ -1,0 +1,89 @@
+// `felix shard inspect`: a shard as every broker sees it, without the control plane. Rule: a broker
+// that does not answer is a row like any other, unless none does.
+
+import type { FelixClient } from "../client_types.ts";
+import type { InspectedShard, InspectedSubscription } from "../inspect/inspect_types.ts";
+import { readShard } from "./admin/shard_commands.ts";
+import type { Call } from "./call.ts";
+import type { Command } from "./command.ts";
+import { duration, table } from "./text.ts";
+
+/** How long one broker of several is waited for. */
+const ANSWER_MS = 10_000;
+
+interface Seen extends InspectedShard {
+  readonly subscriptions: readonly InspectedSubscription[];
+}
+
+async function ask(client: FelixClient, call: Call, broker: string | null): Promise<Seen> {
+  const { kind = "stream", name, shard, ...scope } = readShard(call);
+  const options = {
+    tenant: client.tenant,
+    namespace: client.stream(name).namespace,
+    ...scope,
+    ...(broker === null ? {} : { broker, timeoutMs: ANSWER_MS }),
+  };
+  const view = await client.inspect.shard(kind, name, shard, options);
+  const subscriptions = kind === "stream"
+    ? await client.inspect.subscriptions({ ...options, stream: name, shard })
+    : [];
+  return { ...view, subscriptions };
+}
+
+async function inspect(call: Call): Promise<void> {
+  readShard(call);
+  await using client = await call.connect();
+  const all = client.supports("topology") ? await client.refreshTopology() : [];
+  const addresses = all.length > 1 ? all.map(({ addr }) => addr) : [null];
+  const answers = await Promise.allSettled(addresses.map((addr) => ask(client, call, addr)));
+  const brokers = answers.flatMap((answer) => "value" in answer ? [answer.value] : []);
+  if (brokers.length === 0) throw (answers[0] as PromiseRejectedResult).reason;
+  const unanswered = answers.flatMap((answer, at) =>
+    "reason" in answer ? [{ nodeId: all[at]!.nodeId, error: String(answer.reason) }] : []
+  );
+  const tables = [
+    tableOf(brokers.map((seen) => ({
+      BROKER: seen.nodeId || null,
+      ROLE: seen.role,
+      GENERATION: seen.generation,
+      TAIL: seen.tail,
+      COMMITTED: seen.committed,
+      STATE: seen.serving ? "serving" : seen.detail ?? seen.reason,
+    }))),
+    tableOf(unanswered.map(({ nodeId, error }) => ({ BROKER: nodeId, "NO ANSWER": error }))),
+    tableOf(
+      brokers.flatMap(({ copies }) => copies).map(({ nodeId, role, lag, state, halted }) => {
+        return { COPY: nodeId, ROLE: role, LAG: lag, STATE: halted ?? state };
+      }),
+    ),
+    tableOf(brokers.flatMap(({ subscriptions }) => subscriptions).map(subscriberRow)),
+  ];
+  call.print({ brokers, unanswered }, tables.flat().join("\n"));
+}
+
+function subscriberRow(each: InspectedSubscription): object {
+  return {
+    SUBSCRIBER: each.principal,
+    ADDRESS: each.address,
+    POSITION: each.position,
+    QUEUE: `${each.depth}/${each.capacity}`,
+    DROPPED: each.dropped,
+    AGE: duration(each.ageMs),
+  };
+}
+
+/** A table whose heads are the names in its rows; none without a row. */
+function tableOf(rows: readonly object[]): string[] {
+  const cells = rows.map((row) => Object.values(row).map((cell) => String(cell ?? "-")));
+  return rows.length === 0 ? [] : [table(Object.keys(rows[0]!), cells)];
+}
+
+/** The command. */
+export const INSPECT_COMMAND: Command = {
+  name: "shard inspect",
+  takes: "SHARD",
+  summary: "a shard as each broker sees it, with its copies and subscribers",
+  flags: { cache: { summary: "SHARD is one of a cache" } },
+  examples: ["shard inspect events/0", "shard inspect t1/default/sessions/0 --cache"],
+  run: inspect,
+};

@@ -1,0 +1,117 @@
+// An operator's questions (spec/wire.md §4.11). Rule: each is answered by the one broker that was
+// asked, also page after page: what another one sees is another answer.
+
+import type { ShardView, SubscriptionCursor, SubscriptionInfo } from "@felix/wire";
+import { parseAddress } from "../address.ts";
+import { requireName } from "../bytes.ts";
+import { InvalidArgumentError } from "../failure/classes.ts";
+import type { ClientCore } from "../link/client_core.ts";
+import type { Fleet } from "../link/fleet.ts";
+import type { Queries } from "../routing/queries.ts";
+import type {
+  InspectedShard,
+  InspectedSubscription,
+  InspectOptions,
+  Inspector,
+} from "./inspect_types.ts";
+
+/** Runs a call within its time limit, and again where that may help. */
+type Guarded = <Result>(
+  operation: string,
+  resource: string | undefined,
+  options: InspectOptions,
+  run: () => Promise<Result>,
+) => Promise<Result>;
+
+const operation = "inspect";
+
+/** The questions of one client. */
+export function inspectorOf(
+  { core, fleet }: { readonly core: ClientCore; readonly fleet: Fleet },
+  queries: Queries,
+  guarded: Guarded,
+): Inspector {
+  const whom = ({ broker }: InspectOptions) =>
+    broker === undefined ? fleet.reach() : fleet.broker(parseAddress(broker));
+  const numbered = () => ({ request_id: BigInt(core.nextRequestId()) });
+  return {
+    shard: (kind, name, shard, options = {}) =>
+      guarded(operation, name, options, async () => {
+        const { tenant = core.settings.tenant, namespace = core.settings.namespace } = options;
+        requireName(name, kind, operation);
+        requireShard(shard);
+        const context = { operation, resource: `${namespace}/${name}` };
+        const names = { tenant_id: tenant, namespace, name, kind, shard };
+        const request = { type: "shard_inspect", ...names, ...numbered() } as const;
+        const broker = await whom(options);
+        const told = await queries.ask("inspect", "shard_inspect_info", context, request, broker);
+        return shardOf(told.view);
+      }),
+    subscriptions: (options = {}) =>
+      guarded(operation, options.stream, options, async () => {
+        const { tenant: tenant_id, namespace, stream, shard, principal } = options;
+        requireShard(shard ?? 0);
+        const given = Object.entries({ tenant_id, namespace, stream, shard, principal })
+          .filter(([, value]) => value !== undefined);
+        const filter = { ...Object.fromEntries(given), dropping: options.dropping ?? false };
+        const context = { operation, resource: "subscriptions" };
+        const broker = await whom(options);
+        const all: InspectedSubscription[] = [];
+        let cursor: SubscriptionCursor | undefined;
+        do {
+          const page = await queries.ask("inspect", "subscriptions_list_info", context, {
+            type: "subscriptions_list",
+            filter,
+            limit: 1000,
+            ...(cursor === undefined ? {} : { cursor }),
+            ...numbered(),
+          }, broker);
+          all.push(...page.subscriptions.map(subscriptionOf));
+          cursor = page.next_cursor;
+        } while (cursor !== undefined);
+        return all;
+      }),
+  };
+}
+
+function requireShard(shard: number): void {
+  if (shard >>> 0 === shard) return;
+  throw new InvalidArgumentError({ message: `${shard} is no index of a shard`, operation });
+}
+
+function shardOf(view: ShardView): InspectedShard {
+  return {
+    nodeId: view.node_id,
+    shards: view.shards,
+    role: view.role,
+    phase: view.phase,
+    serving: view.serving,
+    reason: view.reason ?? null,
+    detail: view.detail ?? null,
+    leader: view.assignment?.leader ?? null,
+    generation: view.generation ?? null,
+    tail: view.tail ?? null,
+    committed: view.committed ?? null,
+    copies: view.replicas.map(({ node_id: nodeId, role, state, lag = null, halted = null }) => {
+      return { nodeId, role, state, lag, halted };
+    }),
+  };
+}
+
+function subscriptionOf(told: SubscriptionInfo): InspectedSubscription {
+  return {
+    tenant: told.tenant_id,
+    namespace: told.namespace,
+    stream: told.stream,
+    shard: told.shard,
+    principal: told.principal ?? null,
+    address: told.peer ?? null,
+    policy: told.policy,
+    depth: Number(told.depth),
+    capacity: Number(told.capacity),
+    dropped: told.dropped,
+    position: told.position ?? null,
+    tail: told.tail,
+    ageMs: Number(told.age_ms),
+  };
+}

@@ -1,0 +1,100 @@
+// An operator's questions to a broker that stands alone (spec/wire.md §4.11), in frames of the
+// test's own, then through the client and the command.
+
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { done, fails, felixIn } from "../support/felix_command.ts";
+import { testsOnOneBroker } from "../support/one_broker.ts";
+import { DevBroker } from "../support/servers.ts";
+import { publish } from "./frames.ts";
+import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+
+type Told = Record<string, unknown>;
+
+const SHARD = { type: "shard_inspect", tenant_id: "t1", kind: "stream", shard: 0, request_id: 1 };
+const LIST = { type: "subscriptions_list", request_id: 2 };
+
+const felixAt = (broker: DevBroker) =>
+  felixIn(broker.state, {
+    FELIX_BROKERS: broker.broker,
+    FELIX_AUTH_TENANT: broker.tenant,
+    FELIX_AUTH_TOKEN_FILE: `${broker.state}/token`,
+    FELIX_CA_FILE: broker.caFile,
+  });
+
+async function shards(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  const { stream: writer, answer } = await connection.authenticated();
+  assertEquals(Number(answer["server_features_hi"]) & 1, 1);
+  const { events } = await connection.subscribe({ namespace });
+  await writer.send(publish({ namespace, payloads: ["a", "b"] }));
+  await events.events(2);
+  const token = await broker.mintToken(["node.view:cluster:*"]);
+  const stream = await connection.stream(FULL_OFFER, token);
+  const ask = (more: Told) => stream.ask({ ...SHARD, namespace, name: "events", ...more });
+  assertEquals((await ask({ shard: 1 }))["code"], "invalid_request");
+  assertEquals((await ask({ tenant_id: "other" }))["code"], "not_found");
+  const view = { node_id: "", shards: 1, role: "leader", phase: "active", serving: true };
+  assertEquals((await ask({}))["view"], { ...view, tail: 2, committed: 2 });
+  assertEquals((await ask({ kind: "cache", name: "sessions" }))["view"], view);
+}
+
+async function strangers(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  const rights = ["node.view:*", "node.view:cluster:**", "node.manage:cluster:*", "ns.manage:*"];
+  const stream = await connection.stream(FULL_OFFER, await broker.mintToken(rights));
+  assertEquals((await stream.ask({ ...SHARD, namespace, name: "events" }))["code"], "forbidden");
+  assertEquals((await stream.ask(LIST))["code"], "forbidden");
+}
+
+async function pages(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  await connection.subscribe({ namespace, stream: "passing", subscription_id: 1 });
+  await connection.subscribe({ namespace, subscription_id: 2 });
+  await connection.subscribe({ namespace, subscription_id: 3 });
+  const stream = await connection.stream();
+  const list = async (filter: Told, more: Told = {}) => {
+    const page = await stream.ask({ ...LIST, filter: { namespace, ...filter }, ...more });
+    const ids = (page["subscriptions"] as Told[]).map((each) => each["subscription_id"]);
+    return { ids, cursor: page["next_cursor"] };
+  };
+  const { ids, cursor } = await list({}, { limit: 2 });
+  assertEquals([ids, Object.keys(cursor as Told).length], [[2, 3], 5]);
+  assertEquals(await list({}, { limit: 1, cursor }), { ids: [1], cursor: undefined });
+  assertEquals((await list({ stream: "passing", shard: 0 })).ids, [1]);
+  for (const filter of [{ dropping: true }, { principal: "x" }, { shard: 1 }, { tenant_id: "x" }]) {
+    assertEquals((await list(filter)).ids, []);
+  }
+}
+
+async function clients(broker: DevBroker, namespace: string): Promise<void> {
+  await using client = await connectTo(broker);
+  const stream = client.stream("events", { namespace });
+  await using events = await stream.subscribe();
+  const standing = async () =>
+    (await client.inspect.subscriptions({ namespace })).map((each) => [each.position, each.tail]);
+  assertEquals(await standing(), [[null, 0n]]);
+  await stream.publish("a");
+  await events.readBatch(1);
+  assertEquals(await standing(), [[0n, 1n]]);
+  await assertRejects(() => client.inspect.shard("stream", "events", -1), Error, "no index");
+  const said = await done(felixAt(broker), `shard inspect ${namespace}/events/0`);
+  assertMatch(said, /leader +- +1 +1 +serving\n\nSUBSCRIBER.*\n.*127\.0\.0\.1:\d+ +0 +0\//);
+  await fails(felixAt(broker), 5, "shard inspect nothing/0");
+}
+
+for (const durable of [false, true]) {
+  testsOnOneBroker(`inspection ${durable ? "with logs" : "in memory"}`, { durable }, {
+    "a shard is led and active, and refusals leave the stream open": shards,
+    "no other right will do": strangers,
+    "subscriptions come in order, filtered and in pages": pages,
+    "the client and the command ask": clients,
+  });
+}
+
+Deno.test("inspection: of several workers, one serves a shard", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
+  const said = await done(felixAt(broker), "shard inspect events/0");
+  assertMatch(said, /worker-\d +leader .*serving/);
+  assertMatch(said, /worker-\d +none .*not_assigned_here/);
+});
