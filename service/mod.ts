@@ -18,7 +18,7 @@ export { EXIT } from "./process/exit.ts";
 export { exitOnInternalErrors } from "./process/internal_errors.ts";
 export { ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
-export { BROKER_ACTIONS, splitPermission, VIEW_CLUSTER } from "./rights/permission.ts";
+export { BROKER_ACTIONS, splitKeys, splitPermission, VIEW_CLUSTER } from "./rights/permission.ts";
 export * from "./rights/token_parts.ts";
 export { readArguments } from "./settings/arguments.ts";
 export { ConfigError } from "./settings/config_error.ts";

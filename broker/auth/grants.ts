@@ -82,6 +82,11 @@ export interface Grants {
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
   /**
+   * The keys of a cache, named as `t1/ns/sessions`, that grants of `action` name: each a key, or a
+   * prefix with `*` behind it. Absent: grants are over whole caches.
+   */
+  keysOf?(action: "cache.read" | "cache.write", cache: string): readonly string[];
+  /**
    * Whether anything is allowed on a stream, named as `t1/ns/jobs`, on a group of it, or on a
    * cache: who may do nothing there does not learn that it exists (spec/auth.md §9.2).
    */

@@ -2,7 +2,7 @@
 // its object stands for any run of bytes, `/` included. A permission with an action that this
 // broker does not know grants nothing and takes nothing from the others (spec/auth.md §4.2).
 
-import { BROKER_ACTIONS, splitPermission, VIEW_CLUSTER } from "@felix/service";
+import { BROKER_ACTIONS, splitKeys, splitPermission, VIEW_CLUSTER } from "@felix/service";
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
@@ -83,9 +83,14 @@ class TokenGrants implements Grants {
     return !namesGroups && this.allows(action, `stream:${stream}`);
   }
 
+  keysOf(action: string, cache: string): readonly string[] {
+    return this.#patterns.get(action)?.keys.get(`cache:${cache}`) ?? [];
+  }
+
   sees(kind: "stream" | "cache", name: string): boolean {
     for (const patterns of this.#patterns.values()) {
       if (patterns.matches(`${kind}:${name}`)) return true;
+      if (patterns.keys.has(`${kind}:${name}`)) return true;
       if (kind === "stream" && patterns.reachesInto(groupsOf(name))) return true;
     }
     return false;
@@ -115,6 +120,8 @@ class TokenGrants implements Grants {
 
 /** The objects that the grants of one action name. */
 class ObjectPatterns {
+  /** Keys and prefixes by their cache. They are never matched by a star of another place. */
+  readonly keys = new Map<string, string[]>();
   readonly #exact = new Set<string>();
   /** Literal pieces between the stars, two or more. */
   readonly #globs: string[][] = [];
@@ -122,6 +129,8 @@ class ObjectPatterns {
   add(pattern: string): void {
     if (pattern.includes("*")) this.#globs.push(pattern.split("*"));
     else this.#exact.add(pattern);
+    const [cache, keys] = splitKeys(pattern);
+    if (keys !== null) this.keys.set(cache, [...this.keys.get(cache) ?? [], keys]);
   }
 
   /** Whether a pattern of the same kind could match some object that begins with `prefix`. */

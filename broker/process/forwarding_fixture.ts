@@ -39,6 +39,7 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
       // Each broker goes by its own verdict: at `a` a client may do what it likes.
       allows: (action) => node === "a" || allows(action),
       allowsGroup: allows,
+      keysOf: (action) => token !== "keys" ? [] : [action === "cache.read" ? "own:1" : "own:*"],
       sees: () => true,
     });
   },

@@ -119,6 +119,20 @@ Deno.test("forwarding: the shard's broker decides what a token allows", async ()
   assertEquals([shardOf(b!).tail, a!.link.counters.forwards.refused], [0, 5]);
 });
 
+Deno.test("forwarding: the shard's broker goes by rights over keys", async () => {
+  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
+  await using _ = all;
+  await all.tell({ a: "b", b: "b" });
+  await using client = await clientOf(a!, "keys");
+  const stream = await client.stream();
+  const value = valueOf("1");
+  for (const [key, told] of [["own:1", value], ["own:2", null], ["other", "forbidden"]]) {
+    await stream.ask({ type: "cache_put", ...KEY, key, value, ttl_ms: null, request_id: 1 });
+    const answer = await stream.ask({ type: "cache_delete", ...KEY, key, request_id: 2 });
+    assertEquals(answer["code"] ?? answer["value"], told);
+  }
+});
+
 Deno.test("forwarding: of a write without an answer nobody says that it failed", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;

@@ -3,11 +3,12 @@
 // part.
 
 import type { CacheDeleteMessage, CacheGetMessage, CachePutMessage, Message } from "@felix/wire";
-import { objectPath } from "../auth/object_path.ts";
 import { CacheLimitError } from "../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../core/mod.ts";
 import { cacheOk, cacheValue } from "./cache_answers.ts";
 import { CacheForwards } from "./cache_forwards.ts";
+import { coversKey, keyRights } from "./cache_rights.ts";
+import type { KeyRights } from "./cache_rights.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { BrokerContext } from "./context.ts";
 import { isSentAway, notServed } from "./elsewhere.ts";
@@ -52,8 +53,8 @@ export class CacheRequests {
   #namespace = "";
   #name = "";
   #cache: Cache | undefined;
-  #mayRead = false;
-  #mayWrite = false;
+  #readable: KeyRights = [];
+  #writable: KeyRights = [];
   #quick: QuickCache | null = null;
   readonly #logs: LogCacheRequests;
   /** `null` until another broker is asked for something. */
@@ -76,7 +77,8 @@ export class CacheRequests {
     if (quick === null || cache?.active !== true || !quick.read(payload, request)) return false;
     const { operation, key, value } = request;
     const tooLarge = operation === "put" && value!.length > MAX_RECORD_BYTES;
-    if (tooLarge || !(operation === "get" ? this.#mayRead : this.#mayWrite)) return false;
+    const rights = operation === "get" ? this.#readable : this.#writable;
+    if (tooLarge || !coversKey(rights, key)) return false;
     const shard = cacheShardOf(key, cache.definition.shards);
     if (cache.elsewhere.has(shard) || this.#forwards?.isBusy) return false;
     if (isSentAway(this.#context, this.#peer)) return false;
@@ -102,7 +104,8 @@ export class CacheRequests {
     if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
     const reads = request.type === "cache_get" || request.type === "counter_get";
-    if (!(reads ? this.#mayRead : this.#mayWrite)) return this.#end(REFUSAL.forbidden);
+    const rights = reads ? this.#readable : this.#writable;
+    if (!coversKey(rights, request.key)) return this.#end(REFUSAL.forbidden);
     const cache = this.#cache;
     if (cache === undefined) {
       this.#fail(cacheNotFound(request.tenant_id, request.namespace, request.cache));
@@ -149,12 +152,13 @@ export class CacheRequests {
       this.#outbox,
       this.#answers,
     );
-    this.#forwards.serve(request, named, this.#mayRead);
+    this.#forwards.serve(request, named, coversKey(this.#readable, request.key));
   }
 
   #serveOnLog(request: CacheRequest, shard: CacheOnLogs): void {
     if (isTooLarge(request)) return this.#fail(REFUSAL.valueTooLarge);
-    this.#logs.serve(request, shard.served!, this.#mayRead, () => shard.counters());
+    const mayRead = coversKey(this.#readable, request.key);
+    this.#logs.serve(request, shard.served!, mayRead, () => shard.counters());
   }
 
   #serve(request: CacheRequest, store: CacheStore): void {
@@ -187,7 +191,7 @@ export class CacheRequests {
   #delete(store: CacheStore, key: string, now: number): Uint8Array | null {
     this.#context.metrics.cache.deletes++;
     const value = store.delete(key, now);
-    return this.#mayRead ? value : null;
+    return coversKey(this.#readable, key) ? value : null;
   }
 
   /** Stores a value; `false` = it can never fit. */
@@ -223,12 +227,12 @@ export class CacheRequests {
   #remember(namespace: string, name: string): void {
     if (namespace === this.#namespace && name === this.#name && this.#cache?.active) return;
     const { tenant, grants } = this.#peer;
-    const object = `cache:${objectPath(tenant, namespace, name)}`;
+    const named = { tenant, namespace, name };
     this.#namespace = namespace;
     this.#name = name;
     this.#cache = this.#context.catalog.caches.find(tenant, namespace, name);
-    this.#mayRead = grants.allows("cache.read", object);
-    this.#mayWrite = grants.allows("cache.write", object);
+    this.#readable = keyRights(this.#context, grants, "cache.read", named);
+    this.#writable = keyRights(this.#context, grants, "cache.write", named);
     this.#quick = new QuickCache(tenant, namespace, name);
   }
 

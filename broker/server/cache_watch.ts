@@ -5,8 +5,8 @@
 import { encodeMessage, FEATURE_SHARD_MOVED } from "@felix/wire";
 import type { CacheWatchMessage, Message } from "@felix/wire";
 import type { KeyFilter, WatchStart } from "@felix/storage";
-import { objectPath } from "../auth/object_path.ts";
 import type { Cache, ServedCache } from "../core/mod.ts";
+import { coversKey, coversPrefix, keyRights } from "./cache_rights.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
@@ -125,8 +125,10 @@ function startOf({ retained, from_offset }: CacheWatchMessage, nowMs: number): W
 function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): Wanted | Refusal {
   const { tenant_id, namespace, cache: name, key, prefix } = request;
   if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
-  const object = `cache:${objectPath(tenant_id, namespace, name)}`;
-  if (!peer.grants.allows("cache.read", object)) return REFUSAL.forbidden;
+  const named = { tenant: tenant_id, namespace, name };
+  const rights = keyRights(context, peer.grants, "cache.read", named);
+  const mayRead = key === undefined ? coversPrefix(rights, prefix ?? "") : coversKey(rights, key);
+  if (!mayRead) return REFUSAL.forbidden;
   if ((key === undefined) === (prefix === undefined)) {
     return invalid("exactly one of key and prefix is needed");
   }

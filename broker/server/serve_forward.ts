@@ -8,6 +8,7 @@ import { objectPath } from "../auth/object_path.ts";
 import { CacheLimitError, hasRecordOver, RECORD_PREFIX_BYTES, UnkeptError } from "../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
+import { coversKey, keyRights } from "./cache_rights.ts";
 import type { NamedShard } from "./cluster_view.ts";
 import type { BrokerContext } from "./context.ts";
 import type {
@@ -102,14 +103,15 @@ async function serveCache(
   { tenant, namespace, name, shard }: NamedShard,
   request: CacheForward,
 ): Promise<Served> {
-  const object = `cache:${objectPath(tenant, namespace, name)}`;
+  const may = (action: "cache.read" | "cache.write") =>
+    coversKey(keyRights(context, grants, action, { tenant, namespace, name }), request.key);
   const isRead = request.operation === "get" || request.operation === "counter_get";
   const right = isRead ? "cache.read" : "cache.write";
-  if (!grants.allows(right, object)) return refused("unauthorized", right);
+  if (!may(right)) return refused("unauthorized", right);
   const cache = context.catalog.caches.find(tenant, namespace, name);
   if (cache === undefined || cache.elsewhere.has(shard)) return MOVED;
   if (request.operation === "put" && request.value.length > MAX_RECORD_BYTES) return TOO_LARGE;
-  const mayRead = grants.allows("cache.read", object);
+  const mayRead = may("cache.read");
   const { logs } = cache;
   const now = context.wallMs();
   if (logs === null) return inMemory(cache.shards[shard], request, now, mayRead);

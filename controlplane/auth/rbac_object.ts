@@ -1,6 +1,8 @@
 // The objects that rights are about, and which contains which (spec/auth.md §8.3). Rule: text that
-// is not exactly one of the forms is no object, and nothing contains it. Pure, without imports: the
-// state machine decides with it, so every member must come to the same answer.
+// is not exactly one of the forms is no object, and nothing contains it. Pure: the state machine
+// decides with it, so every member must come to the same answer.
+
+import { splitKeys } from "@felix/service";
 
 /** What an object is. */
 export type RbacKind = "tenant" | "namespace" | "stream" | "cache" | "group" | "cluster" | "node";
@@ -12,7 +14,7 @@ export interface RbacObject {
   readonly tenant: string | null;
   /**
    * Names below the tenant, `*` for any: none for a tenant, the namespace, then the stream or
-   * cache, then the group. For a node its id; for the cluster none.
+   * cache, then the group, or a key or `prefix*`. For a node its id; for the cluster none.
    */
   readonly path: readonly string[];
 }
@@ -54,6 +56,11 @@ export function nodeObject(nodeId: string): RbacObject {
 /** The object that `text` spells; `null`: it is none. */
 export function parseObject(text: string): RbacObject | null {
   if (text === "cluster:*") return CLUSTER;
+  const [whole, keys] = splitKeys(text);
+  if (keys !== null) {
+    const cache = parseObject(whole);
+    return cache === null ? null : { ...cache, path: [...cache.path, keys] };
+  }
   const colon = text.indexOf(":");
   const kind = text.slice(0, Math.max(0, colon));
   const segments = text.slice(colon + 1).split("/");
@@ -88,7 +95,18 @@ export function formatObject(object: RbacObject): string {
 export function within(scope: RbacObject, target: RbacObject): boolean {
   return scope.tenant === target.tenant &&
     CONTAINS[scope.kind].includes(target.kind) &&
-    scope.path.every((name, index) => name === "*" || name === target.path[index]);
+    scope.path.every((name, index) => covers(name, target.path[index]));
+}
+
+/** Whether an object is some keys of a cache, and not the cache. */
+export function namesKeys({ kind, path }: RbacObject): boolean {
+  return kind === "cache" && path.length > NAMES.cache;
+}
+
+/** A star alone is the prefix of everything; only keys have longer ones. */
+function covers(scope: string, name: string | undefined): boolean {
+  if (name === undefined) return false;
+  return scope.endsWith("*") ? name.startsWith(scope.slice(0, -1)) : scope === name;
 }
 
 function isTenantKind(kind: string): kind is keyof typeof NAMES {

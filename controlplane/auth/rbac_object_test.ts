@@ -13,6 +13,9 @@ const VALID = [
   "stream:t1/ns/*",
   "stream:t1/*/*",
   "cache:t1/ns/c",
+  "cache:t1/ns/c/user:1/name",
+  "cache:t1/ns/c/user:*",
+  "cache:t1/ns/c/*",
   "cache:t1/ns/*",
   "cache:t1/*/*",
   "group:t1/ns/s/g",
@@ -52,6 +55,10 @@ const INVALID = [
   "stream:*/*/*",
   "stream:*",
   "cache:t1/*/c",
+  "cache:t1/ns/c/",
+  "cache:t1/ns/*/k",
+  "cache:t1/ns/c/a*b",
+  "cache:t1/ns/c/a**",
   "group:t1/ns/s",
   "group:t1/ns/*/g",
   "group:t1/*/s/*",
@@ -150,4 +157,15 @@ Deno.test("a scope contains a target exactly when it reaches all that the target
     }
   }
   assertEquals([objects.length, contained > objects.length], [69, true]);
+});
+
+Deno.test("a cache contains its keys and a prefix the longer ones, never the other way", () => {
+  const ends = ["*", "c", "c/*", "c/a*", "c/a/b*", "c/a/b"];
+  const chain = ["namespace:t1/ns", ...ends.map((end) => `cache:t1/ns/${end}`)];
+  for (const [wide, scope] of chain.entries()) {
+    for (const [narrow, target] of chain.entries()) {
+      assertEquals(within(object(scope), object(target)), wide <= narrow, `${scope} ${target}`);
+    }
+  }
+  assertEquals(within(object("cache:t1/ns/c/a*"), object("cache:t1/ns/d/a")), false);
 });

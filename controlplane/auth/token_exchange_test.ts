@@ -185,3 +185,11 @@ Deno.test("no token leaves when its refresh token is not stored", async () => {
   await assertRejects(() => login(), Error, "no quorum");
   assertEquals(told, []);
 });
+
+Deno.test("keys of a cache are given by a policy, or asked for by who has more", async () => {
+  const { state, login } = createLab();
+  const policy = { subject: alice, action: "cache.write", object: "cache:t1/ns/c/user:1" };
+  state.rules.policies = [...state.rules.policies, policy];
+  const { permissions } = await claimsOf(await login({ resources: ["cache:t1/ns/c/user:*"] }));
+  assertEquals(permissions, ["cache.read:cache:t1/ns/c/user:*", `cache.write:${policy.object}`]);
+});

@@ -73,9 +73,9 @@ export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
 export class MetadataMachine implements StateMachine {
   /**
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
-   * administrators has had a token.
+   * administrators has had a token. 4: policies may name keys of a cache.
    */
-  readonly level = 3;
+  readonly level = 4;
   /** What has been applied. Another object after a snapshot was restored. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();

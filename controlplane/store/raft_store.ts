@@ -6,6 +6,7 @@ import type { MemberSettings, MemberStatus } from "@felix/raft";
 import type { CertifiedListener } from "@felix/service";
 import type { Disk } from "@felix/storage";
 import type { Command } from "../state/command.ts";
+import { levelOf } from "../state/command_level.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
 import { answerOf } from "./answer.ts";
@@ -90,7 +91,7 @@ export class RaftStore implements MetadataStore {
 
   async write(command: Command): Promise<unknown> {
     // With what the whole group knows; a member that lags asks for less, and gets that.
-    const level = this.#member.loop?.replica.level ?? 1;
+    const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
     // The group remembers that it carried out a command that came again, not always what it said.
     if (result.kind !== "answer") throw new StoreUnavailable("the outcome has been forgotten");

@@ -26,3 +26,12 @@ export function splitPermission(text: string): readonly [action: string, object:
   const colon = text.indexOf(":");
   return [text.slice(0, Math.max(0, colon)), text.slice(colon + 1)];
 }
+
+/**
+ * An object that names a key of one cache, or a prefix with `*` behind it, as the cache's object
+ * and the rest. Any other object stays whole, and has `null` for keys.
+ */
+export function splitKeys(object: string): readonly [object: string, keys: string | null] {
+  const found = /^(cache:[^/*]+\/[^/*]+\/[^/*]+)\/([^*]+|[^*]*\*)$/.exec(object);
+  return found === null ? [object, null] : [found[1]!, found[2]!];
+}

@@ -1,0 +1,15 @@
+// Which level a group must have for a command (spec/raft.md §9.5). Rule: what an older member would
+// decide otherwise than this one is not proposed while there is one.
+
+import { namesKeys, parseObject } from "../auth/rbac_object.ts";
+import type { Command } from "./command.ts";
+
+/** The lowest level at which every member reads `command` alike. */
+export function levelOf(command: Command): number {
+  const objects = [
+    ...("policy" in command ? [command.policy.object] : []),
+    ...("policies" in command ? command.policies.map(({ object }) => object) : []),
+    ...("scopes" in command ? command.scopes : []),
+  ].map(parseObject);
+  return objects.some((object) => object !== null && namesKeys(object)) ? 4 : 1;
+}

@@ -1,0 +1,14 @@
+// Commands that have to wait until every member of the group understands them.
+
+import { assertEquals } from "@std/assert";
+import { levelOf } from "./command_level.ts";
+
+Deno.test("rights over keys wait for members that can read them", () => {
+  const level = (object: string, scope: string) => {
+    const policy = { subject: "role:app", action: "cache.read", object };
+    return levelOf({ op: "add_rbac_policy", tenant_id: "t1", policy, scopes: [scope] });
+  };
+  assertEquals(level("cache:t1/ns/c", "tenant:t1"), 1);
+  assertEquals(level("cache:t1/ns/c/key", "tenant:t1"), 4);
+  assertEquals(level("cache:t1/ns/c", "cache:t1/ns/c/k*"), 4);
+});

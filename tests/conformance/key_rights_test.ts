@@ -1,0 +1,83 @@
+// Rights over one key of a cache, or over the keys with a prefix (spec/auth.md §9.2).
+
+import { assertEquals } from "@std/assert";
+import { testsOnOneBroker } from "../support/one_broker.ts";
+import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+
+const GET = { request_id: 1 };
+const PUT = { value: btoa("v"), request_id: 1, ttl_ms: null };
+
+/** Asks on a stream of its own, behind a request that makes the broker read the next in place. */
+async function holder(connection: RawConnection, namespace: string) {
+  const cache = `cache:t1/${namespace}/sessions`;
+  const token = await connection.broker.mintToken([
+    ...["ann:*", "one", "x*y"].map((keys) => `cache.read:${cache}/${keys}`),
+    ...["ann:*", "in/*"].map((keys) => `cache.write:${cache}/${keys}`),
+    "cache.read:cache:t1/*/other",
+  ]);
+  const names = { tenant_id: "t1", namespace, cache: "sessions" };
+  return async (type: string, rest: object, member = "type") => {
+    const stream = await connection.stream(FULL_OFFER, token);
+    await stream.ask({ type: "cache_get", ...names, key: "ann:", ...GET });
+    const answer = await stream.ask({ type, ...names, ...rest });
+    await stream.finish();
+    return answer["code"] ?? answer[member];
+  };
+}
+
+async function values(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  const ask = await holder(connection, namespace);
+  assertEquals(await ask("cache_shards", GET, "shards"), 1);
+  // A key that is not ASCII goes through the codec.
+  for (const key of ["ann:1", "ann:ä", "in/1", "in/ä"]) {
+    assertEquals(await ask("cache_put", { key, ...PUT }), "cache_ok");
+    const told = key.startsWith("ann") ? PUT.value : null;
+    assertEquals(await ask("cache_get", { key, ...GET }, "value"), told ?? "forbidden");
+    assertEquals(await ask("cache_delete", { key, ...GET }, "value"), told);
+  }
+  assertEquals(await ask("cache_get", { key: "one", ...GET }), "cache_value");
+  assertEquals(await ask("cache_put", { key: "one", ...PUT }), "forbidden");
+  for (const key of ["ann", "one2", "*", "other", "xzy"]) {
+    assertEquals(await ask("cache_get", { key, ...GET }), "forbidden", key);
+    assertEquals(await ask("cache_delete", { key, ...GET }), "forbidden", key);
+  }
+}
+
+async function onLogs(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  const ask = await holder(connection, namespace);
+  for (const [key, told] of [["ann:n", 4], ["in/n", 2], ["one", "forbidden"]]) {
+    await ask("counter_add", { key, delta: 2, ...GET });
+    assertEquals(await ask("counter_add", { key, delta: 2, ...GET }, "value"), told);
+  }
+  assertEquals(await ask("counter_get", { key: "in/n", ...GET }), "forbidden");
+  for (const filter of [{ key: "one" }, { prefix: "ann:" }, { prefix: "ann:x" }]) {
+    assertEquals(await ask("cache_watch", filter), "cache_watch_started");
+  }
+  for (const filter of [{ key: "in/1" }, { prefix: "one" }, { prefix: "ann" }, { prefix: "" }]) {
+    assertEquals(await ask("cache_watch", filter), "forbidden");
+  }
+}
+
+testsOnOneBroker("rights over keys in memory", {}, { values });
+testsOnOneBroker("rights over keys on logs", { durable: true }, {
+  values,
+  "counters and watches": onLogs,
+});
+
+Deno.test("a right over a cache `a/b` is none over a key of `a`", async () => {
+  await using folder = await temporaryFolder();
+  const catalog = `${folder.path}/catalog.yml`;
+  const namespaces = [{ name: "ns", caches: [{ name: "a" }, { name: "a/b" }] }];
+  await Deno.writeTextFile(catalog, JSON.stringify({ tenants: [{ id: "t1", namespaces }] }));
+  await using broker = await DevBroker.start({ catalog });
+  await using connection = await RawConnection.connect(broker);
+  const token = await broker.mintToken(["cache.read:cache:t1/ns/a/b"]);
+  const stream = await connection.stream(FULL_OFFER, token);
+  const get = { type: "cache_get", tenant_id: "t1", namespace: "ns", key: "b", ...GET };
+  assertEquals((await stream.ask({ ...get, cache: "a/b" }))["type"], "cache_value");
+  assertEquals((await stream.ask({ ...get, cache: "a" }))["code"], "forbidden");
+});
