@@ -108,6 +108,8 @@ export class Subscriber {
   historyFrom: number | null = null;
   /** It has been given everything below its end, and nothing more comes. */
   isComplete = false;
+  /** Its end has been decided: what is queued is still taken, nothing joins it. */
+  isSealed = false;
   /** Place in the shard's list of subscribers; the shard's own. */
   slot = -1;
 
@@ -177,7 +179,7 @@ export class Subscriber {
 
   /** Takes a live envelope in, or drops it as the policy says; a closed one ignores it. */
   offer(envelope: Envelope): void {
-    if (!this.open) return;
+    if (!this.open || this.isSealed) return;
     this.offered += envelope.count;
     const ended = this.#endsAtDrop && this.dropped > 0;
     if (ended || this.policy !== "block" && !this.#fits(bodyBytes(envelope))) {

@@ -131,6 +131,7 @@ export class EventStream implements Deliverer, Feed {
   endWith(last: Message | null): void {
     if (this.#ending) return;
     this.#ending = true;
+    this.#subscriber.isSealed = last?.type === "error";
     this.#last = last;
     if (!this.#busy) this.#context.turn.deliverLater(this);
   }

@@ -58,14 +58,14 @@ export class PublishOnlySession {
 
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
+    const grants = this.#publisher?.peer.grants;
+    if (grants && hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
     while (!this.#ended && pause === null) {
       const frame = this.#reader.next();
       if (frame === null) break;
       pause = this.#publisher === null ? this.#authenticate(frame) : this.#frame(frame);
     }
     if (this.#publisher !== null) {
-      const { grants } = this.#publisher.peer;
-      if (hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
       this.#context.pump();
       this.#context.pipeline.ownPending();
     }

@@ -6,6 +6,8 @@ import { connect } from "@felix/client";
 import type { FelixClient } from "@felix/client";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { json, publish, readEvents, readJson, textOf } from "./frames.ts";
+import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
 /** A minute is forgiven, so these tokens hold for some seconds yet. */
 const ALMOST_OVER_SECONDS = -56;
@@ -79,4 +81,41 @@ Deno.test("a client with a newer token sees nothing of it", async () => {
   }
   await poll(() => jobs.length === published, { what: "every job done" });
   await worker.stop();
+});
+
+Deno.test("neither silence nor slow reading makes a token last", async (test) => {
+  await using broker = await DevBroker.start();
+  await using connection = await RawConnection.connect(broker);
+  await using slow = await RawConnection.connect(broker);
+  const writer = await connection.stream();
+  const token = await broker.mintToken(RIGHTS, "p", -52);
+  const silent = await connection.oneWay();
+  await silent.write(json({ type: "auth", tenant_id: "t1", token }));
+  const request = await slow.stream(FULL_OFFER, token);
+  await request.ask({ type: "subscribe", tenant_id: "t1", namespace: "default", stream: "events" });
+  const unread = await slow.acceptEvents();
+  const witness = await connection.stream(FULL_OFFER, token);
+  const write = async (payload: string | Uint8Array) => {
+    await writer.send(publish({ payloads: [payload], requestId: 1 }));
+    await writer.frame();
+  };
+  // More than the transport takes from a reader who does not read, less than its queue holds.
+  for (let count = 0; count < 24; count++) await write(new Uint8Array(512 * 1024));
+  assertEquals((await witness.message())["code"], "revoked");
+  await write("late");
+
+  await test.step("a subscriber gets what was queued, and nothing newer", async () => {
+    const frames = await unread.rest();
+    assertEquals(readJson(frames.at(-1)!)["code"], "revoked");
+    const payloads = frames.slice(1, -1).flatMap((frame) => readEvents(frame).payloads);
+    assertEquals(payloads.filter(({ length }) => length < 10).map(textOf), []);
+  });
+  await test.step("a stream that only publishes has nothing more written", async () => {
+    const { events } = await connection.subscribe();
+    const isStopped = () =>
+      silent.write(publish({ payloads: ["late"] })).then(() => false, () => true);
+    await poll(isStopped, { what: "the end of the stream" });
+    await write("in time");
+    assertEquals(textOf((await events.events(1))[0]!), "in time");
+  });
 });
