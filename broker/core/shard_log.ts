@@ -151,6 +151,11 @@ export class ShardLog {
     return (this.#state ??= new CommitState(this.#log)).get(key, until);
   }
 
+  /** Why the log takes nothing any more; `null`: it does. */
+  get failure(): Error | null {
+    return this.#log.failure;
+  }
+
   /** Offset of the next record that is appended. */
   get tail(): number {
     return this.#log.tail;

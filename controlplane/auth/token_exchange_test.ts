@@ -74,14 +74,14 @@ Deno.test("a person gets what policies, roles and groups give him", async () => 
   assertEquals(rest, { expires_in: 900, token_type: "Bearer", refresh_expires_in: 86_400 });
   const claims = await claimsOf(tokens);
   assertEquals([claims.audience, claims.subject], ["felix-broker", alice]);
-  assertEquals([claims.permissions, claims.expiresAtSeconds], [BROKER_RIGHTS, NOW + 900]);
+  const rights = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_RIGHTS[1]!];
+  assertEquals([claims.permissions, claims.expiresAtSeconds], [rights, NOW + 900]);
   const [record] = state.records.values();
   assertEquals(record!.token_id, refresh_token.split(".")[0]!);
   assertEquals(record!.narrowing, { audience: "felix-broker" });
   assertEquals(JSON.stringify(record).includes(refresh_token.split(".")[1]!), false);
   assertEquals(told, ["exchange"]);
   const api = await login({ audience: "felix-controlplane" }, { groups: "staff" });
-  const rights = ["cache.read:cache:t1/*/*", "node.view:cluster:*", BROKER_RIGHTS[1]!];
   assertEquals((await claimsOf(api)).permissions, rights);
 });
 
@@ -184,4 +184,12 @@ Deno.test("no token leaves when its refresh token is not stored", async () => {
   state.failure = new Error("no quorum");
   await assertRejects(() => login(), Error, "no quorum");
   assertEquals(told, []);
+});
+
+Deno.test("keys of a cache are given by a policy, or asked for by who has more", async () => {
+  const { state, login } = createLab();
+  const policy = { subject: alice, action: "cache.write", object: "cache:t1/ns/c/user:1" };
+  state.rules.policies = [...state.rules.policies, policy];
+  const { permissions } = await claimsOf(await login({ resources: ["cache:t1/ns/c/user:*"] }));
+  assertEquals(permissions, ["cache.read:cache:t1/ns/c/user:*", `cache.write:${policy.object}`]);
 });
