@@ -77,7 +77,7 @@ test("serves, reloads, drains and leaves nothing behind", async () => {
     FELIX_DEV_INFO: '{"tenant":"t1"}',
     FELIX_TLS_CERT_EXPORT: `${directory}/ca.pem`,
     FELIX_CORE_SHARDS: "3",
-    FELIX_RECORD_PUBLISHERS: "true",
+    FELIX_KAFKA_TLS: "true",
   });
   try {
     const info = await eventually("the broker serves", () => readJson(devFile));

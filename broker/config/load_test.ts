@@ -152,11 +152,11 @@ Deno.test("unknown variables warn with what was meant", () => {
 
 Deno.test("what is set without effect is named", () => {
   const { notApplied, absent, warnings } = load({
-    env: { FELIX_CORE_SHARDS: "2", FELIX_RECORD_PUBLISHERS: "true", FELIX_CLOCK_FAULT_FILE: "/x" },
+    env: { FELIX_CORE_SHARDS: "2", FELIX_KAFKA_TLS: "true", FELIX_CLOCK_FAULT_FILE: "/x" },
     yaml: "cache_conn_recv_window: 1048576\n",
   });
   assertEquals(notApplied, ["FELIX_CORE_SHARDS", "FELIX_CACHE_CONN_RECV_WINDOW"]);
-  assertEquals(absent, ["FELIX_RECORD_PUBLISHERS"]);
+  assertEquals(absent, ["FELIX_KAFKA_TLS"]);
   assertEquals(warnings.length, 2);
   assertStringIncludes(warnings[0]!, "cache_conn_recv_window is an old key");
   assertStringIncludes(warnings[1]!, "FELIX_CLOCK_FAULT_FILE is set");

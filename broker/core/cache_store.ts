@@ -3,6 +3,7 @@
 // is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
 // one.
 
+import type { CacheCondition } from "@felix/storage";
 import { CacheLimitError, invariant } from "./core_error.ts";
 
 /** What an entry costs besides its key and value: map slot, links and views. */
@@ -16,6 +17,8 @@ export class CacheEntry {
   older: CacheEntry | null = null;
   /** Milliseconds since the Unix epoch; 0 = never. */
   expiresAtMs = 0;
+  /** Of the put that wrote it. */
+  version = 0;
 
   /** An entry of `store`; `value` is its own. */
   constructor(
@@ -105,6 +108,8 @@ export class CacheStore {
   /** Entries that expire; without any a sweep has nothing to do. */
   #mortal = 0;
   #bytes = 0;
+  /** The newest version: no less than the time in microseconds, so that a restart repeats none. */
+  #version = 0;
 
   /** `memory` is shared by every store of the broker. */
   constructor(memory: CacheMemory) {
@@ -129,9 +134,11 @@ export class CacheStore {
    */
   put(key: string, value: Uint8Array, ttlMs: number | null, wallMs: number): void {
     const expiresAtMs = ttlMs === null ? 0 : Math.max(1, wallMs + ttlMs);
+    const version = this.#version = Math.max(this.#version + 1, Math.floor(wallMs * 1000));
     const known = this.#entries.get(key);
     if (known !== undefined && known.value.length === value.length) {
       known.value.set(value);
+      known.version = version;
       this.#setExpiry(known, expiresAtMs);
       this.#memory.use(known);
       return;
@@ -142,6 +149,7 @@ export class CacheStore {
     if (known !== undefined) this.forget(known);
     this.#memory.makeRoom(bytes);
     const entry = new CacheEntry(this, key, value.slice());
+    entry.version = version;
     this.#setExpiry(entry, expiresAtMs);
     this.#entries.set(key, entry);
     this.#bytes += bytes;
@@ -158,6 +166,17 @@ export class CacheStore {
     }
     this.#memory.use(entry);
     return entry.value;
+  }
+
+  /** The version of the value; `null` if missing or expired. */
+  versionOf(key: string, wallMs: number): number | null {
+    const entry = this.#entries.get(key);
+    return entry === undefined || isExpired(entry, wallMs) ? null : entry.version;
+  }
+
+  /** Whether a write under `condition` may be done now. */
+  meets(key: string, condition: CacheCondition, wallMs: number): boolean {
+    return this.versionOf(key, wallMs) === (condition === "absent" ? null : condition.version);
   }
 
   /** Removes the key. Answers the value it had; `null` if it was missing or expired. */

@@ -95,7 +95,7 @@ export class Envelope implements Delivery {
     return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
   }
 
-  /** Its frame with keys and headers, shared by all who want the `flags` of the first; or `null`. */
+  /** Its frame with keys and headers, shared by who wants the `flags` of the first; or `null`. */
   extendedFrame(
     flags: number,
     encoder: (envelope: Envelope, flags: number) => Uint8Array,

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
-import { NotReadyError } from "../core/mod.ts";
+import { NotReadyError, UnkeptError } from "../core/mod.ts";
 import type { CacheOnLogs } from "../core/mod.ts";
 import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE } from "./copies_fixture.ts";
 import type { Broker } from "./copies_fixture.ts";
@@ -68,6 +68,18 @@ Deno.test("caches: who is cut off tells no value, which may be an old one", asyn
   await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
   await cutOff;
   await leads(b);
+  await brokers.close();
+});
+
+Deno.test("CA32 caches: a put that no majority has times out, and nobody reads it", async () => {
+  const { brokers, a } = await three();
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  brokers.isSilent = true;
+  const cache = shardOf(a).served!;
+  const put = assertRejects(() => cache.put("oil", bytes("71"), null, 0), UnkeptError);
+  await assertRejects(() => cache.get("oil", 0), NotReadyError);
+  assertEquals((await put).code, "quorum_timeout");
   await brokers.close();
 });
 

@@ -2,10 +2,15 @@
 // at once, before the next frame is looked at, those to a cache on logs when the log has done its
 // part.
 
-import type { CacheDeleteMessage, CacheGetMessage, CachePutMessage, Message } from "@felix/wire";
+import type {
+  CacheDeleteIfMessage,
+  CachePutIfMessage,
+  CachePutMessage,
+  Message,
+} from "@felix/wire";
 import { CacheLimitError } from "../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../core/mod.ts";
-import { cacheOk, cacheValue } from "./cache_answers.ts";
+import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
 import { CacheForwards } from "./cache_forwards.ts";
 import { coversKey, keyRights } from "./cache_rights.ts";
 import type { KeyRights } from "./cache_rights.ts";
@@ -22,25 +27,29 @@ import { QuickCache } from "./quick_cache.ts";
 import { cacheNotFound, errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** A cache request; what is not a get, put or delete needs a cache on logs. */
+/** A cache request; counters need a cache on logs. */
 export type CacheRequest = LogCacheRequest;
 
 /** Whether a message is a request to a cache, watches apart. */
 export function isCacheRequest(message: Message): message is CacheRequest {
   switch (message.type) {
+    case "cache_get":
+    case "cache_put":
+    case "cache_delete":
     case "cache_put_if":
     case "cache_delete_if":
     case "counter_add":
     case "counter_get":
       return true;
     default:
-      return needsNoLog(message);
+      return false;
   }
 }
 
-/** Whether it is one that is served where nothing is kept, too. */
-export function needsNoLog({ type }: Message): boolean {
-  return type === "cache_get" || type === "cache_put" || type === "cache_delete";
+/** Whether it is one that is served where nothing is kept, too: conditions to who is told so. */
+export function needsNoLog({ type }: CacheRequest, { hasBaseline }: Peer): boolean {
+  if (type === "cache_put_if" || type === "cache_delete_if") return hasBaseline;
+  return type !== "counter_add" && type !== "counter_get";
 }
 
 /** The caches that one client stream talks to. */
@@ -89,7 +98,8 @@ export class CacheRequests {
     const now = this.#context.wallMs();
     const out = this.#outbox.writer;
     if (operation === "get") {
-      quick.answerValue(out, payload, request, this.#get(store, key, now));
+      const version = this.#versionOf(store, key, now);
+      quick.answerValue(out, payload, request, this.#get(store, key, now), version);
     } else if (operation === "delete") {
       quick.answerValue(out, payload, request, this.#delete(store, key, now));
     } else {
@@ -164,10 +174,15 @@ export class CacheRequests {
   #serve(request: CacheRequest, store: CacheStore): void {
     const now = this.#context.wallMs();
     switch (request.type) {
-      case "cache_get":
-        return this.#value(request, this.#get(store, request.key, now));
+      case "cache_get": {
+        const version = wide(this.#versionOf(store, request.key, now));
+        return this.#answers.say(cacheValue(request, this.#get(store, request.key, now), version));
+      }
       case "cache_delete":
-        return this.#value(request, this.#delete(store, request.key, now));
+        return this.#answers.say(cacheValue(request, this.#delete(store, request.key, now)));
+      case "cache_put_if":
+      case "cache_delete_if":
+        return this.#writeIf(request, store, now);
       case "cache_put":
         return this.#put(request, store, now);
       default: {
@@ -220,8 +235,29 @@ export class CacheRequests {
     this.#answers.say(cacheOk(request_id));
   }
 
-  #value(request: CacheGetMessage | CacheDeleteMessage, value: Uint8Array | null): void {
-    this.#answers.say(cacheValue(request, value));
+  #writeIf(
+    request: CachePutIfMessage | CacheDeleteIfMessage,
+    store: CacheStore,
+    now: number,
+  ): void {
+    const { key, request_id } = request;
+    const when = request.type === "cache_put_if" ? request.condition : request;
+    const holds = store.meets(
+      key,
+      when === "absent" ? when : { version: Number(when.version) },
+      now,
+    );
+    if (holds && request.type === "cache_put_if") {
+      const ttlMs = request.ttl_ms === undefined ? null : Number(request.ttl_ms);
+      if (isTooLarge(request) || !this.#store(store, key, request.value, ttlMs, now)) {
+        return this.#fail(REFUSAL.valueTooLarge);
+      }
+    } else if (holds) this.#delete(store, key, now);
+    this.#answers.say(conditionResult(request_id, holds, wide(store.versionOf(key, now))));
+  }
+
+  #versionOf(store: CacheStore, key: string, now: number): number | null {
+    return this.#peer.hasBaseline ? store.versionOf(key, now) : null;
   }
 
   #remember(namespace: string, name: string): void {
@@ -249,4 +285,8 @@ export class CacheRequests {
 
 function isTooLarge(request: CacheRequest): boolean {
   return "value" in request && request.value.length > MAX_RECORD_BYTES;
+}
+
+function wide(version: number | null): bigint | null {
+  return version === null ? null : BigInt(version);
 }

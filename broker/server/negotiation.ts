@@ -68,7 +68,7 @@ import type { FormContext } from "./record_forms.ts";
 
 /**
  * What a client of the 0.8 line offers at least, and without which it leaves a broker, whatever
- * that keeps and wherever it stands (spec/wire-next.md §1.1). It is refused single requests instead.
+ * that keeps and wherever it stands (spec/wire-next.md §1.1). Single requests are refused.
  */
 const CLIENT_BASELINE = { flags: 0x1FFF, features: 0x7B77_FFFF, high: 0x1FF };
 const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };

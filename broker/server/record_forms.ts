@@ -1,4 +1,4 @@
-// Which forms of records a broker writes, and which batches it takes (spec/wire-next.md §4.4). Rule:
+// The forms of records that a broker writes, and batches it takes (spec/wire-next.md §4.4). Rule:
 // a member of a cluster writes no form before its fleet has enabled it, so that no broker meets one
 // that it cannot read; what cannot be stored whole is refused, never stored in part.
 

@@ -74,7 +74,7 @@ export class Requests {
    */
   serve(peer: Peer, request: Message): boolean | null {
     const hasStorage = this.#context.settings.durableStorageDir !== null;
-    if (isCacheRequest(request) && (hasStorage || needsNoLog(request))) {
+    if (isCacheRequest(request) && (hasStorage || needsNoLog(request, peer))) {
       this.#caches ??= new CacheRequests(this.#context, peer, this.#outbox, this.#ordered());
       return this.#caches.serve(request);
     }

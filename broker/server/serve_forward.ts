@@ -190,19 +190,23 @@ function inMemory(
   mayRead: boolean,
 ): Served {
   if (store === undefined) return MOVED;
-  const isPlain = condition === null || condition === "told";
+  const version = () => store.versionOf(key, now);
   // A copy: the store changes its values in place.
-  if (operation === "get") return done(store.get(key, now)?.slice() ?? null);
-  if (operation === "delete" && isPlain) {
+  if (operation === "get") return done(store.get(key, now)?.slice() ?? null, version());
+  if (operation !== "put" && operation !== "delete") {
+    return refused("malformed", `${operation} not served: the cache is in memory`);
+  }
+  if (condition !== null && condition !== "told") {
+    const when = condition === "absent" ? condition : { version: Number(condition.version) };
+    if (!store.meets(key, when, now)) return done(null, version(), false);
+  }
+  if (operation === "delete") {
     const removed = store.delete(key, now);
     return done(mayRead ? removed : null);
   }
-  if (operation !== "put" || !isPlain) {
-    return refused("malformed", `${operation} not served: the cache is in memory`);
-  }
   try {
     store.put(key, value, ttlMs, now);
-    return done(null);
+    return done(null, version());
   } catch (error) {
     if (error instanceof CacheLimitError) return TOO_LARGE;
     throw error;

@@ -33,6 +33,7 @@ function contextOf(): BrokerContext {
     settings: { subQueuePolicy: "drop_new", subscriberQueueCapacity: 8, subscriberQueueBytes: 8 },
     writers: pool,
     nextSubscriptionId: () => 1n,
+    nowMs: () => 0,
     wallMs: () => 0,
   } as unknown as BrokerContext;
 }

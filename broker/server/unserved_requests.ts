@@ -4,12 +4,11 @@
 import type { Message } from "@felix/wire";
 import { isGroupRequest } from "./group_requests.ts";
 
+/** Served and advertised with durable storage. */
 const REQUESTS: ReadonlySet<string> = new Set([
-  // Served by no broker of this kind, and not advertised.
   "commit",
   "state_get",
   "trim_before",
-  // Served and advertised with durable storage.
   "publish_if",
   "stream_read",
   "offset_for_time",

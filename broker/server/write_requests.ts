@@ -1,5 +1,5 @@
 // Writes that depend on where a shard ends: conditional publishes, commits and trims (spec/wire.md
-// §4.4, §4.8, §4.9). Rule: they travel on a stream of their own, outside the order and the window of
+// §4.4, §4.8, §4.9). Rule: they travel on a stream of their own, outside order and window of
 // other publishes, and go to no other broker.
 
 import { encodeCommitBody, encodeTrimBody } from "@felix/storage";

@@ -142,6 +142,30 @@ Deno.test("repair says what of a damaged log is lost, and drops it when told to"
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
+Deno.test("a repaired segment keeps extensions, and is no newer than they need", async () => {
+  for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
+    const disk = new SimulatedDisk();
+    const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
+    const log = await store.openLog("streams", {
+      tenant: "t",
+      namespace: "n",
+      name: "s",
+      shard: 0,
+    });
+    await log.append([{ payload: new Uint8Array(9) }, { payload: new Uint8Array(9), ...more }]);
+    await store.close();
+    const path = disk.paths().filter((each) => each.endsWith(".log")).sort().at(-1)!;
+    const directory = path.slice(0, path.lastIndexOf("/"));
+    flipBit(disk, path, 62);
+    assertEquals((await run(disk, "repair", directory, "--yes")).code, 0);
+    const { extensionHex } = JSON.parse((await run(disk, "dump", directory, "--json")).lines[1]!);
+    assertEquals([disk.bytes(path)[5], extensionHex], [
+      version,
+      version === 7 ? "0161" : undefined,
+    ]);
+  }
+});
+
 Deno.test("a damaged copy is repaired only where no other one is left", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);

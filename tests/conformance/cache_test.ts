@@ -4,6 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
+import { BaselineClient } from "./baseline_client.ts";
 import { concat, json, readJson } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
 
@@ -158,3 +159,24 @@ KINDS.forEach(({ name, durable }) =>
     },
   })
 );
+
+Deno.test("a cache in memory has versions for a 0.8 client, new ones after a restart", async () => {
+  await using broker = await DevBroker.start();
+  let before = 0;
+  for (const life of [1, 2]) {
+    if (life === 2) await broker.restart();
+    await using client = await BaselineClient.connect(broker);
+    const ask = (type: string, members = {}) =>
+      client.ask(type, { cache: "sessions", key: "k", value: btoa("v"), ...members });
+    const { applied, version } = await ask("cache_put_if", { condition: "absent" });
+    assertEquals([applied, version > before], [true, true]);
+    assertEquals((await ask("cache_get")).version, version);
+    const held = { type: "cache_condition_result", applied: false, version };
+    assertEquals(await ask("cache_put_if", { condition: "absent" }), held);
+    assertEquals(await ask("cache_delete_if", { version: version + 1 }), held);
+    before = (await ask("cache_put_if", { condition: { version } })).version;
+    assertEquals((await ask("cache_put_if", { condition: { version } })).applied, false);
+    const removed = await ask("cache_delete_if", { version: before });
+    assertEquals(removed, { type: "cache_condition_result", applied: true });
+  }
+});

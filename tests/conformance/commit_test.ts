@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";
 import { BaselineClient, seen } from "./baseline_client.ts";
 
-Deno.test("a commit is an event for readers and changes of state, also after a restart", async () => {
+Deno.test("a commit is an event and changes of state, also after a restart", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using client = await BaselineClient.connect(broker);
   assertEquals(await client.state("a"), [null, undefined, undefined]);
@@ -72,7 +72,7 @@ Deno.test("state is on the shard of its entity, for those who may read the strea
   }
 });
 
-Deno.test("ID14 a broker in memory lets a 0.8 client in, and refuses what needs a log", async () => {
+Deno.test("ID14 a broker in memory lets a 0.8 client in and refuses what needs a log", async () => {
   await using broker = await DevBroker.start();
   await using client = await BaselineClient.connect(broker);
   const members = { event: "", payloads: [""], expected_offset: 0, from: 0, at_micros: 0, key: "" };

@@ -15,7 +15,7 @@ const records = async (events: FrameStream, count: number) =>
   (await seen(events, count)).map(({ record }) => record);
 
 for (const durable of [false, true]) {
-  Deno.test(`keys and headers reach who reads them, ${durable ? "durable" : "in memory"}`, async () => {
+  Deno.test(`headers reach who reads them, ${durable ? "durable" : "in memory"}`, async () => {
     await using broker = await DevBroker.start({ durable });
     await using client = await BaselineClient.connect(broker);
     assertEquals([client.welcome["server_flags"], client.welcome["server_flags_ext"]], [65535, 1]);
@@ -39,7 +39,7 @@ for (const durable of [false, true]) {
   });
 }
 
-Deno.test("a batch that is sent again is known by its payloads, and keeps its headers", async () => {
+Deno.test("a batch sent again is known by its payloads, and keeps its headers", async () => {
   await using broker = await DevBroker.start({ durable: true });
   for (const block of [H, K]) {
     if (block === K) await broker.restart();
@@ -78,7 +78,7 @@ Deno.test("a broker that is to keep no headers says so", async () => {
   assertEquals([code, reason, (await client.publish(["a", ""])).ok], [18, "record_headers", true]);
 });
 
-Deno.test("publishers are stored when asked for, and told to events, pages and groups", async () => {
+Deno.test("publishers are stored when asked for and told to events, pages and groups", async () => {
   const env = { FELIX_RECORD_PUBLISHERS: "true" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await BaselineClient.connect(broker);

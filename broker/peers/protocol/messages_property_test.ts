@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { RecordKind, RecordRun } from "@felix/storage";
 import type { NewRecord } from "@felix/storage";
-import { ByteWriter } from "@felix/wire";
+import { ByteWriter, encodeRecordBlock } from "@felix/wire";
 import fc from "fast-check";
 import { decodeFrame, encodeFrame } from "./frames.ts";
 import type { PeerMessage } from "./frames.ts";
@@ -55,6 +55,17 @@ const record: fc.Arbitrary<NewRecord> = fc.oneof(
   }),
 );
 const records = fc.array(record, { minLength: 1 }).map(RecordRun.of);
+const extendedRecords = fc.array(
+  fc.oneof(
+    record,
+    object({ payload: bytes, kind: fc.constant(RecordKind.trim), timestampMicros }),
+    fc.tuple(record, exactly(9)).map(([each, extension]) => ({ ...each, extension })),
+  ),
+  { minLength: 1 },
+).map(RecordRun.of);
+const two = (each: fc.Arbitrary<Uint8Array>) => fc.tuple(each, each).map(payloadRunOf);
+const blocks = two(bytes.map((key) => encodeRecordBlock({ key, headers: [] })))
+  .map(({ parts }) => parts);
 const epochs = fc.uniqueArray(safe, { maxLength: 8 }).chain((generations) =>
   fc.tuple(
     ...generations.toSorted((one, other) => one - other).map((generation) =>
@@ -104,6 +115,8 @@ const MEMBERS:
     [[1000], { node: text, ticket: exactly(16) }],
     [[1001], { ticket: exactly(16), challenge: exactly(32) }],
     [[1002], { proof: exactly(32) }],
+    [[1004], { ...publish, payloads: two(bytes), credential, blocks }],
+    [[1005], { shard, log, first: safe, records: extendedRecords, commit: safe, epochs }],
   ];
 
 /** Records of other kinds than ours are held to the specification's frames alone. */

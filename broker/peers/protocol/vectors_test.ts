@@ -22,6 +22,7 @@ const publish = { shard: orders, ack: "on_commit", payloads: payloadRunOf(payloa
 
 const [alice, micros] = [bytes("alice"), 1_700_000_000_000_000];
 const timed = plain.map((record, at) => ({ ...record, timestampMicros: micros + at }));
+const header = Uint8Array.fromHex("00000000010001610000000131");
 const generation = { payload: Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 7) };
 
 /** In the order of the table. */
@@ -140,6 +141,19 @@ const MESSAGES: readonly PeerMessage[] = [
   { kind: 1001, ticket: new Uint8Array(16).fill(1), challenge: new Uint8Array(32).fill(2) },
   { kind: 1002, proof: new Uint8Array(32).fill(3) },
   { kind: 1003 },
+  { kind: 1004, ...publish, credential: "tok", blocks: payloadRunOf([header, bytes("")]).parts },
+  {
+    kind: 1005,
+    shard: orders,
+    log: "stream",
+    ...batch,
+    commit: 101,
+    epochs,
+    records: RecordRun.of([
+      { ...timed[0]!, extension: Uint8Array.of(3, ...bytes("bob"), ...header) },
+      timed[1]!,
+    ]),
+  },
 ];
 
 Deno.test("every frame of the specification has its message here", () => {

@@ -5,6 +5,7 @@ import { assertEquals } from "@std/assert";
 import { H, K, seen } from "../../conformance/baseline_client.ts";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
+import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Kills the leader of a stream, and connects to the next one once it serves. */
@@ -17,7 +18,7 @@ async function failOver(cluster: ReplicatedCluster, stream: string) {
 }
 
 async function atLeader(cluster: ReplicatedCluster, stream: string) {
-  const client = await cluster.connectNewest(await cluster.leaderOf(stream), stream);
+  const client = await connectNewest(cluster, await cluster.leaderOf(stream), stream);
   const ask = () => client.ask("offset_for_time", { at_micros: 0 });
   await poll(async () => (await ask()).type === "offset_value", { what: "a leader that serves" });
   return client;
@@ -27,10 +28,10 @@ Deno.test("every form of record outlives its leader", async () => {
   await using cluster = await ReplicatedCluster.start();
   await done(felixIn(cluster.directory), "feature finalize publisher_principal --yes");
   await cluster.createStream("orders");
-  for (const broker of cluster.brokers) await cluster.takesHeaders(broker);
+  for (const broker of cluster.brokers) await takesHeaders(cluster, broker);
   await using leader = await atLeader(cluster, "orders");
   const [follower] = await cluster.followersOf("orders");
-  await using entry = await cluster.connectNewest(follower!, "orders");
+  await using entry = await connectNewest(cluster, follower!, "orders");
   const { offset, owner } = await entry.publish(["hidden", H], ["a", K], ["b", ""]);
   assertEquals(owner !== undefined, true, "it was handed on");
   const trim = { before: offset! + 1, expected_offset: offset! + 3, headers: btoa("why") };

@@ -5,7 +5,6 @@
 import { connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
-import { BaselineClient } from "../../conformance/baseline_client.ts";
 import { provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
@@ -184,21 +183,6 @@ export class ReplicatedCluster implements AsyncDisposable {
       reconnect: { attempts: 1000, maxBackoffMs: 200 },
       ...options,
     });
-  }
-
-  /** Connects to one broker as a client of the 0.8 line. */
-  async connectNewest({ address }: ClusterBroker, stream?: string): Promise<BaselineClient> {
-    const port = Number(address.split(":")[1]);
-    const [ca, token] = [await Deno.readTextFile(this.#caFile), await this.clientToken()];
-    return await BaselineClient.connect({ ...this.access, port, ca, token }, stream);
-  }
-
-  /** Waits until a broker has heard that records may have headers. */
-  async takesHeaders(broker: ClusterBroker): Promise<void> {
-    await poll(async () => {
-      await using client = await this.connectNewest(broker);
-      return client.welcome["server_flags_ext"] === 1;
-    }, { what: `headers on ${broker.id}` });
   }
 
   /** Where clients find what is in this cluster. */

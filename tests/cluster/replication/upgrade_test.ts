@@ -9,6 +9,7 @@ import { done, felixIn } from "../../support/felix_command.ts";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { Load } from "./load.ts";
+import { connectNewest, takesHeaders } from "./newest_client.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const FEATURE = "replicated_streams";
@@ -130,7 +131,7 @@ Deno.test("a cluster of 0.1.0 writes no newer form of record before it is enable
   await using cluster = await startStored();
   const leader = await cluster.leaderOf("orders");
   const reasons = async () => {
-    await using client = await cluster.connectNewest(leader, "orders");
+    await using client = await connectNewest(cluster, leader, "orders");
     return [
       client.welcome["server_flags_ext"],
       (await client.ask("trim_before", { before: 0, expected_offset: 0 })).detail?.reason,
@@ -142,6 +143,6 @@ Deno.test("a cluster of 0.1.0 writes no newer form of record before it is enable
   assertEquals(await reasons(), [undefined, ...forms]);
   const felix = felixIn(cluster.directory);
   for (const form of forms) await done(felix, `feature finalize ${form} --yes`);
-  await cluster.takesHeaders(leader);
+  await takesHeaders(cluster, leader);
   assertEquals(await reasons(), [1, undefined, undefined, undefined]);
 });

@@ -108,7 +108,7 @@ for (const [name, steps] of Object.entries(SCENARIOS)) {
   });
 }
 
-Deno.test("the file of landmarks spares reading, and is made again when it is damaged", async () => {
+Deno.test("the file of landmarks spares reading, and is made again when damaged", async () => {
   const disk = new SimulatedDisk();
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
@@ -136,7 +136,7 @@ Deno.test("a trim frees its segments when it is committed, and not before", asyn
   assertEquals([await baseAt(3), await baseAt(6), await baseAt(7)], [0, 2, 5]);
 });
 
-Deno.test("state ends where readers do, and goes with the commits that retention takes", async () => {
+Deno.test("state ends where readers do, and goes with what retention takes", async () => {
   const log = await openLog(new SimulatedDisk());
   for (const step of [commit, commit, roll]) await step(log);
   const state = new CommitState(log);
