@@ -3,7 +3,9 @@
 // are offered.
 
 import {
+  EXTENSION_RECORD_HEADERS,
   FEATURE_ACK_ON_COMMIT,
+  FEATURE_ATOMIC_COMMIT,
   FEATURE_CACHE_CONDITIONAL,
   FEATURE_CACHE_DELETE,
   FEATURE_CACHE_SHARDS,
@@ -19,8 +21,12 @@ import {
   FEATURE_GROUP_DEAD_LETTERS,
   FEATURE_GROUP_PUBLISHER,
   FEATURE_GROUP_SKIPPED,
+  FEATURE_HI_ACK_DURABILITY,
+  FEATURE_HI_EXPLICIT_SHARD,
+  FEATURE_HI_HEAD_TRIM,
   FEATURE_HI_PUBLISH_WIDTH,
   FEATURE_HI_STREAM_DELETED,
+  FEATURE_HI_SUBSCRIBE_END,
   FEATURE_IDEMPOTENT_PRODUCER,
   FEATURE_PUBLISH_CONDITIONAL,
   FEATURE_PUBLISH_PIPELINE,
@@ -51,12 +57,15 @@ import {
   FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_SKIPPED,
   FLAG_EVENT_BATCH_TIMESTAMPS,
+  FLAG_EXTENDED,
 } from "@felix/wire";
 
 /** What a broker may or may not serve; see `FelixClient.supports`. */
 export type FeatureName =
+  | "ackDurability"
   | "ackOffset"
   | "ackOnCommit"
+  | "atomicCommit"
   | "binaryIdempotent"
   | "cacheConditional"
   | "cacheDelete"
@@ -68,16 +77,19 @@ export type FeatureName =
   | "errorCodes"
   | "eventOffsets"
   | "eventSkipped"
+  | "explicitShard"
   | "groupAdmin"
   | "groupClaimControl"
   | "groupConsumer"
   | "groupDeadLetters"
   | "groupSkipped"
+  | "headTrim"
   | "idempotentProducer"
   | "publishConditional"
   | "publishers"
   | "publishPipeline"
   | "publishWidth"
+  | "recordHeaders"
   | "recordTimes"
   | "redirect"
   | "sequenceReused"
@@ -87,6 +99,7 @@ export type FeatureName =
   | "streamPublishWindow"
   | "streamRead"
   | "streamShards"
+  | "subscribeEnd"
   | "subscribeQueue"
   | "subscriptionLagged"
   | "topology"
@@ -100,17 +113,21 @@ export interface Negotiated {
   readonly features: number;
   /** Second word. */
   readonly featuresHigh: number;
+  /** Frame extensions that it reads. */
+  readonly extensions?: number;
   /** Unanswered acked publishes that it allows; 0 = it granted no window. */
   readonly publishWindow: number;
   /** Client ports it listens on besides the one dialled; usually empty. */
   readonly listenerPorts: readonly number[];
 }
 
-type Place = "flags" | "features" | "featuresHigh";
+type Place = "flags" | "features" | "featuresHigh" | "extensions";
 
 const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
+  ackDurability: ["featuresHigh", FEATURE_HI_ACK_DURABILITY],
   ackOffset: ["flags", FLAG_BINARY_PUBLISH_ACK_OFFSET],
   ackOnCommit: ["features", FEATURE_ACK_ON_COMMIT],
+  atomicCommit: ["features", FEATURE_ATOMIC_COMMIT],
   binaryIdempotent: ["flags", FLAG_BINARY_PUBLISH_IDEMPOTENT],
   cacheConditional: ["features", FEATURE_CACHE_CONDITIONAL],
   cacheDelete: ["features", FEATURE_CACHE_DELETE],
@@ -122,16 +139,19 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   errorCodes: ["features", FEATURE_ERROR_CODES],
   eventOffsets: ["flags", FLAG_EVENT_BATCH_OFFSETS],
   eventSkipped: ["flags", FLAG_EVENT_BATCH_SKIPPED],
+  explicitShard: ["featuresHigh", FEATURE_HI_EXPLICIT_SHARD],
   groupAdmin: ["features", FEATURE_GROUP_ADMIN],
   groupClaimControl: ["features", FEATURE_GROUP_CLAIM_CONTROL],
   groupConsumer: ["features", FEATURE_GROUP_CONSUMER],
   groupDeadLetters: ["features", FEATURE_GROUP_DEAD_LETTERS],
   groupSkipped: ["features", FEATURE_GROUP_SKIPPED],
+  headTrim: ["featuresHigh", FEATURE_HI_HEAD_TRIM],
   idempotentProducer: ["features", FEATURE_IDEMPOTENT_PRODUCER],
   publishConditional: ["features", FEATURE_PUBLISH_CONDITIONAL],
   publishers: ["flags", FLAG_EVENT_BATCH_PUBLISHER],
   publishPipeline: ["features", FEATURE_PUBLISH_PIPELINE],
   publishWidth: ["featuresHigh", FEATURE_HI_PUBLISH_WIDTH],
+  recordHeaders: ["extensions", EXTENSION_RECORD_HEADERS],
   recordTimes: ["features", FEATURE_RECORD_TIMESTAMPS],
   redirect: ["features", FEATURE_REDIRECT],
   sequenceReused: ["features", FEATURE_SEQUENCE_REUSED],
@@ -141,6 +161,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   streamPublishWindow: ["features", FEATURE_STREAM_PUBLISH_WINDOW],
   streamRead: ["features", FEATURE_STREAM_READ],
   streamShards: ["features", FEATURE_STREAM_SHARDS],
+  subscribeEnd: ["featuresHigh", FEATURE_HI_SUBSCRIBE_END],
   subscribeQueue: ["features", FEATURE_SUBSCRIBE_QUEUE],
   subscriptionLagged: ["features", FEATURE_SUBSCRIPTION_LAGGED],
   topology: ["features", FEATURE_TOPOLOGY],
@@ -150,7 +171,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
 /** Whether a broker that negotiated `with_` serves `feature`. */
 export function serves(with_: Negotiated, feature: FeatureName): boolean {
   const [place, bit] = BITS[feature];
-  return (with_[place] & bit) !== 0;
+  return ((with_[place] ?? 0) & bit) !== 0;
 }
 
 /** Names of everything a broker serves, in alphabetical order. */
@@ -163,13 +184,14 @@ export interface Offer {
   readonly client_flags: number;
   readonly client_features: number;
   readonly client_features_hi: number;
+  readonly client_flags_ext: number;
 }
 
 const OFFERED_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
   FLAG_BINARY_EVENT_BATCH_SHARED | FLAG_BINARY_PUBLISH_ACKED | FLAG_BINARY_PUBLISH_ACK |
   FLAG_EVENT_BATCH_OFFSETS | FLAG_BINARY_PUBLISH_KEYED | FLAG_BINARY_PUBLISH_ACK_OWNER |
   FLAG_BINARY_PUBLISH_ACK_CODE | FLAG_BINARY_PUBLISH_ACK_DETAIL | FLAG_EVENT_BATCH_SKIPPED |
-  FLAG_BINARY_PUBLISH_ACK_OFFSET | FLAG_BINARY_PUBLISH_IDEMPOTENT;
+  FLAG_BINARY_PUBLISH_ACK_OFFSET | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EXTENDED;
 
 const OFFERED_FEATURES = FEATURE_TOPOLOGY | FEATURE_REDIRECT | FEATURE_CACHE_DELETE |
   FEATURE_STREAM_SHARDS | FEATURE_CACHE_SHARDS | FEATURE_ERROR_CODES | FEATURE_SHARD_MOVED |
@@ -179,7 +201,11 @@ const OFFERED_FEATURES = FEATURE_TOPOLOGY | FEATURE_REDIRECT | FEATURE_CACHE_DEL
   FEATURE_CACHE_WATCH_RETAINED | FEATURE_COUNTERS | FEATURE_CONSUMER_GROUP |
   FEATURE_GROUP_DEAD_LETTERS | FEATURE_GROUP_CONSUMER | FEATURE_GROUP_SKIPPED |
   FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL | FEATURE_STREAM_READ |
-  FEATURE_PUBLISH_CONDITIONAL | FEATURE_EXTENDED;
+  FEATURE_PUBLISH_CONDITIONAL | FEATURE_ATOMIC_COMMIT | FEATURE_EXTENDED;
+
+const OFFERED_FEATURES_HIGH = FEATURE_HI_STREAM_DELETED | FEATURE_HI_PUBLISH_WIDTH |
+  FEATURE_HI_EXPLICIT_SHARD | FEATURE_HI_HEAD_TRIM | FEATURE_HI_SUBSCRIBE_END |
+  FEATURE_HI_ACK_DURABILITY;
 
 /** The offer of a client with these wishes. */
 export function offerOf(
@@ -199,6 +225,7 @@ export function offerOf(
   return {
     client_flags: flags,
     client_features: features >>> 0,
-    client_features_hi: (FEATURE_HI_STREAM_DELETED | FEATURE_HI_PUBLISH_WIDTH) >>> 0,
+    client_features_hi: OFFERED_FEATURES_HIGH,
+    client_flags_ext: EXTENSION_RECORD_HEADERS,
   };
 }

@@ -4,8 +4,8 @@
 import { assert, assertEquals } from "@std/assert";
 import {
   FEATURE_ACK_ON_COMMIT,
-  FEATURE_ATOMIC_COMMIT,
   FEATURE_CACHE_CONDITIONAL,
+  FEATURE_HI_LEASE_TOKEN,
   FLAG_EVENT_BATCH_PUBLISHER,
   FLAG_EVENT_BATCH_TIMESTAMPS,
 } from "@felix/wire";
@@ -22,10 +22,10 @@ Deno.test("bits that change every exchange are offered only when asked for", () 
 });
 
 Deno.test("what this client does not implement is not offered", () => {
-  assertEquals(plain.client_features & FEATURE_ATOMIC_COMMIT, 0);
+  assertEquals(plain.client_features_hi & FEATURE_HI_LEASE_TOKEN, 0);
   assertEquals(plain.client_features & FEATURE_CACHE_CONDITIONAL, 0);
   assertEquals(plain.client_flags & FLAG_EVENT_BATCH_TIMESTAMPS, 0);
-  assertEquals(plain.client_flags, 0x1fff);
+  assertEquals(plain.client_flags, 0x9fff);
   assert(plain.client_features > 0x7fff_ffff, "the marker of the second word");
 });
 

@@ -62,6 +62,16 @@ export type {
   ProducerOptions,
   ProducerPublishOptions,
 } from "./publish/producer_types.ts";
+export type { CommitOptions, CommitResult, StateOptions, StateValue } from "./publish/commit.ts";
+export type { PublishManyOptions } from "./publish/publish_many.ts";
+export type {
+  HeadersLike,
+  KeyedRecord,
+  RecordFields,
+  RecordLike,
+} from "./publish/record_blocks.ts";
+export type { TrimOptions, TrimResult } from "./publish/trim.ts";
+export type { ShardChoice } from "./routing/shard_choice.ts";
 export type { ReadOptions, StoredRecord, StreamPage } from "./read/stream_page.ts";
 export type { Batcher, BatcherOptions, WritableRecord } from "./publish/batcher.ts";
 export type { OverflowPolicy, SubscribeOptions } from "./subscribe/subscribe_options.ts";
@@ -79,6 +89,7 @@ export type { ClientHooks, FelixLogger, LogFields } from "./hooks.ts";
 export type { ClientMetrics } from "./metrics.ts";
 export type { TokenProvider } from "./token/token_provider.ts";
 export type {
+  AckDurability,
   AckMode,
   BrokerInfo,
   BytesLike,

@@ -87,6 +87,8 @@ export interface ConnectOptions {
   readonly publishers?: boolean;
   /** Ask when each record was appended; default false. */
   readonly times?: boolean;
+  /** Publish the active OpenTelemetry span, if any, as header `traceparent`; default true. */
+  readonly tracing?: boolean;
   /** Milliseconds for a call; default 30 000. */
   readonly requestTimeoutMs?: number;
   /** Milliseconds for a QUIC handshake and the first authentication; default 5000. */

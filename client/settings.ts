@@ -46,6 +46,7 @@ export interface Settings {
   readonly cacheInflight: number;
   readonly eventRouterMaxPending: number;
   readonly ack: AckMode | undefined;
+  readonly tracing: boolean;
   readonly offer: Offer;
   readonly subscribe: NonNullable<ConnectOptions["subscribe"]>;
   readonly requestTimeoutMs: number;
@@ -155,6 +156,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     alpn: options.tls?.offerAlpn === true ? ["felix/1"] : [],
     discovery: options.discovery ?? true,
     ack,
+    tracing: options.tracing ?? true,
     offer: offerOf({
       ackOnCommit: options.publish?.ackOnCommit ?? false,
       publishers: options.publishers ?? false,

@@ -1,7 +1,7 @@
 // A stream as the application holds it. Handles are cheap: they hold no connection, and a stream
 // that does not exist shows at the first operation.
 
-import { routingKey, toBytes } from "./bytes.ts";
+import { routingKey } from "./bytes.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
 import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "./groups/group_types.ts";
 import { listGroups } from "./groups/list_groups.ts";
@@ -13,6 +13,14 @@ import { ACK_BYTE, checkPublishOptions } from "./publish/publish_options.ts";
 import type { PublishOptions, PublishResult } from "./publish/publish_options.ts";
 import { publishIf } from "./publish/publish_if.ts";
 import type { ConditionalPublish } from "./publish/publish_if.ts";
+import { commit, readState } from "./publish/commit.ts";
+import type { CommitOptions, CommitResult, StateOptions, StateValue } from "./publish/commit.ts";
+import { publishMany } from "./publish/publish_many.ts";
+import type { PublishManyOptions } from "./publish/publish_many.ts";
+import { blocksOf, payloadOf, refuseBlocks } from "./publish/record_blocks.ts";
+import type { KeyedRecord, RecordLike } from "./publish/record_blocks.ts";
+import { trim } from "./publish/trim.ts";
+import type { TrimOptions, TrimResult } from "./publish/trim.ts";
 import { offsetAt, readPage } from "./read/stream_page.ts";
 import type { ReadOptions, StreamPage } from "./read/stream_page.ts";
 import type { Producers } from "./publish/idempotent_producer.ts";
@@ -21,14 +29,22 @@ import type { Publisher } from "./publish/publisher.ts";
 import type { PublishScope } from "./publish/publish_call.ts";
 import type { Queries } from "./routing/queries.ts";
 import type { Routes } from "./routing/routes.ts";
-import { askRouting } from "./routing/stream_routing.ts";
+import { namedShard } from "./routing/shard_choice.ts";
+import { askDurability, askRouting, shardOfKey } from "./routing/stream_routing.ts";
 import { openSharded } from "./subscribe/sharded_subscription.ts";
 import type { ShardedSubscribeOptions, ShardedSubscription } from "./subscribe/sharded_types.ts";
 import type { SubscribeOptions } from "./subscribe/subscribe_options.ts";
 import type { MoveListener } from "./subscribe/event_feed.ts";
 import type { Subscriptions } from "./subscribe/subscriptions.ts";
 import type { EventSubscription, Subscription } from "./subscribe/subscription.ts";
-import type { AckMode, BytesLike, CallOptions, Offset, StreamRouting } from "./types.ts";
+import type {
+  AckDurability,
+  AckMode,
+  BytesLike,
+  CallOptions,
+  Offset,
+  StreamRouting,
+} from "./types.ts";
 
 /** A stream. */
 export interface StreamHandle {
@@ -62,7 +78,30 @@ export interface StreamHandle {
     options?: CallOptions & { readonly shard?: number },
   ): Promise<Offset | null>;
   /** Publishes records as one frame: they get offsets without a gap, or all fail. */
-  publishBatch(payloads: readonly BytesLike[], options?: PublishOptions): Promise<PublishResult>;
+  publishBatch(payloads: readonly RecordLike[], options?: PublishOptions): Promise<PublishResult>;
+  /**
+   * Publishes records that each have a routing key of their own. Those of one key keep their order
+   * and their fate; keys fail apart, so it tells of each record, as `Promise.allSettled` does.
+   */
+  publishMany(
+    records: readonly KeyedRecord[],
+    options?: PublishManyOptions,
+  ): Promise<PromiseSettledResult<PublishResult>[]>;
+  /**
+   * Writes an event and changes to the shard's state, both or neither; durable streams only.
+   * @throws {OffsetMismatchError} `expectedOffset` did not hold
+   * @throws {OutcomeUnknownError} it may have been written; it was not sent again
+   */
+  commit(event: BytesLike, options?: CommitOptions): Promise<CommitResult>;
+  /** Reads a value that commits wrote; `key` or `shard` as they had it. */
+  state(name: string, options?: StateOptions): Promise<StateValue>;
+  /**
+   * Gives up the records of a shard below `before`, for good; needs the right `stream.trim`.
+   * @throws {OffsetMismatchError} `expectedOffset` did not hold
+   */
+  trim(before: Offset, options: TrimOptions): Promise<TrimResult>;
+  /** Asks what an ack on this stream is worth. @throws {UnsupportedError} */
+  ackDurability(options?: CallOptions): Promise<AckDurability>;
   /** A producer whose batches are written once, whatever fails. @throws {UnsupportedError} */
   producer(options?: ProducerOptions): Promise<IdempotentProducer>;
   /** Collects records into frames. */
@@ -128,15 +167,14 @@ export class FelixStream implements StreamHandle {
 
   publish(payload: BytesLike, options: PublishOptions = {}): Promise<PublishResult> {
     try {
-      const bytes = [toBytes(payload, "publish")];
-      return this.#send("publish", bytes, options, options.ack ?? this.#ack ?? "perMessage");
+      return this.#send("publish", [payload], options, options.ack ?? this.#ack ?? "perMessage");
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
   publishBatch(
-    payloads: readonly BytesLike[],
+    payloads: readonly RecordLike[],
     options: PublishOptions = {},
   ): Promise<PublishResult> {
     try {
@@ -146,11 +184,33 @@ export class FelixStream implements StreamHandle {
           operation: "publishBatch",
         });
       }
-      const bytes = payloads.map((payload) => toBytes(payload, "publishBatch"));
-      return this.#send("publishBatch", bytes, options, options.ack ?? this.#ack ?? "perBatch");
+      return this.#send("publishBatch", payloads, options, options.ack ?? this.#ack ?? "perBatch");
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  async publishMany(
+    records: readonly KeyedRecord[],
+    options: PublishManyOptions = {},
+  ): Promise<PromiseSettledResult<PublishResult>[]> {
+    return await publishMany(records, options, (batch, keyed) => this.publishBatch(batch, keyed));
+  }
+
+  async commit(event: BytesLike, options: CommitOptions = {}): Promise<CommitResult> {
+    return await commit(this.#parts, this.#scope.route, event, options);
+  }
+
+  async state(name: string, options: StateOptions = {}): Promise<StateValue> {
+    return await readState(this.#parts, this.#scope.route, name, options);
+  }
+
+  async trim(before: Offset, options: TrimOptions): Promise<TrimResult> {
+    return await trim(this.#parts, this.#scope.route, before, options);
+  }
+
+  async ackDurability(options: CallOptions = {}): Promise<AckDurability> {
+    return await askDurability(this.#parts, this.#scope.route, options);
   }
 
   async read(options: ReadOptions = {}): Promise<StreamPage> {
@@ -207,28 +267,32 @@ export class FelixStream implements StreamHandle {
 
   #send(
     operation: string,
-    payloads: readonly Uint8Array[],
+    records: readonly RecordLike[],
     options: PublishOptions,
     ack: AckMode,
   ): Promise<PublishResult> {
     checkPublishOptions(options, ack, operation);
     const key = routingKey(options.key, operation);
+    const shard = namedShard(options, operation);
+    const payloads = records.map((record) => payloadOf(record, operation));
+    const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
     const { expectedOffset } = options;
     if (expectedOffset !== undefined) {
-      return this.#sendIf({ operation, payloads, expectedOffset }, key, options);
+      refuseBlocks(blocks, "expectedOffset", operation);
+      return this.#sendIf({ operation, payloads, shard, expectedOffset }, key, options);
     }
-    const request = { operation, key, ack: ACK_BYTE[ack] };
+    if (shard !== 0) refuseBlocks(blocks, "shard", operation);
+    const request = { operation, key, shard, blocks, ack: ACK_BYTE[ack] };
     return this.#parts.publisher.publish(this.#scope, payloads, request, options);
   }
 
   async #sendIf(
-    publish: Omit<ConditionalPublish, "shard">,
+    publish: ConditionalPublish,
     key: Uint8Array | null,
     options: PublishOptions,
   ): Promise<PublishResult> {
     const { route } = this.#scope;
-    if (route.shardOf(key) === null) await askRouting(this.#parts, route, options);
-    const shard = route.shardOf(key) ?? 0;
+    const shard = key === null ? publish.shard : await shardOfKey(this.#parts, route, key, options);
     return await publishIf(this.#parts, route, { ...publish, shard }, options);
   }
 }

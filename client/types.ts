@@ -68,3 +68,13 @@ export interface StreamRouting {
   /** How a key picks one. */
   readonly mapping: "modulo" | "jumpHash";
 }
+
+/** What an ack on a stream is worth at least, on its weakest shard. */
+export interface AckDurability {
+  /** When it is given: once the records are queued, or once they are written. */
+  readonly ackAt: "enqueue" | "write";
+  /** Who has them then. */
+  readonly copies: "leader" | "quorum";
+  /** When the log goes to the device; `null`: the stream has no log. */
+  readonly fsync: "none" | "periodic" | "onCommit" | null;
+}

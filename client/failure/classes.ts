@@ -134,14 +134,21 @@ export class CursorError extends FelixError {
   readonly requested: bigint;
   /** Oldest readable offset (`cursor_too_old`) or the tail (`cursor_in_future`). */
   readonly available: bigint;
+  /** What the trim that removed the offset left for its readers. */
+  readonly trimHeaders?: Uint8Array | undefined;
   /** Builds the failure. */
   constructor(
     code: "cursor_too_old" | "cursor_in_future",
-    init: FelixErrorInit & { requested: bigint; available: bigint },
+    init: FelixErrorInit & {
+      requested: bigint;
+      available: bigint;
+      trimHeaders?: Uint8Array | undefined;
+    },
   ) {
     super(code, init);
     this.requested = init.requested;
     this.available = init.available;
+    this.trimHeaders = init.trimHeaders;
   }
 }
 

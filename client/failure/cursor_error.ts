@@ -6,7 +6,7 @@ import { CursorError } from "./classes.ts";
 
 /** The error for an offset that cannot be read. */
 export function cursorError(
-  { reason, requested, available }: SubscribeCursorErrorMessage,
+  { reason, requested, available, trim_headers }: SubscribeCursorErrorMessage,
   context: FailureContext,
 ): CursorError {
   return new CursorError(reason === "too_old" ? "cursor_too_old" : "cursor_in_future", {
@@ -14,5 +14,6 @@ export function cursorError(
     ...context,
     requested,
     available,
+    trimHeaders: trim_headers,
   });
 }

@@ -2,7 +2,13 @@
 // token is replaced once, on a fresh stream, if the provider has another one (spec/wire.md §3.1,
 // spec/client.md §14).
 
-import { decodeMessage, encodeMessage, HEADER_BYTES, ORIGINAL_FLAGS } from "@felix/wire";
+import {
+  decodeMessage,
+  encodeMessage,
+  FLAG_EXTENDED,
+  HEADER_BYTES,
+  ORIGINAL_FLAGS,
+} from "@felix/wire";
 import type { AuthOkMessage, ErrorMessage } from "@felix/wire";
 import { errorFromRefusal } from "../failure/broker_failure.ts";
 import { AuthError, ConnectionError, ProtocolError } from "../failure/classes.ts";
@@ -31,6 +37,7 @@ function negotiated(message: AuthOkMessage): Negotiated {
     flags: message.server_flags,
     features,
     featuresHigh: extended ? (message.server_features_hi ?? 0) >>> 0 : 0,
+    extensions: (message.server_flags & FLAG_EXTENDED) === 0 ? 0 : message.server_flags_ext ?? 0,
     publishWindow: message.publish_window ?? 0,
     listenerPorts: message.listener_ports ?? [],
   };

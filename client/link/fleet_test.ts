@@ -9,7 +9,7 @@ import { MemoryBroker } from "../testing/memory_broker.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 import type { Script } from "../testing/scripted_broker.ts";
 
-const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS) >>> 0;
+const WITH_OWNERS = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
 
 networkTest(
   "a lost entry is replaced by another broker [reconnect.survives_broker_loss]",

@@ -34,7 +34,7 @@ class OneShot implements ChannelUser {
       throw new ProtocolError({ message: `unexpected frame flags ${flags}`, ...this.#context });
     }
     const message = decodeMessage(payload);
-    if (message.type === "error") {
+    if (message.type === "error" || message.type === "publish_error") {
       this.#reject(errorFromRefusal(refusalOf(message), this.#context));
     } else if (message.type === "unsupported") {
       this.#reject(

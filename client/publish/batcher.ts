@@ -1,17 +1,20 @@
 // Collects records into frames: per shard, in order, until a frame is full or its time is over.
 // What is added is never reordered within a shard.
 
-import { routingKey, toBytes } from "../bytes.ts";
+import { routingKey } from "../bytes.ts";
 import { ClosedError, InvalidArgumentError } from "../failure/classes.ts";
 import { startTimeout } from "../timeout.ts";
 import type { AckMode, BytesLike } from "../types.ts";
-import { ACK_BYTE, checkPublishOptions } from "./publish_options.ts";
+import { ACK_BYTE, checkPublishOptions, resultOfRecord } from "./publish_options.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import type { Publisher } from "./publisher.ts";
 import type { PublishScope } from "./publish_call.ts";
+import { blocksOf, hasFields, payloadOf } from "./record_blocks.ts";
+import type { KeyedRecord, RecordBlocks, RecordLike } from "./record_blocks.ts";
 
 /** Each byte as a letter of its own: keys as text, for looking them up. */
 const latin1 = new TextDecoder("latin1");
+const NO_BLOCK = new Uint8Array(0);
 
 /** Settings of a {@link Batcher}. */
 export interface BatcherOptions {
@@ -30,7 +33,7 @@ export interface BatcherOptions {
 /** Collects records into frames. */
 export interface Batcher extends AsyncDisposable {
   /** Adds a record; resolves with its own offset once its frame is acknowledged. */
-  add(payload: BytesLike, key?: BytesLike): Promise<PublishResult>;
+  add(record: RecordLike, key?: BytesLike): Promise<PublishResult>;
   /** Sends what is there and resolves once everything added is settled, well or badly. */
   flush(): Promise<void>;
   /** Payload bytes added and not settled. */
@@ -40,6 +43,8 @@ export interface Batcher extends AsyncDisposable {
 interface Group {
   readonly key: Uint8Array | null;
   readonly payloads: Uint8Array[];
+  /** By index of the payload, of those that have one. */
+  readonly blocks: Map<number, RecordBlocks>;
   bytes: number;
   readonly result: Promise<PublishResult>;
   resolve(result: Promise<PublishResult>): void;
@@ -84,29 +89,32 @@ export class RecordBatcher implements Batcher {
     return this.#pendingBytes;
   }
 
-  add(payload: BytesLike, key?: BytesLike): Promise<PublishResult> {
+  add(record: RecordLike, key?: BytesLike): Promise<PublishResult> {
     if (this.#closed) {
       return Promise.reject(
         new ClosedError({ message: "the batcher is closed", operation: "publish" }),
       );
     }
     try {
-      return this.#add(toBytes(payload, "publish"), routingKey(key, "publish"));
+      const block = blocksOf([record], {}, this.#publisher.tracing, "publish");
+      return this.#add(payloadOf(record, "publish"), routingKey(key, "publish"), block);
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  #add(bytes: Uint8Array, key: Uint8Array | null): Promise<PublishResult> {
-    const group = this.#groupFor(key, bytes.length);
-    const index = group.payloads.push(bytes) - 1;
-    group.bytes += bytes.length;
-    this.#pendingBytes += bytes.length;
-    const own = group.result.then((result) => ({
-      ...result,
-      offset: result.offset === null ? null : result.offset + BigInt(index),
-      count: 1,
-    }));
+  #add(
+    payload: Uint8Array,
+    key: Uint8Array | null,
+    block: RecordBlocks | null,
+  ): Promise<PublishResult> {
+    const bytes = payload.length + (block?.each[0]!.length ?? 0);
+    const group = this.#groupFor(key, bytes);
+    const index = group.payloads.push(payload) - 1;
+    if (block !== null) group.blocks.set(index, block);
+    group.bytes += bytes;
+    this.#pendingBytes += bytes;
+    const own = group.result.then((result) => resultOfRecord(result, index));
     if (group.payloads.length >= this.#maxRecords || group.bytes >= this.maxBytes) this.#sendAll();
     else this.#stopTimer ??= startTimeout(() => this.#sendAll(), this.#maxDelayMs);
     return own;
@@ -151,6 +159,8 @@ export class RecordBatcher implements Batcher {
     const request = {
       operation: "publishBatch",
       key: group.key,
+      shard: 0,
+      blocks: blocksOfGroup(group),
       ack: ACK_BYTE[this.#ack],
     };
     const sent = this.#publisher.publish(this.#scope, group.payloads, request, this.#options);
@@ -163,14 +173,22 @@ export class RecordBatcher implements Batcher {
   }
 }
 
+function blocksOfGroup({ payloads, blocks }: Group): RecordBlocks | null {
+  if (blocks.size === 0) return null;
+  return {
+    each: payloads.map((_, index) => blocks.get(index)?.each[0] ?? NO_BLOCK),
+    isTraceOnly: [...blocks.values()].every(({ isTraceOnly }) => isTraceOnly),
+  };
+}
+
 function makeGroup(key: Uint8Array | null): Group {
   let resolve!: (result: Promise<PublishResult>) => void;
   const result = new Promise<PublishResult>((done) => resolve = done);
-  return { key, payloads: [], bytes: 0, result, resolve };
+  return { key, payloads: [], blocks: new Map(), bytes: 0, result, resolve };
 }
 
-/** Records for a {@link WritableStream}: bytes, or bytes with a key. */
-export type WritableRecord = BytesLike | { readonly payload: BytesLike; readonly key?: BytesLike };
+/** Records for a {@link WritableStream}: bytes, or bytes with keys and headers. */
+export type WritableRecord = KeyedRecord;
 
 /** A web stream that publishes what is written to it; it fails with the first failed record. */
 export function batcherWritable(batcher: RecordBatcher): WritableStream<WritableRecord> {
@@ -181,9 +199,7 @@ export function batcherWritable(batcher: RecordBatcher): WritableStream<Writable
   return new WritableStream<WritableRecord>({
     async write(record) {
       check();
-      const plain = typeof record === "string" || record instanceof Uint8Array ||
-        record instanceof ArrayBuffer;
-      const added = plain ? batcher.add(record) : batcher.add(record.payload, record.key);
+      const added = batcher.add(record, hasFields(record) ? record.key : undefined);
       added.catch((error) => failure ??= { error });
       if (batcher.pendingBytes >= 4 * batcher.maxBytes) await batcher.flush();
     },

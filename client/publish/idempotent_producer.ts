@@ -1,7 +1,7 @@
 // An idempotent producer: its id, its shards, and who of a client's producers is to be waited for
 // when the client closes (spec/client.md §6).
 
-import { routingKey, toBytes } from "../bytes.ts";
+import { routingKey } from "../bytes.ts";
 import type { ByteBudget } from "../byte_budget.ts";
 import { CallGuard, checkTimeout } from "../call_guard.ts";
 import {
@@ -18,6 +18,7 @@ import { oneShot } from "../link/one_shot.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Routes } from "../routing/routes.ts";
+import { namedShard } from "../routing/shard_choice.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 import { ProducerBatch } from "./producer_batch.ts";
 import { ProducerShard } from "./producer_shard.ts";
@@ -28,6 +29,8 @@ import type { ProducerPublishOptions } from "./producer_types.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 import type { PublishScope } from "./publish_call.ts";
+import { blocksOf, payloadOf, refuseBlocks } from "./record_blocks.ts";
+import type { RecordLike } from "./record_blocks.ts";
 
 /** What goes around a batch in its frame: header, producer and sequence. */
 const AROUND_BYTES = 12 + 16;
@@ -176,7 +179,7 @@ class Producer implements IdempotentProducer, ShardHost {
   }
 
   publishBatch(
-    payloads: readonly BytesLike[],
+    payloads: readonly RecordLike[],
     options: ProducerPublishOptions = {},
   ): Promise<PublishResult> {
     try {
@@ -187,7 +190,7 @@ class Producer implements IdempotentProducer, ShardHost {
   }
 
   async publishBatches(
-    batches: readonly (readonly BytesLike[])[],
+    batches: readonly (readonly RecordLike[])[],
     options: ProducerPublishOptions = {},
   ): Promise<PublishResult[]> {
     return await Promise.all(batches.map((batch) => this.publishBatch(batch, options)));
@@ -256,7 +259,7 @@ class Producer implements IdempotentProducer, ShardHost {
   }
 
   #publish(
-    payloads: readonly BytesLike[],
+    payloads: readonly RecordLike[],
     options: ProducerPublishOptions,
   ): Promise<PublishResult> {
     const operation = "publish";
@@ -268,16 +271,20 @@ class Producer implements IdempotentProducer, ShardHost {
     }
     const { settings, counters } = this.core;
     const key = routingKey(options.key, operation);
-    const bytes = payloads.map((payload) => toBytes(payload, operation));
-    const frame = { scope: this.#scope, payloads: bytes, key, ack: 2 } as const;
+    const bytes = payloads.map((payload) => payloadOf(payload, operation));
+    const named = namedShard(options, operation);
+    const blocks = blocksOf(payloads, options, settings.tracing, operation);
+    if (named !== 0) refuseBlocks(blocks, "shard", operation);
+    const scope = this.#scope;
+    const frame = { scope, payloads: bytes, key, shard: named, blocks, ack: 2 } as const;
     const budgetBytes = framePayloadBytes(frame) + AROUND_BYTES;
     if (budgetBytes > settings.maxFrameBytes || (key !== null && key.length > 0xffff)) {
       const message = `a frame of ${budgetBytes} bytes, or its key, is too large`;
       throw new InvalidArgumentError({ message, operation });
     }
-    const shard = this.#shardOf(key);
+    const shard = this.#shardAt(key === null ? named : scope.route.shardOf(key) ?? 0);
     const { resource } = shard;
-    const content = { operation, resource, payloads: bytes, key, budgetBytes };
+    const content = { operation, resource, budgetBytes, ...frame };
     const timeoutMs = options.timeoutMs ?? settings.requestTimeoutMs;
     const batch = new ProducerBatch(content, options, timeoutMs, {
       admitted: (admitted) => {
@@ -297,8 +304,7 @@ class Producer implements IdempotentProducer, ShardHost {
     return batch.promise;
   }
 
-  #shardOf(key: Uint8Array | null): ProducerShard {
-    const index = this.#scope.route.shardOf(key) ?? 0;
+  #shardAt(index: number): ProducerShard {
     let shard = this.#shards.get(index);
     if (shard === undefined) {
       shard = new ProducerShard(this, this.#scope, index, this.#id);

@@ -6,14 +6,13 @@ import type { BudgetWaiter } from "../byte_budget.ts";
 import { watchCall } from "../call_guard.ts";
 import { OutcomeUnknownError, TimeoutError } from "../failure/classes.ts";
 import type { CallOptions } from "../types.ts";
+import type { FrameContent } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";
 
 /** What a batch is made of. */
-export interface BatchContent {
+export interface BatchContent extends FrameContent {
   readonly operation: string;
   readonly resource: string;
-  readonly payloads: readonly Uint8Array[];
-  readonly key: Uint8Array | null;
   readonly budgetBytes: number;
 }
 

@@ -24,6 +24,7 @@ import type { ProducerBatch } from "./producer_batch.ts";
 import { ProducerStream } from "./producer_stream.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
+import { shedTrace } from "./publish_frame.ts";
 
 /** Redirects followed before an attempt counts as failed (spec/client.md §12.4). */
 const MAX_HOPS = 3;
@@ -146,7 +147,13 @@ export class ProducerShard implements RetryState {
     const { resource } = this;
     const init = { operation: "publish", resource, broker, attempts: batch.attempts };
     if (refused === undefined) {
+      if (shedTrace(batch.content, refusal)) return this.#pump();
       const error = errorFromRefusal(refusal, init);
+      if (refusal.code === "stale_width") {
+        // Its numbers count by shards that are no more.
+        const message = "the stream has other shards than when the producer began";
+        return this.#host.stop(new ProducerError("producer_stopped", { ...init, message }));
+      }
       if (error.outcomeUnknown) batch.ambiguous = true;
       return this.#failed(error);
     }
@@ -308,7 +315,11 @@ export class ProducerShard implements RetryState {
         next.sequence = this.#nextSequence++;
         this.#numbered.push(next);
       }
-      stream.send(this.#numbered[at]!, this.#producerId);
+      const batch = this.#numbered[at]!;
+      const error = stream.unserved(batch);
+      // It is refused in its turn, as by a broker: when all before it are answered.
+      if (error !== null) return at === 0 ? this.#giveUp(error) : undefined;
+      stream.send(batch, this.#producerId);
     }
   }
 

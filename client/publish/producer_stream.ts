@@ -11,6 +11,7 @@ import type { ProducerBatch } from "./producer_batch.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
+import { blocksFor, DeclaredWidth, unserved } from "./publish_frame.ts";
 
 /** Batches that a shard remembers of a producer. */
 export const MAX_WINDOW = 64;
@@ -36,6 +37,7 @@ export class ProducerStream implements ChannelUser {
   readonly #user: ProducerStreamUser;
   readonly #stallMs: number;
   readonly #binary: boolean;
+  readonly #width: DeclaredWidth | null;
   #nextId = 1;
   #progressMs = 0;
   #stopStallTimer: (() => void) | null = null;
@@ -64,6 +66,7 @@ export class ProducerStream implements ChannelUser {
     this.#user = user;
     this.#stallMs = limits.stallMs;
     this.#binary = serves(negotiated, "binaryIdempotent");
+    this.#width = serves(negotiated, "publishWidth") ? new DeclaredWidth() : null;
     const granted = serves(negotiated, "publishPipeline") ? negotiated.publishWindow : 0;
     this.window = Math.max(1, Math.min(limits.window, granted, MAX_WINDOW));
     channel.user = this;
@@ -74,16 +77,23 @@ export class ProducerStream implements ChannelUser {
     return !this.#left && this.#channel.writable && this.unanswered.length < this.window;
   }
 
+  /** Why its broker must not be sent a batch; `null`: it may. */
+  unserved(batch: ProducerBatch): UnsupportedError | null {
+    return unserved(batch.content, this.#channel);
+  }
+
   /** Sends a batch, which has its number. */
   send(batch: ProducerBatch, producerId: bigint): void {
-    const { content: { payloads, key } } = batch;
+    const { content: { payloads, key, shard } } = batch;
     const { out } = this.#channel;
     const sequence = batch.sequence!;
     batch.attempts++;
     batch.requestId = this.#nextId++;
-    if (this.#binary) {
+    if (key !== null) this.#width?.declare(out, this.#scope);
+    if (this.#binary && shard === 0) {
+      const blocks = blocksFor(batch.content, this.#channel);
       const requestId = batch.requestId;
-      const fields = { key, requestId, ack: 2, producerId, sequence } as const;
+      const fields = { key, requestId, ack: 2, producerId, sequence, blocks } as const;
       encodePublishScoped(out, this.#scope.bytes, payloads, fields);
     } else {
       const { tenant, namespace, stream } = this.#scope;
@@ -94,6 +104,7 @@ export class ProducerStream implements ChannelUser {
         stream,
         payloads,
         ...(key === null ? {} : { key }),
+        ...(shard === 0 ? {} : { shard }),
         request_id: BigInt(batch.requestId),
         producer_id: producerId,
         sequence,

@@ -1,7 +1,9 @@
 // What an idempotent producer takes and gives (spec/client.md §6).
 
+import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 import type { PublishResult } from "./publish_options.ts";
+import type { RecordFields, RecordLike } from "./record_blocks.ts";
 
 /** Settings of `StreamHandle.producer`. */
 export interface ProducerOptions extends CallOptions {
@@ -15,10 +17,7 @@ export interface ProducerOptions extends CallOptions {
 }
 
 /** Settings of one publish of a producer. */
-export interface ProducerPublishOptions extends CallOptions {
-  /** Routing key: picks the shard. None: shard 0. */
-  readonly key?: BytesLike;
-}
+export interface ProducerPublishOptions extends CallOptions, ShardChoice, RecordFields {}
 
 /**
  * Publishes every batch once, whatever becomes of connections and brokers: a batch whose outcome is
@@ -44,12 +43,12 @@ export interface IdempotentProducer extends AsyncDisposable {
   publish(payload: BytesLike, options?: ProducerPublishOptions): Promise<PublishResult>;
   /** Publishes records as one batch. */
   publishBatch(
-    payloads: readonly BytesLike[],
+    payloads: readonly RecordLike[],
     options?: ProducerPublishOptions,
   ): Promise<PublishResult>;
   /** Publishes batches one behind the other, in flight together. */
   publishBatches(
-    batches: readonly (readonly BytesLike[])[],
+    batches: readonly (readonly RecordLike[])[],
     options?: ProducerPublishOptions,
   ): Promise<PublishResult[]>;
   /** Sends again what is in doubt; resolves once nothing is. */

@@ -6,6 +6,7 @@ import type { FelixError } from "../failure/felix_error.ts";
 import type { CallWork, PendingCall } from "../pending_call.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
+import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 
 const HEADER_BYTES = 12;
@@ -37,10 +38,15 @@ export type PublishScope = StreamScope<PublishCall, CallLane>;
 /** One publish on its way. */
 export type PublishCall = PendingCall<PublishWork, PublishResult>;
 
+/** What a caller says of a frame besides its payloads. */
+export type PublishRequest = Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">;
+
 /** What is published: one frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
   readonly operation: string;
   readonly key: Uint8Array | null;
+  readonly shard: number;
+  blocks: RecordBlocks | null;
   /** As on the wire; 0 = unanswered. */
   readonly ack: 0 | 1 | 2;
   /** Bytes of the frame behind its header. */
@@ -58,12 +64,14 @@ export class PublishWork implements CallWork, BudgetWaiter {
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
-    { operation, key, ack }: Pick<PublishWork, "operation" | "key" | "ack">,
+    { operation, key, shard, blocks, ack }: PublishRequest,
     { delivery, retrySafe = true }: PublishOptions,
     admitted: (work: PublishWork) => void,
   ) {
     this.operation = operation;
     this.key = key;
+    this.shard = shard;
+    this.blocks = blocks;
     this.ack = ack;
     this.frameBytes = framePayloadBytes(this);
     this.idempotent = delivery === "atLeastOnce";

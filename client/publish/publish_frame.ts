@@ -1,28 +1,118 @@
 // Lays a publish out as a frame (spec/wire.md §5.1 to §5.3), straight into the stream's buffer. Its
-// size is known before it is encoded, so that the budget can be asked first.
+// size is known before it is encoded, so that the budget can be asked first. Only JSON can name a
+// shard, and only a binary frame can carry blocks.
 
-import { encodePublishScoped } from "@felix/wire";
+import { encodeMessage, encodePublishScoped } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
+import type { BrokerRefusal } from "../failure/broker_failure.ts";
+import { UnsupportedError } from "../failure/classes.ts";
+import { serves } from "../features.ts";
+import type { Channel } from "../link/channel.ts";
+import type { RecordBlocks } from "./record_blocks.ts";
+import type { StreamScope } from "./stream_scope.ts";
+
+/** Bytes of a JSON publish besides its names and records, at most. */
+const JSON_AROUND_BYTES = 256;
+/** Bytes that JSON makes of one byte of a name, at most. */
+const ESCAPE_BYTES = 6;
+
+type Scope = StreamScope<unknown, unknown>;
 
 /** What goes into a frame. */
 export interface FrameContent {
-  readonly scope: { readonly bytes: Uint8Array };
+  readonly scope: Scope;
   readonly payloads: readonly Uint8Array[];
   readonly key: Uint8Array | null;
+  /** The shard of a batch without a key; 0 needs no naming. */
+  readonly shard: number;
   readonly ack: 0 | 1 | 2;
+  blocks: RecordBlocks | null;
 }
 
-/** Bytes of the frame's payload. */
+/** Bytes of the frame's payload; of one in JSON, an upper bound. */
 export function framePayloadBytes(content: FrameContent): number {
   let bytes = content.scope.bytes.length + 4;
+  if (content.shard !== 0) {
+    bytes = JSON_AROUND_BYTES + ESCAPE_BYTES * bytes;
+    for (const payload of content.payloads) bytes += 3 + 4 * Math.ceil(payload.length / 3);
+    return bytes;
+  }
   if (content.ack !== 0) bytes += 9;
   if (content.key !== null) bytes += 2 + content.key.length;
   for (const payload of content.payloads) bytes += 4 + payload.length;
-  return bytes;
+  if (content.blocks === null) return bytes;
+  return content.blocks.each.reduce((sum, block) => sum + 4 + block.length, bytes + 4);
+}
+
+/** Why the broker of `channel` must not be sent this; `null`: it may. */
+export function unserved(content: FrameContent, channel: Channel): UnsupportedError | null {
+  const { shard, blocks, scope } = content;
+  if (shard === 0 && (blocks === null || blocks.isTraceOnly)) return null;
+  const feature = shard === 0 ? "recordHeaders" : "explicitShard";
+  if (serves(channel.negotiated!, feature)) return null;
+  const { broker } = channel;
+  const about = { operation: "publish", resource: scope.resource, broker, feature };
+  return new UnsupportedError({ message: `${broker} does not serve ${feature}`, ...about });
+}
+
+/** The blocks that go out on `channel`. */
+export function blocksFor(
+  { blocks, scope, ack }: FrameContent,
+  channel: Channel,
+): readonly Uint8Array[] | undefined {
+  if (blocks === null || !blocks.isTraceOnly) return blocks?.each;
+  // A broker that cannot keep headers drops an unacked publish that has some, and nobody is told.
+  const isSafe = ack !== 0 && !scope.refusedHeaders && serves(channel.negotiated!, "recordHeaders");
+  return isSafe ? blocks.each : undefined;
+}
+
+/** Takes the trace context off a batch that was refused for nothing else; true if it did. */
+export function shedTrace(content: FrameContent, { reason }: BrokerRefusal): boolean {
+  if (reason !== "record_headers" || !content.blocks?.isTraceOnly) return false;
+  content.blocks = null;
+  content.scope.refusedHeaders = true;
+  return true;
 }
 
 /** Appends one whole frame. `requestId` is for acked ones. */
-export function appendPublish(out: ByteWriter, content: FrameContent, requestId: number): void {
-  const { scope, payloads, key, ack } = content;
-  encodePublishScoped(out, scope.bytes, payloads, { key, requestId, ack });
+export function appendPublish(channel: Channel, content: FrameContent, requestId: number): void {
+  const { scope, payloads, key, shard, ack } = content;
+  if (shard === 0) {
+    const fields = { key, requestId, ack, blocks: blocksFor(content, channel) };
+    return encodePublishScoped(channel.out, scope.bytes, payloads, fields);
+  }
+  encodeMessage({
+    type: "publish_batch",
+    ...namesOf(scope),
+    payloads,
+    shard,
+    ...(ack === 0 ? { ack: "none" } : { request_id: BigInt(requestId), ack: "per_batch" }),
+  }, channel.out);
+}
+
+/** What one stream declared last: a broker holds no more than that (spec/wire-next.md §5.10). */
+export class DeclaredWidth {
+  #scope: Scope | null = null;
+  #width = 0;
+  #mapping = "";
+
+  /** States the width that the keyed batch that follows was routed by, unless it stands. */
+  declare(out: ByteWriter, scope: Scope): void {
+    const { width, mapping } = scope.route;
+    const stands = scope === this.#scope && width === this.#width && mapping === this.#mapping;
+    if (width === null || stands) return;
+    this.#scope = scope;
+    this.#width = width;
+    this.#mapping = mapping;
+    encodeMessage({
+      type: "publish_width",
+      ...namesOf(scope),
+      shards: width,
+      ...(mapping === "jumpHash" ? { routing: "jump_hash" } : {}),
+    }, out);
+  }
+}
+
+function namesOf({ tenant, namespace, stream }: Scope) {
+  return { tenant_id: tenant, namespace, stream };
 }

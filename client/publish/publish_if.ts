@@ -1,6 +1,8 @@
 // Publishes that are written at one offset or not at all. Each has a stream of its own, beside the
 // order of the others: who names the offset has seen the answers to what came before.
 
+import type { PublishRefusedMessage } from "@felix/wire";
+import type { FailureContext } from "../failure/broker_failure.ts";
 import { OffsetMismatchError, ProtocolError } from "../failure/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
@@ -41,10 +43,20 @@ export async function publishIf(
     const count = payloads.length;
     return { offset, count, shard, broker, forwarded: false, attempts, mayBeDuplicated: false };
   }
-  const { reason, message } = answer;
-  const about = { message, operation, resource: `${route.resource}/${shard}`, broker, attempts };
-  if (typeof reason === "object" && "offset_mismatch" in reason) {
-    throw new OffsetMismatchError({ ...about, tail: reason.offset_mismatch.tail });
-  }
-  throw new ProtocolError(about);
+  throw conditionError(answer, {
+    operation,
+    resource: `${route.resource}/${shard}`,
+    broker,
+    attempts,
+  });
+}
+
+/** The failure of a write that named the shard's next offset. */
+export function conditionError(
+  { reason, message }: PublishRefusedMessage,
+  context: FailureContext,
+): OffsetMismatchError | ProtocolError {
+  return typeof reason === "object" && "offset_mismatch" in reason
+    ? new OffsetMismatchError({ message, ...context, tail: reason.offset_mismatch.tail })
+    : new ProtocolError({ message, ...context });
 }

@@ -3,12 +3,12 @@
 
 import { checkTimeout } from "../call_guard.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
-import type { AckMode, BytesLike, CallOptions, Offset } from "../types.ts";
+import type { ShardChoice } from "../routing/shard_choice.ts";
+import type { AckMode, CallOptions, Offset } from "../types.ts";
+import type { RecordFields } from "./record_blocks.ts";
 
-/** Settings of `publish` and `publishBatch`. */
-export interface PublishOptions extends CallOptions {
-  /** Routing key: picks the shard. None: shard 0. */
-  readonly key?: BytesLike;
+/** Settings of `publish` and `publishBatch`; `recordKey` and `headers` go to every record. */
+export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
   /** When it resolves; default `perMessage` for one record, `perBatch` for a batch. */
   readonly ack?: AckMode;
   /**
@@ -75,4 +75,10 @@ export function checkPublishOptions(
     });
   }
   checkTimeout(options.timeoutMs, operation);
+}
+
+/** What became of record `index` of a frame. */
+export function resultOfRecord(result: PublishResult, index: number): PublishResult {
+  const offset = result.offset === null ? null : result.offset + BigInt(index);
+  return { ...result, offset, count: 1 };
 }

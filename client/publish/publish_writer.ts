@@ -2,18 +2,18 @@
 // the granted window of acked ones is unanswered, and when the stream ends every frame that was
 // appended has an unknown outcome, every other one goes back to its lane (spec/client.md §5.2).
 
-import { encodeMessage } from "@felix/wire";
 import { Deque } from "../deque.ts";
 import { ConnectionError, ProtocolError } from "../failure/classes.ts";
+import type { FelixError } from "../failure/felix_error.ts";
 import { serves } from "../features.ts";
 import type { Channel, ChannelUser } from "../link/channel.ts";
 import type { Link } from "../link/link.ts";
 import { NumberedQueue } from "../numbered_queue.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
+import type { CallLane, PublishCall } from "./publish_call.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
-import { appendPublish } from "./publish_frame.ts";
+import { appendPublish, DeclaredWidth, unserved } from "./publish_frame.ts";
 
 /** Bytes appended and not yet taken from which further frames wait. */
 const HIGH_WATER_BYTES = 128 * 1024;
@@ -30,6 +30,8 @@ export interface Window {
 export interface WriterHost {
   /** An acked frame was answered, or an unacked one accepted (`answer` is `null`). */
   answered(call: PublishCall, answer: PublishAnswer | null, writer: PublishWriter): void;
+  /** A frame is none that this broker reads. */
+  unsent(call: PublishCall, error: FelixError): void;
   /** The outcome of a frame is unknown. */
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void;
   /** The transport has taken unacked frames. */
@@ -52,8 +54,7 @@ export class PublishWriter implements ChannelUser {
   readonly #link: Link;
   readonly #channel: Channel;
   readonly #window: Window;
-  readonly #declaresWidth: boolean;
-  readonly #declared = new Map<PublishScope, number>();
+  readonly #width: DeclaredWidth | null;
   readonly #queue: Deque<PublishCall> = new Deque();
   readonly #pending = new NumberedQueue<PublishCall>();
   readonly #pump = (): void => this.#sendQueued();
@@ -67,7 +68,7 @@ export class PublishWriter implements ChannelUser {
     this.#channel = channel;
     this.#window = window;
     this.broker = channel.broker;
-    this.#declaresWidth = serves(channel.negotiated!, "publishWidth");
+    this.#width = serves(channel.negotiated!, "publishWidth") ? new DeclaredWidth() : null;
     window.pumps.add(this.#pump);
     channel.user = this;
   }
@@ -203,11 +204,16 @@ export class PublishWriter implements ChannelUser {
 
   #append(call: PublishCall): void {
     const channel = this.#channel;
+    const error = unserved(call.work, channel);
+    if (error !== null) {
+      this.#host.unsent(call, error);
+      return call.work.lane!.released();
+    }
     call.attempts++;
     call.state = "sent";
-    if (this.#declaresWidth && call.work.key !== null) this.#declareWidth(call.work.scope);
+    if (call.work.key !== null) this.#width?.declare(channel.out, call.work.scope);
     if (call.work.ack === 0) {
-      appendPublish(channel.out, call.work, 0);
+      appendPublish(channel, call.work, 0);
       this.#unacked.frames++;
       this.#unacked.bytes += call.work.budgetBytes;
       call.work.holdsBytes = false;
@@ -220,22 +226,7 @@ export class PublishWriter implements ChannelUser {
     call.sentMs = call.attempts === 1 ? call.startedMs : monotonicMs();
     this.#window.used++;
     this.#pending.push(call);
-    appendPublish(channel.out, call.work, id);
+    appendPublish(channel, call.work, id);
     channel.flushSoon();
-  }
-
-  /** States the width that keyed batches were routed by (spec/wire.md §4.4). */
-  #declareWidth(scope: PublishScope): void {
-    const { route } = scope;
-    if (route.width === null || this.#declared.get(scope) === route.width) return;
-    this.#declared.set(scope, route.width);
-    encodeMessage({
-      type: "publish_width",
-      tenant_id: scope.tenant,
-      namespace: scope.namespace,
-      stream: scope.stream,
-      shards: route.width,
-      ...(route.mapping === "jumpHash" ? { routing: "jump_hash" } : {}),
-    }, this.#channel.out);
   }
 }

@@ -14,8 +14,9 @@ import { PendingCall } from "../pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
 import { BrokerWriters } from "./broker_writers.ts";
 import { PublishWork } from "./publish_call.ts";
-import type { PublishCall, PublishScope } from "./publish_call.ts";
+import type { PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
+import { shedTrace } from "./publish_frame.ts";
 import { PublishLane } from "./publish_lane.ts";
 import type { LaneHost } from "./publish_lane.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
@@ -64,6 +65,11 @@ export class Publisher implements LaneHost, WriterHost {
     return this.budget.usedBytes;
   }
 
+  /** Whether records get the trace context of their call. */
+  get tracing(): boolean {
+    return this.#core.settings.tracing;
+  }
+
   /** The stream as publishes see it. */
   scope(namespace: string, stream: string): PublishScope {
     const key = JSON.stringify([namespace, stream]);
@@ -80,7 +86,7 @@ export class Publisher implements LaneHost, WriterHost {
   publish(
     scope: PublishScope,
     payloads: readonly Uint8Array[],
-    request: Pick<PublishWork, "operation" | "key" | "ack">,
+    request: PublishRequest,
     options: PublishOptions,
   ): Promise<PublishResult> {
     if (this.#core.closed) return Promise.reject(this.#closed(request.operation));
@@ -149,6 +155,7 @@ export class Publisher implements LaneHost, WriterHost {
     const { refusal, owner } = answer;
     const { counters } = this.#core;
     if (refusal !== undefined) {
+      if (shedTrace(call.work, refusal)) return this.#again(call);
       const { operation, resource, attempts } = call;
       const context = { operation, resource, broker, attempts };
       if (refusal.code === "stale_width") call.work.scope.route.forgetWidth();
@@ -157,6 +164,10 @@ export class Publisher implements LaneHost, WriterHost {
     counters.publish.acked++;
     if (owner !== undefined) this.#forwarded(call, owner);
     call.succeed(resultOf(call, answer.offset, broker, owner !== undefined));
+  }
+
+  unsent(call: PublishCall, error: FelixError): void {
+    this.#reject(call, error);
   }
 
   lost(call: PublishCall, cause: unknown, writer: PublishWriter): void {
@@ -251,8 +262,8 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #enqueue(call: PublishCall): void {
-    const { scope } = call.work;
-    const shard = scope.route.shardOf(call.work.key);
+    const { scope, key } = call.work;
+    const shard = key === null ? call.work.shard : scope.route.shardOf(key);
     const { roundRobin, publishConnections, publishStreams } = this.#core.settings.pools;
     const turn = roundRobin ? this.#turn++ % (publishConnections * publishStreams) : 0;
     const lane = scope.lane(shard, turn, () => new PublishLane(this, scope, shard, turn));
@@ -269,6 +280,10 @@ export class Publisher implements LaneHost, WriterHost {
     if (lane.viaOwner && lane.shard !== null) route.forget(lane.shard, error.broker);
     else if (error instanceof ShardUnavailableError) route.askAgain();
     if (decision.kind === "again") return this.#later(call, decision.delayMs);
+    this.#again(call);
+  }
+
+  #again(call: PublishCall): void {
     call.state = "waiting";
     // The writer is still settling this call: it takes its place again right after.
     queueMicrotask(() => call.state === "waiting" && this.#start(call));

@@ -6,6 +6,7 @@ import {
   FEATURE_HI_PUBLISH_WIDTH,
   FEATURE_SHARD_OWNERS,
   FEATURE_STREAM_PUBLISH_WINDOW,
+  FEATURE_TOPOLOGY,
 } from "@felix/wire";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
@@ -48,7 +49,7 @@ networkTest("a keyed publish right after an unkeyed one still learns the width",
       stream.send({ type: "shard_owners_view", owners: [], request_id: message.request_id });
       return true;
     },
-  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS) >>> 0 });
+  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0 });
   await using client = await connectTo(broker);
   const wide = client.stream("wide");
   const results = await Promise.all([wide.publish("a"), wide.publish("b", { key: "k0" })]);
@@ -78,7 +79,7 @@ networkTest("an entry broker that refuses a shard is asked again who serves it",
       stream.refusePublish(frame.requestId, "not_leader", "redirect");
       return true;
     },
-  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS) >>> 0 });
+  }, { memory, features: (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0 });
   await using client = await connectTo(broker);
   const keys = Array.from({ length: 8 }, (_, n) => `k${n}`);
   const results = await Promise.all(
@@ -90,7 +91,7 @@ networkTest("an entry broker that refuses a shard is asked again who serves it",
 
 networkTest("of an owner that was lost others are asked before it is dialled again", async () => {
   const memory = new MemoryBroker();
-  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS) >>> 0;
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
   const lost = await ScriptedBroker.start({}, { memory });
   let owner = lost.address;
   await using entry = await ScriptedBroker.start({

@@ -17,6 +17,8 @@ export class StreamScope<Call, Lane> {
   readonly route: Route;
   /** Calls that wait for the route. */
   readonly starting: Deque<Call> = new Deque();
+  /** A broker that reads headers could not keep them: none are added unasked any more. */
+  refusedHeaders = false;
   readonly #lanes = new Map<number, Lane>();
 
   /** Nothing published yet. */

@@ -7,6 +7,7 @@ import { CursorError, InvalidArgumentError } from "../failure/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";
+import { namedShard } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
 /** What to read. */
@@ -31,7 +32,7 @@ export interface StoredRecord {
   readonly payload: Uint8Array;
   /** When it was appended, if the broker knows. */
   readonly time?: Date | undefined;
-  /** Who published it, when the client asked for publishers. */
+  /** Who published it, if the broker kept that. */
   readonly publisher?: string;
   /** The payload as UTF-8 text. */
   text(): string;
@@ -78,7 +79,7 @@ async function readFrom(
     if (Number.isSafeInteger(value) && value >= 0 && value < 2 ** 32) continue;
     throw new InvalidArgumentError({ message: `${name} must not be ${value}`, operation });
   }
-  const { answer } = await askShard(context, route, shardOf(options, operation), {
+  const { answer } = await askShard(context, route, namedShard(options, operation), {
     operation,
     feature: "streamRead",
     answers: ["stream_records"],
@@ -116,7 +117,7 @@ export async function offsetAt(
   const operation = "offsetAt";
   const ms = time.getTime();
   if (!(ms >= 0)) throw new InvalidArgumentError({ message: `no such time: ${time}`, operation });
-  const { answer } = await askShard(context, route, shardOf(options, operation), {
+  const { answer } = await askShard(context, route, namedShard(options, operation), {
     operation,
     feature: "recordTimes",
     answers: ["offset_value"],
@@ -124,9 +125,4 @@ export async function offsetAt(
     message: (fields) => ({ type: "offset_for_time", ...fields, at_micros: BigInt(ms) * 1000n }),
   }, options);
   return answer.offset ?? null;
-}
-
-function shardOf({ shard = 0 }: { readonly shard?: number }, operation: string): number {
-  if (Number.isSafeInteger(shard) && shard >= 0 && shard < 2 ** 32) return shard;
-  throw new InvalidArgumentError({ message: `no such shard: ${shard}`, operation });
 }

@@ -35,6 +35,8 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly operation: string;
   /** What the broker must serve. */
   readonly feature: FeatureName;
+  /** What else it must serve, lest it pass over a member that it does not know. */
+  readonly alsoNeeds?: readonly FeatureName[];
   /** Features to offer on top of the client's; default none. */
   readonly offers?: number;
   /** Types of the answer. */
@@ -100,8 +102,9 @@ async function askBroker<T extends Message["type"]>(
 ): Promise<Answered<T> | Redirect> {
   const link = await broker.pool("event").acquire();
   const context = { ...about, broker: link.broker };
-  const { feature } = request;
-  if (!serves(link.negotiated!, feature)) {
+  const needed = [request.feature, ...request.alsoNeeds ?? []];
+  const feature = needed.find((name) => !serves(link.negotiated!, name));
+  if (feature !== undefined) {
     throw new UnsupportedError({
       message: `${link.broker} does not serve ${feature}`,
       ...context,

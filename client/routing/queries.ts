@@ -11,7 +11,7 @@ import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import type { Broker } from "../link/broker.ts";
 import { oneShot } from "../link/one_shot.ts";
-import type { BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
+import type { AckDurability, BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
 
 /** Answers that name their question. */
 type Numbered = Extract<
@@ -50,6 +50,19 @@ export class Queries {
     });
     if (shards === 0) throw notFound("stream", context);
     return { shards, mapping: routing === "jump_hash" ? "jumpHash" : "modulo" };
+  }
+
+  /** What an ack on a stream is worth. @throws {NotFoundError} when it is unknown */
+  async ackDurability(namespace: string, stream: string): Promise<AckDurability> {
+    const context = { operation: "ackDurability", resource: `${namespace}/${stream}` };
+    const answer = await this.#ask("ackDurability", "stream_shards_view", context, {
+      type: "stream_shards",
+      ...this.#names(namespace),
+      stream,
+    });
+    if (answer.ack_durability === undefined) throw notFound("stream", context);
+    const { ack_at: ackAt, copies, fsync = null } = answer.ack_durability;
+    return { ackAt, copies, fsync: fsync === "on_commit" ? "onCommit" : fsync };
   }
 
   /** Width of a cache. @throws {NotFoundError} when it is unknown */

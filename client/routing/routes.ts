@@ -49,7 +49,7 @@ export class Routes {
     const wantsWidth = needsWidth && route.width === null && route.kind === "stream" &&
       this.#queries.canAsk("streamShards");
     const wantsOwners = !(route.hasOwners && route.ownersLoaded) &&
-      this.#queries.canAsk("shardOwners");
+      this.#hasOwnersToTell;
     if (!wantsWidth && !wantsOwners) return null;
     const before = monotonicMs() - ASK_AGAIN_MS;
     const due = (wantsWidth && route.widthAskedMs <= before) ||
@@ -73,7 +73,7 @@ export class Routes {
   /** Every broker that leads a shard; the entry broker for shards whose leader nobody knows. */
   async leaders(route: Route): Promise<ReadonlySet<Broker>> {
     const entry = await this.#fleet.reach();
-    if (!this.#queries.canAsk("shardOwners")) return new Set([entry]);
+    if (!this.#hasOwnersToTell) return new Set([entry]);
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);
     for (const owner of owners) {
       if (!this.learn(route, owner.shard, owner)) route.forget(owner.shard);
@@ -97,6 +97,11 @@ export class Routes {
       generation: told.generation,
       toldMs,
     });
+  }
+
+  /** A broker without a topology stands alone: it may answer for owners, but never names one. */
+  get #hasOwnersToTell(): boolean {
+    return this.#queries.canAsk("shardOwners") && this.#queries.canAsk("topology");
   }
 
   #loadOnce(route: Route): Promise<void> {
@@ -132,7 +137,7 @@ export class Routes {
   }
 
   async #loadOwners(route: Route): Promise<void> {
-    if (!this.#queries.canAsk("shardOwners")) return;
+    if (!this.#hasOwnersToTell) return;
     route.ownersAskedMs = monotonicMs();
     route.ownersLoaded = true;
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);

@@ -1,16 +1,21 @@
-// Asks how many shards a stream has and remembers it.
+// Asks how many shards a stream has, which is remembered, and what an ack on it is worth.
 
 import { CallGuard } from "../call_guard.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
-import type { CallOptions, StreamRouting } from "../types.ts";
+import type { AckDurability, CallOptions, StreamRouting } from "../types.ts";
 import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
 
+interface Parts {
+  readonly core: ClientCore;
+  readonly queries: Queries;
+}
+
 /** Asks for the width of a stream. @throws {NotFoundError} when it is unknown */
 export async function askRouting(
-  parts: { readonly core: ClientCore; readonly queries: Queries },
+  parts: Parts,
   route: Route,
   options: CallOptions & { readonly policy?: ResolvedPolicy } = {},
 ): Promise<StreamRouting> {
@@ -27,6 +32,33 @@ export async function askRouting(
     route.width = known.shards;
     route.mapping = known.mapping;
     return known;
+  } finally {
+    guard.dispose();
+  }
+}
+
+/** The shard of a key; asks for the width if that is not known. */
+export async function shardOfKey(
+  parts: Parts,
+  route: Route,
+  key: Uint8Array,
+  options: CallOptions,
+): Promise<number> {
+  if (route.width === null) await askRouting(parts, route, options);
+  return route.shardOf(key) ?? 0;
+}
+
+/** Asks what an ack is worth. @throws {UnsupportedError} the broker does not say */
+export async function askDurability(
+  { core, queries }: Parts,
+  { namespace, name, resource }: Route,
+  options: CallOptions,
+): Promise<AckDurability> {
+  const operation = "ackDurability";
+  const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
+  try {
+    const ask = (): Promise<AckDurability> => queries.ackDurability(namespace, name);
+    return await withRetries(core, { operation, resource, guard }, ask);
   } finally {
     guard.dispose();
   }

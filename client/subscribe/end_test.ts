@@ -2,6 +2,7 @@
 // §7.4; conformance ids of §22 in brackets). They never just stop because a connection died.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
+import { FEATURE_HI_SUBSCRIBE_END } from "@felix/wire";
 import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../failure/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, networkTest } from "../testing/fixture.ts";
@@ -104,4 +105,21 @@ networkTest("closing ends reads, resumes and `caughtUp`", async () => {
   const caughtUp = assertRejects(() => behind.caughtUp, ClosedError);
   await behind.close();
   assertInstanceOf(await caughtUp, ClosedError);
+});
+
+networkTest("one with an end goes on until the broker says that it is reached", async () => {
+  const { broker, starts } = await scripted((events) => {
+    events.texts(["a"], 0);
+    events.finish();
+  }, (events) => {
+    events.texts(["b"], 1);
+    events.send({ type: "subscription_ended", subscription_id: 2n, end: 2n });
+  });
+  await using _broker = broker;
+  broker.advertised.featuresHigh = FEATURE_HI_SUBSCRIBE_END;
+  await using client = await connectTo(broker);
+  await using subscription = await open(client, { end: 2n });
+  assertEquals(await read(subscription, 3), ["a", "b"]);
+  assertEquals(starts, ["earliest", { offset: 1n }]);
+  assertEquals(broker.of("subscribe").map(({ end }) => end), [2n, 2n]);
 });

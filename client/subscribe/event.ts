@@ -1,7 +1,10 @@
 // One received record. It is a view: offset, text and JSON are worked out when asked for. A batch
 // is kept as it came and shared by the events in it.
 
+import { decodeRecordBlock } from "@felix/wire";
+import type { RecordBlock } from "@felix/wire";
 import { fromUtf8, timeOf } from "../bytes.ts";
+import { withTrace } from "../runtime/tracing.ts";
 import type { Offset } from "../types.ts";
 
 /** A record of a stream. */
@@ -26,6 +29,14 @@ export interface FelixEvent {
   readonly publisher?: string;
   /** When it was appended, if the client asked to be told and the broker knows. */
   readonly time?: Date | undefined;
+  /** The key that was kept with it; a routing key is not. */
+  readonly recordKey: Uint8Array | undefined;
+  /** Its headers in their order, in a form that `publish` takes; a name may repeat. */
+  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  /** The last header of that name as UTF-8 text. */
+  header(name: string): string | undefined;
+  /** Calls `run` with the publisher's span as the active one, where there is OpenTelemetry. */
+  traced<T>(run: () => T): T;
   /** The bytes as UTF-8 text. */
   text(): string;
   /** The bytes as JSON. @throws {SyntaxError} they are none */
@@ -47,6 +58,8 @@ export interface EventRun {
   readonly count: number;
   /** Bytes of the events alone. */
   readonly payloadBytes: number;
+  /** Key and headers of each event; absent if none has any. */
+  readonly eventBlocks?: readonly Uint8Array[];
 }
 
 /** A batch of events on its way to the application. */
@@ -137,6 +150,28 @@ export class ReceivedEvent implements FelixEvent {
     const { records, prefixBytes } = this.#batch.run;
     if (prefixBytes === 4) return undefined;
     return timeOf(new DataView(records.buffer, records.byteOffset).getBigUint64(this.#at));
+  }
+
+  get recordKey(): Uint8Array | undefined {
+    return this.#block().key;
+  }
+
+  get headers(): FelixEvent["headers"] {
+    return this.#block().headers.map(({ name, value }) => [name, value]);
+  }
+
+  header(name: string): string | undefined {
+    const found = this.#block().headers.findLast((header) => header.name === name);
+    return found === undefined ? undefined : fromUtf8(found.value);
+  }
+
+  traced<T>(run: () => T): T {
+    return withTrace((name) => this.header(name), run);
+  }
+
+  #block(): RecordBlock {
+    const bytes = this.#batch.run.eventBlocks?.[this.#index];
+    return bytes === undefined ? { headers: [] } : decodeRecordBlock(bytes);
   }
 
   text(): string {

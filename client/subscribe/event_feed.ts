@@ -243,7 +243,7 @@ export class EventFeed implements EventSink {
   async #run(first: OpenSubscription): Promise<void> {
     let open: OpenSubscription | null = first;
     while (open !== null && !this.#ended) {
-      const reader = new EventReader(open.source, open.id, open.link.broker);
+      const reader = new EventReader(open.source, open.id, open.link.broker, this.#options.end);
       this.#open = open;
       this.#reader = reader;
       const end = await reader.run(this);

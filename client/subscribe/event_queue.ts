@@ -27,7 +27,7 @@ export class EventQueue {
     return this.#events;
   }
 
-  /** Payload bytes in it. */
+  /** Bytes of the payloads, keys and headers in it. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -49,6 +49,9 @@ export class EventQueue {
     const bytes = run.records.length - at - events * run.prefixBytes;
     this.#events += events;
     this.#bytes += bytes;
+    if (run.eventBlocks !== undefined) {
+      for (const block of run.eventBlocks.slice(next)) this.#bytes += block.length;
+    }
     if (this.#current === null) this.#current = batch;
     else this.#batches.push(batch);
     return bytes;
@@ -63,7 +66,7 @@ export class EventQueue {
     const bytes = eventBytes(run, at);
     batch.at = at + run.prefixBytes + bytes;
     this.#events--;
-    this.#bytes -= bytes;
+    this.#bytes -= bytes + (run.eventBlocks?.[batch.next - 1]!.length ?? 0);
     if (batch.next === run.count) this.#current = this.#batches.shift() ?? null;
     return event;
   }

@@ -8,6 +8,7 @@ import {
   decodeMessage,
   FLAG_BINARY_EVENT_BATCH,
   FLAG_BINARY_EVENT_BATCH_SHARED,
+  recordViews,
 } from "@felix/wire";
 import type { EventStream } from "../link/event_router.ts";
 import type { EventRun } from "./event.ts";
@@ -37,20 +38,25 @@ export class EventReader {
   readonly #id: bigint;
   readonly #context: StreamContext;
   readonly #slab = new PayloadSlab();
+  /** It was asked for an end, which the broker has not announced yet. */
+  #owesEnd: boolean;
 
-  /** Reads `source`, the stream of subscription `id`. */
-  constructor(source: EventStream, id: bigint, broker: string) {
+  /** Reads `source`, the stream of subscription `id`, which may have an `end`. */
+  constructor(source: EventStream, id: bigint, broker: string, end?: bigint) {
+    this.#owesEnd = end !== undefined;
     this.#source = source;
     this.#id = id;
     this.#context = { operation: "subscribe", broker };
   }
 
   /** Reads to the end. Never rejects. */
-  run(sink: EventSink): Promise<StreamEnd> {
-    return readEventStream(this.#source, this.#context, {
+  async run(sink: EventSink): Promise<StreamEnd> {
+    const end = await readEventStream(this.#source, this.#context, {
       frame: (flags, payload) => this.#frame(flags, payload, sink),
       room: () => sink.room(),
     });
+    if (end.kind !== "finished" || !this.#owesEnd) return end;
+    return { kind: "lost", cause: breach(this.#context, "the stream ended short of its end") };
   }
 
   /** Gives the stream up. */
@@ -71,8 +77,9 @@ export class EventReader {
       );
     }
     if (batch.count === 0) return null;
+    const { blocks, count } = batch;
     const taken = sink.take({
-      run: batch,
+      run: blocks === undefined ? batch : { ...batch, eventBlocks: recordViews(blocks, count) },
       base: batch.baseOffset ?? null,
       skippedBefore: batch.skippedBefore,
       publisher: batch.publisher,
@@ -87,6 +94,9 @@ export class EventReader {
         return this.#json([message.payload], message.offset, sink);
       case "event_batch":
         return this.#json(message.payloads, message.base_offset, sink);
+      case "subscription_ended":
+        this.#owesEnd = false;
+        return { kind: "finished" };
       default:
         return endOf(message, this.#context);
     }

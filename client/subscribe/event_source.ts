@@ -13,8 +13,8 @@ export class EventSource {
   readonly #feeds: readonly EventFeed[];
   #turn = 0;
 
-  /** Reads feeds that were started; there is at least one. */
-  constructor(feeds: readonly EventFeed[]) {
+  /** Reads feeds that were started; there is at least one. `end`: where they stop. */
+  constructor(feeds: readonly EventFeed[], readonly end?: bigint) {
     this.#feeds = feeds;
     this.only = feeds.length === 1 ? feeds[0]! : null;
     for (const feed of feeds) feed.onChange = () => this.#changed(feed);
@@ -54,9 +54,9 @@ export class EventSource {
   behind(): Map<number, bigint> {
     const behind = new Map<number, bigint>();
     for (const { origin, startOffset, liveOffset } of this.#feeds) {
-      if (liveOffset !== null && (startOffset ?? 0n) < liveOffset) {
-        behind.set(origin.shard, liveOffset);
-      }
+      if (liveOffset === null) continue;
+      const until = this.end !== undefined && this.end < liveOffset ? this.end : liveOffset;
+      if ((startOffset ?? 0n) < until) behind.set(origin.shard, until);
     }
     return behind;
   }

@@ -3,6 +3,7 @@
 import type { SubscribeMessage } from "@felix/wire";
 import { UnsupportedError } from "../failure/classes.ts";
 import { serves } from "../features.ts";
+import type { FeatureName } from "../features.ts";
 import type { EventStream } from "../link/event_router.ts";
 import type { Link } from "../link/link.ts";
 import { openEventStream } from "./open_event_stream.ts";
@@ -45,15 +46,15 @@ export async function openSubscription(
 }
 
 function checkServed(link: Link, { message, route, shard }: OpenRequest): void {
-  const { start } = message;
-  const with_ = link.negotiated;
-  if (start === undefined || start === "latest" || with_ === null) return;
-  if (serves(with_, "eventOffsets")) return;
-  throw new UnsupportedError({
-    message: `${link.broker} has no positions: only "latest" can be subscribed to`,
-    operation: "subscribe",
-    resource: `${route.resource}/${shard}`,
-    broker: link.broker,
-    feature: "eventOffsets",
-  });
+  const { start = "latest", end } = message;
+  const { broker, negotiated: with_ } = link;
+  const need = (feature: FeatureName, lack: string): void => {
+    if (with_ === null || serves(with_, feature)) return;
+    const about = { operation: "subscribe", resource: `${route.resource}/${shard}`, broker };
+    throw new UnsupportedError({ message: `${broker} ${lack}`, ...about, feature });
+  };
+  if (start !== "latest") {
+    need("eventOffsets", 'has no positions: only "latest" can be subscribed to');
+  }
+  if (end !== undefined) need("subscribeEnd", "cannot end a subscription at an offset");
 }

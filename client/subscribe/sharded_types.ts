@@ -20,7 +20,7 @@ export interface StreamCheckpoint {
 }
 
 /** Settings of `StreamHandle.subscribeSharded`. */
-export interface ShardedSubscribeOptions extends Omit<SubscribeOptions, "shard"> {
+export interface ShardedSubscribeOptions extends Omit<SubscribeOptions, "shard" | "end"> {
   /** Shards to read; default all. */
   readonly shards?: "all" | readonly number[];
   /** Where to go on; shards that are not in it start at `start`. */

@@ -37,7 +37,7 @@ export async function startSubscription(
   const { guard, options, origin } = request;
   const open = (start: StartPosition): Promise<OpenSubscription> =>
     openSubscription(context, {
-      message: subscribeMessage(context, origin, start, options.queueCapacity),
+      message: subscribeMessage(context, origin, start, options),
       route: request.route,
       shard: options.shard,
       hint: request.hint,

@@ -6,13 +6,14 @@ import { serves } from "../features.ts";
 import type { StartPosition } from "../types.ts";
 import type { EventOrigin } from "./event.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
+import type { ShardOptions } from "./subscribe_options.ts";
 
 /** The request for one shard from `start` on. */
 export function subscribeMessage(
   context: LeaderContext,
   origin: EventOrigin,
   start: StartPosition,
-  queueCapacity: number | undefined,
+  { queueCapacity, end }: ShardOptions,
 ): Readonly<SubscribeMessage> {
   const with_ = context.fleet.entry.negotiated;
   // A broker without positions only knows the plain form, which is its "latest".
@@ -27,5 +28,6 @@ export function subscribeMessage(
     ...(plain ? {} : { start: typeof start === "bigint" ? { offset: start } : start }),
     ...(origin.shard === 0 ? {} : { shard: origin.shard }),
     ...(asksQueue ? { queue_capacity: queueCapacity } : {}),
+    ...(end === undefined ? {} : { end }),
   });
 }

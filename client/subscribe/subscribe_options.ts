@@ -2,16 +2,19 @@
 // a broker: what cannot be meant.
 
 import { InvalidArgumentError } from "../failure/classes.ts";
-import type { CallOptions, StartPosition } from "../types.ts";
+import { requireOffset } from "../routing/shard_choice.ts";
+import type { CallOptions, Offset, StartPosition } from "../types.ts";
 
 /** What to do when the client's buffer of a subscription is full. */
 export type OverflowPolicy = "block" | "dropNew" | "dropOld";
 
 /** Settings of `StreamHandle.subscribe`. */
 export interface SubscribeOptions extends CallOptions {
-  /** Where to start; default `latest`. */
+  /** Where to start; default `latest`, with an `end` `earliest`. */
   readonly start?: StartPosition;
-  /** Shard to read; default all. An offset as `start` is a place in one shard: 0 unless named. */
+  /** First offset not wanted: it ends there. Durable streams only. */
+  readonly end?: Offset;
+  /** Shard to read; default all. An offset (`start`, `end`) is in one shard: 0 unless named. */
   readonly shard?: number;
   /** Asks the broker for a queue of this many batches. */
   readonly queueCapacity?: number;
@@ -41,6 +44,7 @@ export interface SubscribeOptions extends CallOptions {
 /** Options checked and completed. */
 export interface ResolvedSubscribe {
   readonly start: StartPosition;
+  readonly end: Offset | undefined;
   /** `null` = all. */
   readonly shard: number | null;
   readonly queueCapacity: number | undefined;
@@ -89,7 +93,9 @@ export function resolveSubscribe(
   options: SubscribeOptions,
   defaults: Pick<SubscribeOptions, "buffer" | "onGap" | "onCursorError">,
 ): ResolvedSubscribe {
-  const start = options.start ?? "latest";
+  const { end } = options;
+  if (end !== undefined) requireOffset(end, "end", "subscribe");
+  const start = options.start ?? (end === undefined ? "latest" : "earliest");
   if (
     typeof start === "bigint"
       ? start < 0n || start >= 2n ** 64n
@@ -101,7 +107,8 @@ export function resolveSubscribe(
   const capacity = options.queueCapacity;
   return {
     start,
-    shard: options.shard === undefined && typeof start !== "bigint"
+    end,
+    shard: options.shard === undefined && typeof start !== "bigint" && end === undefined
       ? null
       : count(options.shard, "shard", 0, 0),
     queueCapacity: capacity === undefined ? undefined : count(capacity, "queueCapacity", 1, 1),

@@ -243,7 +243,9 @@ export class EventSubscription implements Subscription {
     }
     if (!source.ended) return;
     const failure = source.takeFailure(this.#waiters.size > 0 && source.size === 0);
-    if (this.#behind !== null) {
+    // One that came to its `end` catches up by handing out what it holds.
+    const isCatchingUp = source.end !== undefined && failure === null && source.size > 0;
+    if (this.#behind !== null && !isCatchingUp) {
       this.#behind = null;
       this.#rejectCaughtUp(
         failure ?? new ClosedError({
@@ -260,6 +262,8 @@ export class EventSubscription implements Subscription {
   }
 
   #checkCaughtUp(behind: Map<number, bigint>, { shard, offset }: ReceivedEvent): void {
+    const source = this.#source;
+    if (source.end !== undefined && source.size === 0 && source.ended) return this.#nowCaughtUp();
     const end = behind.get(shard);
     if (offset === null || end === undefined || offset + 1n < end) return;
     behind.delete(shard);

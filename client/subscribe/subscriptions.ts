@@ -54,7 +54,7 @@ export class Subscriptions {
         return feed;
       });
       await this.#start(feeds, guard);
-      return new EventSubscription(new EventSource(feeds));
+      return new EventSubscription(new EventSource(feeds, resolved.end));
     } finally {
       guard.dispose();
     }

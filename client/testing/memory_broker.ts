@@ -120,6 +120,8 @@ export class MemoryBroker {
       case "counter_add":
       case "counter_get":
         return this.#counter(stream, message);
+      case "topology":
+        return stream.send({ type: "topology_view", brokers: [] });
       case "publish_width":
         return;
       default:

@@ -4,6 +4,7 @@
 import {
   decodeMessage,
   decodePublish,
+  EXTENSION_RECORD_HEADERS,
   FEATURE_CACHE_DELETE,
   FEATURE_CACHE_SHARDS,
   FEATURE_CACHE_WATCH,
@@ -24,6 +25,7 @@ import {
   FEATURE_STREAM_SHARDS,
   FEATURE_SUBSCRIPTION_LAGGED,
   FEATURE_UNSUPPORTED,
+  FLAG_EXTENDED,
   KNOWN_FLAGS,
 } from "@felix/wire";
 import type { AuthMessage, Message, PublishFrame } from "@felix/wire";
@@ -208,6 +210,7 @@ export class ScriptedBroker implements AsyncDisposable {
     stream.send({
       type: "auth_ok",
       server_flags: flags,
+      ...((flags & FLAG_EXTENDED) === 0 ? {} : { server_flags_ext: EXTENSION_RECORD_HEADERS }),
       server_features: features,
       ...((features & FEATURE_EXTENDED) === 0 ? {} : { server_features_hi: featuresHigh }),
       ...(listenerPorts === undefined ? {} : { listener_ports: [...listenerPorts] }),

@@ -37,6 +37,25 @@ testsOnOneBroker("what a durable stream holds", { durable: true }, {
     await assertRejects(() => client.stream("passing").read(), FelixError);
   },
 
+  "is subscribed to up to an end": async (broker, namespace) => {
+    await using client = await clientOf(broker, namespace);
+    const events = client.stream("events");
+    await events.publishBatch(["a", "b", "c"]);
+    const all = await Promise.all([1n, 2n, 4n].map((end) => events.subscribe({ start: 1n, end })));
+    await events.publishBatch(["d", "e"]);
+    const texts = all.map((one) => Array.fromAsync(one, (event) => event.text()));
+    assertEquals(await Promise.all(texts), [[], ["b"], ["b", "c", "d"]]);
+    await Promise.all(all.map(({ caughtUp }) => caughtUp));
+    await assertRejects(() => client.stream("passing").subscribe({ end: 1n }), FelixError);
+  },
+
+  "is as safe as the broker says": async (broker, namespace) => {
+    await using client = await clientOf(broker, namespace);
+    const { copies, fsync } = await client.stream("events").ackDurability();
+    assertEquals([copies, fsync], ["leader", "onCommit"]);
+    assertEquals((await client.stream("passing").ackDurability()).fsync, null);
+  },
+
   "is found by time, and tells it": async (broker, namespace) => {
     await using client = await clientOf(broker, namespace, true);
     const events = client.stream("events");

@@ -1,0 +1,123 @@
+// An event and changes to keyed state as one record, and reading that state (spec/client.md §5.8).
+// A commit whose outcome is unknown is never sent again.
+
+import { fromUtf8, requireText, routingKey, toBytes } from "../bytes.ts";
+import type { FeatureName } from "../features.ts";
+import type { LeaderContext } from "../routing/ask_leader.ts";
+import { askShard } from "../routing/ask_shard.ts";
+import type { Queries } from "../routing/queries.ts";
+import type { Route } from "../routing/route.ts";
+import { namedShard, requireOffset } from "../routing/shard_choice.ts";
+import type { ShardChoice } from "../routing/shard_choice.ts";
+import { shardOfKey } from "../routing/stream_routing.ts";
+import type { BytesLike, CallOptions, Offset } from "../types.ts";
+import { conditionError } from "./publish_if.ts";
+
+/** Settings of `StreamHandle.state`; `key` is the entity's. */
+export interface StateOptions extends CallOptions, ShardChoice {}
+
+/** Settings of `StreamHandle.commit`; `key` is the entity's. */
+export interface CommitOptions extends StateOptions {
+  /** New values by name; `null` removes one. */
+  readonly changes?:
+    | Readonly<Record<string, BytesLike | null>>
+    | ReadonlyMap<string, BytesLike | null>;
+  /** Write only if the shard's next offset is this one. Every write to the shard moves it. */
+  readonly expectedOffset?: Offset;
+}
+
+/** Where a commit was written. */
+export interface CommitResult {
+  /** Offset of its event, and the version of every value that it wrote. */
+  readonly offset: Offset;
+  /** Its shard. */
+  readonly shard: number;
+}
+
+/** A value that commits keep. */
+export interface StateValue {
+  /** Its bytes; `null`: there is none. */
+  readonly value: Uint8Array | null;
+  /** Offset of the commit that wrote it. */
+  readonly version: Offset | null;
+  /** Offset of the last commit that the answer reflects; `null`: the shard has none. */
+  readonly asOf: Offset | null;
+  /** The value as UTF-8 text. */
+  text(): string | null;
+}
+
+type Context = LeaderContext & { readonly queries: Queries };
+
+/** The shard of an entity, the members that tell it to a broker, and what that must serve. */
+async function placeOf(context: Context, route: Route, options: StateOptions, operation: string) {
+  const named = namedShard(options, operation);
+  const key = routingKey(options.key, operation);
+  const needs: FeatureName[] = key === null ? ["explicitShard"] : [];
+  if (key === null) {
+    return { shard: named, needs, members: { entity_key: new Uint8Array(0), shard: named } };
+  }
+  const shard = await shardOfKey(context, route, key, options);
+  return { shard, needs, members: { entity_key: key } };
+}
+
+/** @throws {OffsetMismatchError} the shard's next offset is another one */
+export async function commit(
+  context: Context,
+  route: Route,
+  payload: BytesLike,
+  options: CommitOptions,
+): Promise<CommitResult> {
+  const operation = "commit";
+  const { changes: given = {}, expectedOffset } = options;
+  const event = toBytes(payload, operation);
+  const pairs = Symbol.iterator in given ? [...given] : Object.entries(given);
+  const changes = pairs.map(([name, value]) => {
+    const key = requireText(name, "the name of a value", operation);
+    return value === null
+      ? { op: "delete" as const, key }
+      : { op: "put" as const, key, value: toBytes(value, operation) };
+  });
+  const condition = expectedOffset === undefined
+    ? null
+    : { expected_offset: requireOffset(expectedOffset, "expectedOffset", operation) };
+  const { shard, needs, members } = await placeOf(context, route, options, operation);
+  const { answer, ...by } = await askShard(context, route, shard, {
+    operation,
+    feature: "atomicCommit",
+    alsoNeeds: condition === null ? needs : [...needs, "publishConditional"],
+    answers: ["commit_ok", "publish_refused"],
+    idempotent: false,
+    message: ({ shard: _, ...names }) => ({
+      type: "commit",
+      ...names,
+      ...members,
+      event,
+      changes,
+      ...condition,
+    }),
+  }, options);
+  if (answer.type === "commit_ok") return { offset: answer.offset, shard };
+  throw conditionError(answer, { operation, resource: `${route.resource}/${shard}`, ...by });
+}
+
+/** Reads one value. */
+export async function readState(
+  context: Context,
+  route: Route,
+  name: string,
+  options: StateOptions,
+): Promise<StateValue> {
+  const operation = "state";
+  const key = requireText(name, "the name of a value", operation);
+  const { shard, needs, members } = await placeOf(context, route, options, operation);
+  const { answer } = await askShard(context, route, shard, {
+    operation,
+    feature: "atomicCommit",
+    alsoNeeds: needs,
+    answers: ["state_value"],
+    idempotent: true,
+    message: ({ shard: _, ...names }) => ({ type: "state_get", ...names, ...members, key }),
+  }, options);
+  const { value, version = null, as_of: asOf = null } = answer;
+  return { value, version, asOf, text: () => value === null ? null : fromUtf8(value) };
+}

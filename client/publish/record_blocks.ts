@@ -1,0 +1,110 @@
+// Keys and headers of records on their way out (spec/client.md §5.5, §5.6). The rule: what the
+// caller gave is published or the call fails; the trace context, which the client adds by itself,
+// is left out where it would make a publish fail.
+
+import { encodeRecordBlock, RESERVED_HEADER_PREFIX } from "@felix/wire";
+import type { RecordHeader } from "@felix/wire";
+import { requireName, requireText, toBytes } from "../bytes.ts";
+import { InvalidArgumentError } from "../failure/classes.ts";
+import { activeTrace } from "../runtime/tracing.ts";
+import type { BytesLike } from "../types.ts";
+
+/** Headers by name, or as pairs, among which a name may repeat. Text is encoded as UTF-8. */
+export type HeadersLike =
+  | Readonly<Record<string, BytesLike>>
+  | Iterable<readonly [name: string, value: BytesLike]>;
+
+/** What a record may carry besides its payload; subscribers get it. */
+export interface RecordFields {
+  /** Kept with the record. Unlike a routing key it picks no shard. */
+  readonly recordKey?: BytesLike | undefined;
+  /** Kept with the record. Names that begin with `felix.` are reserved. */
+  readonly headers?: HeadersLike | undefined;
+}
+
+/** A record to publish: its payload alone, or with a key and headers of its own. */
+export type RecordLike = BytesLike | (RecordFields & { readonly payload: BytesLike });
+
+/** A record that may also have a routing key of its own. */
+export type KeyedRecord =
+  | BytesLike
+  | (RecordFields & { readonly payload: BytesLike; readonly key?: BytesLike });
+
+/** The blocks of a batch. */
+export interface RecordBlocks {
+  /** One for each payload. */
+  readonly each: readonly Uint8Array[];
+  /** They hold nothing but the trace context. */
+  readonly isTraceOnly: boolean;
+}
+
+/** Whether a record is more than its payload. */
+export function hasFields<T extends RecordLike>(record: T): record is Exclude<T, BytesLike> {
+  return typeof record === "object" && !(record instanceof Uint8Array) && record !== null &&
+    "payload" in record;
+}
+
+/** The bytes of a record. @throws {InvalidArgumentError} */
+export function payloadOf(record: RecordLike, operation: string): Uint8Array {
+  return toBytes(hasFields(record) ? record.payload : record, operation);
+}
+
+/** Headers in a form that can be read more than once. @throws {InvalidArgumentError} */
+export function headerPairs(
+  headers: HeadersLike | undefined,
+  operation: string,
+): (readonly [string, BytesLike])[] {
+  if (headers === undefined) return [];
+  if (typeof headers === "object" && headers !== null) {
+    const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers);
+    if (pairs.every((pair) => Array.isArray(pair))) return pairs;
+  }
+  const message = "headers must be an object, or pairs of name and value";
+  throw new InvalidArgumentError({ message, operation });
+}
+
+function headersOf(headers: HeadersLike | undefined, operation: string): RecordHeader[] {
+  return headerPairs(headers, operation).map(([name, value]) => {
+    if (requireName(name, "a header's name", operation).startsWith(RESERVED_HEADER_PREFIX)) {
+      throw new InvalidArgumentError({ message: `the header ${name} is reserved`, operation });
+    }
+    return { name, value: toBytes(value, operation) };
+  });
+}
+
+/**
+ * The blocks of `records`, each with `shared` before what is its own; `null` where there are none.
+ * @throws {InvalidArgumentError}
+ */
+export function blocksOf(
+  records: readonly RecordLike[],
+  shared: RecordFields,
+  tracing: boolean,
+  operation: string,
+): RecordBlocks | null {
+  const trace = tracing ? activeTrace() : undefined;
+  const isPlain = trace === undefined && shared.headers === undefined &&
+    shared.recordKey === undefined && !records.some(hasFields);
+  if (isPlain) return null;
+  const common = headersOf(shared.headers, operation);
+  const traced = headersOf(trace, operation);
+  let isTraceOnly = true;
+  const blockOf = ({ recordKey = shared.recordKey, headers: own }: RecordFields): Uint8Array => {
+    if (typeof recordKey === "string") requireText(recordKey, "recordKey", operation);
+    const key = recordKey === undefined ? undefined : toBytes(recordKey, operation);
+    const headers = [...common, ...headersOf(own, operation)];
+    if (key !== undefined || headers.length > 0) isTraceOnly = false;
+    if (!headers.some(({ name }) => name === "traceparent")) headers.push(...traced);
+    return encodeRecordBlock({ key, headers });
+  };
+  let usual: Uint8Array | undefined;
+  const each = records.map((record) => hasFields(record) ? blockOf(record) : usual ??= blockOf({}));
+  return isTraceOnly && trace === undefined ? null : { each, isTraceOnly };
+}
+
+/** For a publish whose message has no place for blocks. @throws {InvalidArgumentError} */
+export function refuseBlocks(blocks: RecordBlocks | null, option: string, operation: string): void {
+  if (blocks === null || blocks.isTraceOnly) return;
+  const message = `a publish with ${option} cannot carry headers or a recordKey`;
+  throw new InvalidArgumentError({ message, operation });
+}

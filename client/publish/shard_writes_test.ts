@@ -1,0 +1,153 @@
+// Writes that say where they go: named shards, mixed keys, declared widths, commits and trims
+// (spec/client.md §5.7 to §5.9).
+
+import { assertEquals, assertRejects } from "@std/assert";
+import * as wire from "@felix/wire";
+import * as errors from "../errors.ts";
+import { connectTo, networkTest } from "../testing/fixture.ts";
+import { MemoryBroker } from "../testing/memory_broker.ts";
+import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
+import type { Script } from "../testing/scripted_broker.ts";
+
+const utf8 = (text: string) => new TextEncoder().encode(text);
+
+/** A broker that stands alone and gives `answers` in turn to what its memory does not serve. */
+function answering(answers: (object | "lost")[], featuresHigh = 0x19f, script: Script = {}) {
+  const features = DEFAULT_FEATURES | wire.FEATURE_ATOMIC_COMMIT | wire.FEATURE_SHARD_OWNERS |
+    wire.FEATURE_PUBLISH_CONDITIONAL | wire.FEATURE_IDEMPOTENT_PRODUCER;
+  return ScriptedBroker.start({
+    ...script,
+    message(stream, message) {
+      if (!("request_id" in message) || message.type === "stream_shards") return false;
+      const answer = answers.shift() ?? "lost";
+      if (answer === "lost") stream.abandon();
+      else stream.send({ ...answer, request_id: message.request_id } as wire.Message);
+      return true;
+    },
+  }, { features: features >>> 0, featuresHigh, memory: new MemoryBroker({ orders: 4, bills: 2 }) });
+}
+
+const PRODUCER = { type: "producer_init_ok", producer_id: 1n };
+const WRITTEN = { type: "publish_ok", offset: 5n };
+const MISMATCH = {
+  type: "publish_refused",
+  message: "",
+  reason: { offset_mismatch: { tail: 9n } },
+};
+
+networkTest("a shard is named; a broker alone is not asked who owns it", async () => {
+  await using broker = await answering([PRODUCER, WRITTEN, WRITTEN, WRITTEN]);
+  await using client = await connectTo(broker);
+  const orders = client.stream("orders");
+  for (const way of [orders, await orders.producer()]) {
+    const { shard, offset } = await way.publish("p", { shard: 3 });
+    assertEquals([shard, offset], [3, 5n]);
+    await assertRejects(
+      () => way.publish("p", { shard: 3, key: "k" }),
+      errors.InvalidArgumentError,
+    );
+  }
+  await orders.publish("p", { shard: 3, expectedOffset: 5n });
+  for (const type of ["publish_batch", "publish_idempotent", "publish_if"] as const) {
+    assertEquals(broker.of(type).map(({ shard }) => shard), [3]);
+  }
+  assertEquals(broker.of("shard_owners"), []);
+});
+
+networkTest("what a broker would pass over is not sent to it", async () => {
+  await using broker = await answering([], 0);
+  await using client = await connectTo(broker);
+  const orders = client.stream("orders");
+  const calls = [
+    () => orders.publish("p", { shard: 1 }),
+    () => orders.commit("p", { shard: 1 }),
+    () => orders.trim(1n, { expectedOffset: 1n }),
+    () => orders.subscribe({ end: 1n }),
+    () => orders.ackDurability(),
+  ];
+  for (const call of calls) await assertRejects(call, errors.UnsupportedError);
+});
+
+networkTest("records of mixed keys go to their shards and fail apart", async () => {
+  await using broker = await answering([]);
+  await using client = await connectTo(broker);
+  const keyed = [..."abacdb"].map((key, at) => ({ key, payload: `${key}${at}` }));
+  const results = await client.stream("orders").publishMany([...keyed, {
+    payload: "p",
+    headers: { a: "1" },
+  }]);
+  assertEquals(results.pop()!.status, "rejected");
+  const found = results.map((result) => {
+    if (result.status === "rejected") throw result.reason;
+    const { shard, offset } = result.value;
+    return [shard, broker.memory.texts("orders", shard!)[Number(offset)]];
+  });
+  assertEquals(
+    found,
+    keyed.map(({ key, payload }) => [wire.shardForKey(utf8(key), 4, "modulo"), payload]),
+  );
+});
+
+networkTest("a width is declared again behind that of another stream", async () => {
+  await using broker = await answering([]);
+  const pools = { publish: { connections: 1, streamsPerConnection: 1, shardStreams: 0 } };
+  await using client = await connectTo(broker, { pools });
+  for (const name of ["orders", "orders", "bills", "orders"]) {
+    await client.stream(name).publish("p", { key: "k" });
+  }
+  assertEquals(broker.of("publish_width").map(({ shards }) => shards), [4, 2, 4]);
+});
+
+networkTest("a producer declares its width, and stops when that is stale", async () => {
+  await using broker = await answering([PRODUCER], wire.FEATURE_HI_PUBLISH_WIDTH, {
+    publish(stream, { requestId }) {
+      stream.refusePublish(requestId, "stale_width", "retry");
+      return true;
+    },
+  });
+  await using client = await connectTo(broker);
+  await using producer = await client.stream("orders").producer();
+  await assertRejects(() => producer.publish("p", { key: "k" }), errors.ProducerError);
+  assertEquals([producer.state, broker.of("publish_width").length], ["stopped", 1]);
+});
+
+networkTest("a commit is sent once, and its state is read", async () => {
+  const value = { type: "state_value", value: utf8("1"), version: 5n, as_of: 6n };
+  await using broker = await answering([
+    { type: "commit_ok", offset: 5n },
+    MISMATCH,
+    "lost",
+    "lost",
+    value,
+  ]);
+  await using client = await connectTo(broker);
+  const orders = client.stream("orders");
+  const commit = () =>
+    orders.commit("e", { key: "k", changes: { a: "1", b: null }, expectedOffset: 5n });
+  assertEquals(await commit(), { offset: 5n, shard: wire.shardForKey(utf8("k"), 4, "modulo") });
+  const { changes, entity_key, shard, expected_offset } = broker.of("commit")[0]!;
+  assertEquals([entity_key, shard, expected_offset], [utf8("k"), undefined, 5n]);
+  assertEquals(changes, [{ op: "put", key: "a", value: utf8("1") }, { op: "delete", key: "b" }]);
+  assertEquals((await assertRejects(commit, errors.OffsetMismatchError)).tail, 9n);
+  await assertRejects(commit, errors.OutcomeUnknownError);
+  const state = await orders.state("a", { shard: 2 });
+  assertEquals([state.text(), state.version, state.asOf], ["1", 5n, 6n]);
+  assertEquals(broker.of("state_get").map(({ shard }) => shard), [2, 2]);
+});
+
+networkTest("a trim is sent once, and its refusals keep their codes", async () => {
+  const refusal = {
+    type: "publish_error",
+    message: "",
+    code: "stream_has_commits",
+    retry: "fatal",
+  };
+  await using broker = await answering([{ type: "trim_ok", oldest: 3n }, MISMATCH, refusal]);
+  await using client = await connectTo(broker);
+  const trim = () => client.stream("orders").trim(3n, { expectedOffset: 5n, headers: "note" });
+  assertEquals(await trim(), { offset: null, oldest: 3n });
+  await assertRejects(trim, errors.OffsetMismatchError);
+  assertEquals((await assertRejects(trim, errors.FelixError)).code, "stream_has_commits");
+  await assertRejects(trim, errors.OutcomeUnknownError);
+  assertEquals(broker.of("trim_before").map(({ headers }) => headers), Array(4).fill(utf8("note")));
+});

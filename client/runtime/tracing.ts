@@ -1,0 +1,48 @@
+// W3C trace context between record headers and OpenTelemetry (spec/client.md §5.6). Its API keeps
+// what an application registered under a global symbol, so nothing has to be imported; where
+// nothing is registered, nothing happens.
+
+const REGISTRY = Symbol.for("opentelemetry.js.api.1");
+/** Baggage stays out: a log would keep it, and show it to every reader. */
+const NAMES = ["traceparent", "tracestate"];
+
+type Pairs = [name: string, value: string][];
+type Lookup = (name: string) => string | undefined;
+
+interface Registered {
+  readonly context?: { active(): unknown; with<T>(context: unknown, run: () => T): T };
+  readonly propagation?: {
+    inject(context: unknown, carrier: Pairs, setter: typeof SETTER): void;
+    extract(context: unknown, carrier: Lookup, getter: typeof GETTER): unknown;
+  };
+}
+
+const SETTER = {
+  set(carrier: Pairs, name: string, value: string): void {
+    if (NAMES.includes(name) && value !== "") carrier.push([name, value]);
+  },
+};
+const GETTER = {
+  keys: (carrier: Lookup) => NAMES.filter((name) => carrier(name) !== undefined),
+  get: (carrier: Lookup, name: string) => NAMES.includes(name) ? carrier(name) : undefined,
+};
+
+function registered(): Registered | undefined {
+  return (globalThis as { [REGISTRY]?: Registered })[REGISTRY];
+}
+
+/** The headers that name the active span; `undefined` without one. */
+export function activeTrace(): Pairs | undefined {
+  const api = registered();
+  if (api?.context === undefined) return undefined;
+  const headers: Pairs = [];
+  api.propagation?.inject(api.context.active(), headers, SETTER);
+  return headers.length === 0 ? undefined : headers;
+}
+
+/** Runs `run` with the span that the headers name as the active one. */
+export function withTrace<T>(header: Lookup, run: () => T): T {
+  const { context, propagation } = registered() ?? {};
+  if (context === undefined || propagation === undefined) return run();
+  return context.with(propagation.extract(context.active(), header, GETTER), run);
+}
