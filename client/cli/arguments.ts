@@ -1,6 +1,7 @@
 // Arguments and flags that several commands have: positions, claims, shards. Pure.
 
 import type { RecordReference } from "../groups/claim_types.ts";
+import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { StartPosition } from "../types.ts";
 import { misused } from "./flags.ts";
 import type { FlagTable, FlagValues } from "./flags.ts";
@@ -16,6 +17,15 @@ export const SHARD: FlagTable = { shard: { takes: "N", summary: "only this shard
 /** Where to begin. */
 export const FROM: FlagTable = {
   from: { takes: "POSITION", summary: "latest, earliest or an offset" },
+};
+/** Which shard is written to. */
+export const KEY_OR_SHARD: FlagTable = {
+  key: { takes: "KEY", summary: "the key that picks the shard" },
+  shard: { takes: "N", summary: "the shard by its number, instead of --key" },
+};
+/** A write at one offset or not at all. */
+export const EXPECT: FlagTable = {
+  expect: { takes: "N", summary: "only if this is the next offset of the shard" },
 };
 /** Do not ask. */
 export const YES: FlagTable = { yes: { short: "y", summary: "do not ask" } };
@@ -40,4 +50,21 @@ export function readClaim(text: string): ClaimReference {
 /** The shards that `--shard` leaves. */
 export function shardsOf(flags: FlagValues): { readonly shards: "all" | number } {
   return { shards: flags.count("shard") ?? "all" };
+}
+
+/** What `--key` or `--shard` says. @throws {InvalidArgumentError} */
+export function shardChoiceOf(flags: FlagValues): ShardChoice {
+  const key = flags.text("key");
+  const shard = flags.count("shard");
+  if (shard === undefined) return key === undefined ? {} : { key };
+  return key === undefined ? { shard } : misused("--key goes without --shard");
+}
+
+/** Every `NAME=VALUE` of a flag. @throws {InvalidArgumentError} */
+export function pairsOf(flags: FlagValues, flag: string): [name: string, value: string][] {
+  return flags.all(flag).map((text) => {
+    const at = text.indexOf("=");
+    if (at < 1) misused(`--${flag} takes NAME=VALUE, not ${JSON.stringify(text)}`);
+    return [text.slice(0, at), text.slice(at + 1)];
+  });
 }

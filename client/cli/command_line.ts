@@ -17,7 +17,8 @@ export type Parsed =
 /** Understands `args`. @throws {InvalidArgumentError} */
 export function parseCommandLine(commands: readonly Command[], args: readonly string[]): Parsed {
   const known: FlagTable = Object.assign({}, ...commands.map(({ flags }) => flags), GENERAL_FLAGS);
-  const { words, values, unknown } = split(args, known);
+  const { words, given, unknown } = split(args, known);
+  const values = new Map(given);
   const topic = topicOf(commands, words);
   const command = commands.find(({ name }) => name === topic.join(" "));
   const own = { ...command?.flags, ...GENERAL_FLAGS };
@@ -41,7 +42,7 @@ export function parseCommandLine(commands: readonly Command[], args: readonly st
   if (rest.length < least || rest.length > most) {
     return misused(`usage: felix ${command.name} ${command.takes}`.trimEnd());
   }
-  const flags = new FlagValues(values);
+  const flags = new FlagValues(given);
   for (const name of values.keys()) {
     if (["N", "MS"].includes(own[name]!.takes ?? "")) flags.count(name);
   }
@@ -70,7 +71,7 @@ function split(args: readonly string[], known: FlagTable) {
   );
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
   const words: string[] = [];
-  const values = new Map<string, string>();
+  const given: [name: string, value: string][] = [];
   let unknown: string | null = null;
   let numberAt = -1;
   for (const token of tokens) {
@@ -91,7 +92,7 @@ function split(args: readonly string[], known: FlagTable) {
     const { takes } = known[name]!;
     if (takes === undefined && value !== undefined) misused(`--${name} takes no value`);
     if (takes !== undefined && value === undefined) misused(`--${name} takes a value: ${takes}`);
-    values.set(name, value ?? "");
+    given.push([name, value ?? ""]);
   }
-  return { words, values, unknown };
+  return { words, given, unknown };
 }

@@ -11,6 +11,7 @@ import { TOKEN_COMMANDS } from "./admin/token_commands.ts";
 import { TRUST_COMMANDS } from "./admin/trust_commands.ts";
 import { CACHE_COMMANDS } from "./cache_commands.ts";
 import type { Command } from "./command.ts";
+import { COMMIT_COMMANDS } from "./commit_commands.ts";
 import { completionsCommand } from "./completions.ts";
 import { CONTEXT_COMMANDS } from "./context_commands.ts";
 import { GROUP_CLAIM_COMMANDS } from "./group_claims.ts";
@@ -20,6 +21,7 @@ import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
 import { READ_COMMAND } from "./read_command.ts";
 import { STREAM_COMMANDS } from "./stream_commands.ts";
 import { TOPOLOGY_COMMANDS } from "./topology_command.ts";
+import { TRIM_COMMAND } from "./trim_command.ts";
 
 /** Commands that ask the control plane. */
 const ADMIN: readonly Command[] = [
@@ -37,6 +39,8 @@ const ADMIN: readonly Command[] = [
 const CONNECTED: readonly Command[] = [
   ...STREAM_COMMANDS,
   READ_COMMAND,
+  TRIM_COMMAND,
+  ...COMMIT_COMMANDS,
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
   ...GROUP_CLAIM_COMMANDS,

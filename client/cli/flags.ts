@@ -37,10 +37,12 @@ export const GENERAL_FLAGS: FlagTable = {
 /** The flags of one command line. */
 export class FlagValues {
   readonly #values: ReadonlyMap<string, string>;
+  readonly #given: readonly (readonly [string, string])[];
 
   /** Switches that are on have an empty value. */
-  constructor(values: ReadonlyMap<string, string>) {
-    this.#values = values;
+  constructor(values: Iterable<readonly [name: string, value: string]>) {
+    this.#given = [...values];
+    this.#values = new Map(this.#given);
   }
 
   /** Whether a flag is there. */
@@ -51,6 +53,11 @@ export class FlagValues {
   /** Its value. */
   text(name: string): string | undefined {
     return this.#values.get(name);
+  }
+
+  /** Every value of a flag that may be repeated. */
+  all(name: string): string[] {
+    return this.#given.filter(([given]) => given === name).map(([, value]) => value);
   }
 
   /** Its value as a number. @throws {InvalidArgumentError} it is no whole number */

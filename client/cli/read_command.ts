@@ -48,12 +48,13 @@ async function read(call: Call): Promise<void> {
         maxRecords,
         ...(from === undefined ? {} : { from }),
       });
-      for (const { offset, payload, time } of page.records) {
+      for (const { offset, payload, time, publisher } of page.records) {
         const label = flags.has("offsets") ? `${shard}:${offset}` : null;
-        call.printRecord({ shard, offset, time }, "payload", payload, label);
+        call.printRecord({ shard, offset, time, publisher }, "payload", payload, label);
       }
       left -= page.records.length;
-      from = page.records.length === 0 ? null : page.next;
+      // A page may be empty because its offsets hold no records, as that of a trim.
+      from = page.next === from ? null : page.next;
     }
   }
 }

@@ -3,11 +3,13 @@
 
 import type { FelixClient } from "../client_types.ts";
 import type { PublishResult } from "../publish/publish_options.ts";
-import { FROM, readPosition, SHARD } from "./arguments.ts";
+import type { FelixEvent } from "../subscribe/event.ts";
+import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from "./arguments.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { misused } from "./flags.ts";
 import { copiesOf, lineBatches, whole } from "./input.ts";
+import { bytesMember } from "./text.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
 
@@ -37,10 +39,13 @@ async function publish(call: Call): Promise<void> {
   const isIdempotent = flags.has("idempotent");
   if (isIdempotent && ack === "none") misused("--idempotent needs an ack");
   const records = recordsOf(call);
+  const options = {
+    ...shardChoiceOf(flags),
+    headers: pairsOf(flags, "header"),
+    recordKey: flags.text("record-key"),
+  };
   await using client = await call.connect();
   const stream = client.stream(call.args[0]!);
-  const key = flags.text("key");
-  const options = key === undefined ? {} : { key };
   await using producer = isIdempotent ? await stream.producer() : null;
   const send: Send = producer === null
     ? (batch) => stream.publishBatch(batch, { ...options, ...(ack === "none" ? { ack } : {}) })
@@ -62,6 +67,17 @@ async function checkStart(client: FelixClient, stream: string): Promise<void> {
   if (shards > 1) misused(`${stream} has ${shards} shards: an offset needs --shard`);
 }
 
+/** What scripts are told of an event besides its payload. */
+function membersOf({ shard, offset, recordKey, headers }: FelixEvent): object {
+  const listed = headers.map(([name, value]) => ({ name, ...bytesMember("value", value) }));
+  return {
+    shard,
+    offset,
+    ...(recordKey === undefined ? {} : bytesMember("record_key", recordKey)),
+    ...(listed.length === 0 ? {} : { headers: listed }),
+  };
+}
+
 async function subscribe(call: Call): Promise<void> {
   const { flags } = call;
   const [name] = call.args as [string];
@@ -81,7 +97,7 @@ async function subscribe(call: Call): Promise<void> {
     const { offset, payload, droppedBefore } = event;
     if (droppedBefore > 0n) call.host.err(`felix: ${droppedBefore} records were lost here\n`);
     const label = format === "offsets" ? `${event.shard}:${offset ?? "-"}` : null;
-    call.printRecord({ shard: event.shard, offset }, "payload", payload, label);
+    call.printRecord(membersOf(event), "payload", payload, label);
     if (--left === 0) return;
   }
 }
@@ -95,7 +111,9 @@ export const STREAM_COMMANDS: readonly Command[] = [
     flags: {
       file: { takes: "FILE", summary: "read this file instead of the input" },
       whole: { summary: "the whole input is one record" },
-      key: { takes: "KEY", summary: "the key that picks the shard" },
+      ...KEY_OR_SHARD,
+      header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
+      "record-key": { takes: "KEY", summary: "a key that is kept with every record" },
       count: { takes: "N", summary: "publish it so many times" },
       ack: { takes: "WHEN", summary: "message (default) or none" },
       idempotent: { summary: "written once, whatever fails on the way" },
@@ -103,6 +121,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     examples: [
       "pub events hello",
       "pub events --key customer-7 --file orders.jsonl",
+      "pub events hello --header source=shop --header lang=en",
       "pub events --whole < picture.png",
     ],
     run: publish,

@@ -18,7 +18,8 @@ async function ownersOf(
   kind: "stream" | "cache",
   name: string,
 ): Promise<readonly ShardOwner[]> {
-  if (client.supports("shardOwners")) return await client.shardOwners(kind, name);
+  const isCluster = client.supports("topology") && client.supports("shardOwners");
+  if (isCluster) return await client.shardOwners(kind, name);
   const shards = kind === "cache"
     ? await client.cache(name).shards()
     : (await client.stream(name).routing()).shards;
