@@ -157,6 +157,8 @@ export interface CacheWatchMessage {
   readonly retained: boolean;
   /** Subscription id. */
   readonly subscription_id?: bigint;
+  /** This implementation only: a removal by expiry is to have its `expires_at_millis`, not 0. */
+  readonly tell_expiry?: boolean;
 }
 
 /** Accepts a watch. */

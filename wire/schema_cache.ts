@@ -94,6 +94,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     optional("from_offset", U64),
     omitted("retained", BOOL, false),
     optional("subscription_id", U64),
+    optional("tell_expiry", BOOL),
   ),
   message(
     "cache_watch_started",

@@ -68,7 +68,7 @@ export async function watchCache(
     context,
     stream,
     watch,
-    { id, peer, lastMessage: last },
+    { id, peer, lastMessage: last, tellsExpiry: request.tell_expiry === true },
     () => {
       connection.releaseSubscription(id);
       context.metrics.cache.watches--;

@@ -32,6 +32,8 @@ export interface WatchStreamOptions {
   readonly id: bigint;
   /** Whose token opened it. */
   readonly peer: Peer;
+  /** It asked which removals are expiries. */
+  readonly tellsExpiry: boolean;
   /** Why a watch ends whose cache is gone from here; `restart`: where it can go on, if known. */
   readonly lastMessage: (restart: number | null) => Message;
 }
@@ -152,7 +154,7 @@ export class WatchStream implements Deliverer, Feed {
     const out = this.#context.writers.borrow();
     const { subMaxBytesPerWrite } = this.#context.settings;
     for (; change !== undefined; change = this.#watch.take()) {
-      encodeMessage(eventOf(change), out);
+      encodeMessage(eventOf(change, this.#options.tellsExpiry), out);
       if (out.length >= subMaxBytesPerWrite) break;
     }
     return out;
@@ -201,12 +203,12 @@ export class WatchStream implements Deliverer, Feed {
   }
 }
 
-function eventOf({ key, value, offset, expiresAtMs }: CacheChange): Message {
+function eventOf({ key, value, offset, expiresAtMs }: CacheChange, tellsExpiry: boolean): Message {
   return {
     type: "cache_event",
     key,
     ...(value === null ? {} : { value }),
     offset: BigInt(offset),
-    expires_at_millis: BigInt(expiresAtMs),
+    expires_at_millis: value !== null || tellsExpiry ? BigInt(expiresAtMs) : 0n,
   };
 }

@@ -87,6 +87,8 @@ function put(key: string, value: string | null, offset: number, expiresMs?: numb
     shard: 0,
     expiresAt: expiresMs === undefined ? null : new Date(expiresMs),
     retained: false,
+    expired: false,
+    text: () => null,
   };
 }
 

@@ -30,6 +30,8 @@ function item(write: Write, offset: number, nowMs: number): CacheChangeItem {
     shard: 0,
     expiresAt: lifeMs === null ? null : new Date(nowMs + lifeMs),
     retained: false,
+    expired: false,
+    text: () => null,
   };
 }
 

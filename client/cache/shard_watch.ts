@@ -15,6 +15,7 @@ import { backoffDelayMs } from "../retry_policy.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
 import { breach, endOf, readEventStream } from "../subscribe/read_event_stream.ts";
 import type { FrameReceiver, StreamContext, StreamEnd } from "../subscribe/read_event_stream.ts";
+import { ChangeItem } from "./change_item.ts";
 import { WatchPosition } from "./watch_position.ts";
 import type { WatchStart } from "./watch_position.ts";
 import { discardWatch, openWatch, WATCH_OPERATION, watchContext } from "./watch_request.ts";
@@ -23,8 +24,6 @@ import type { FeedItem } from "./watch_types.ts";
 
 /** Bytes that an item counts for besides key and value. */
 const ITEM_BYTES = 128;
-/** Latest date there is. */
-const LAST_DATE = 8_640_000_000_000_000n;
 
 /** How one shard is watched. */
 export interface ShardWatchSetup extends WatchTarget {
@@ -137,21 +136,13 @@ export class ShardWatch implements FrameReceiver {
   }
 
   #event(message: CacheEventMessage): void {
-    const { key, value = null, offset, expires_at_millis: expires } = message;
+    const { key, value, offset } = message;
     const kind = this.#position.see(offset);
     if (kind === "known") return;
     this.#fruitless = 0;
     this.#changed = true;
-    const at = expires > LAST_DATE ? LAST_DATE : expires;
-    this.#push({
-      type: "change",
-      key,
-      value,
-      offset,
-      shard: this.shard,
-      expiresAt: at === 0n ? null : new Date(Number(at)),
-      retained: kind !== "news",
-    }, ITEM_BYTES + key.length * 2 + (value?.length ?? 0));
+    const item = new ChangeItem(message, this.shard, kind !== "news");
+    this.#push(item, ITEM_BYTES + key.length * 2 + (value?.length ?? 0));
     if (kind === "lastCurrent") this.#push({ type: "snapshotEnd", shard: this.shard });
   }
 

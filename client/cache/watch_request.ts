@@ -84,6 +84,7 @@ function watchMessage(target: WatchTarget, start: WatchStart): Readonly<CacheWat
     ...(filter.key === null ? { prefix: filter.prefix ?? "", shard } : { key: filter.key }),
     ...(start.kind === "from" ? { from_offset: start.offset } : {}),
     retained: start.kind === "retained",
+    tell_expiry: true,
   });
 }
 

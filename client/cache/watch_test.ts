@@ -29,9 +29,16 @@ networkTest("a key is watched [watch.delivers_changes_for_the_filter, CA16]", as
   await using watched = await watch(client, { key: "k" });
   assertEquals([watched.retainedCount, watched.resumeOffset], [null, 7n]);
   const scope = { tenant_id: "t1", namespace: "default", cache: "sessions" };
-  assertEquals(asked, [{ type: "cache_watch", ...scope, key: "k", retained: false }]);
-  assertEquals(await watched.next(), {
+  assertEquals(asked, [{
+    type: "cache_watch",
+    ...scope,
+    key: "k",
+    retained: false,
+    tell_expiry: true,
+  }]);
+  assertEquals<unknown>(structuredClone(await watched.next()), {
     type: "change",
+    expired: false,
     key: "k",
     value: new TextEncoder().encode("a"),
     offset: 7n,

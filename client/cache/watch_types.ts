@@ -39,6 +39,10 @@ export interface CacheChangeItem {
   readonly expiresAt: Date | null;
   /** Whether it was so before the watch began. */
   readonly retained: boolean;
+  /** Removed because its time was over, not by a delete; false where a broker does not tell. */
+  readonly expired: boolean;
+  /** The value as UTF-8 text; `null` = removed. */
+  text(): string | null;
 }
 
 /** What a watch yields. */

@@ -68,7 +68,11 @@ async function watch(call: Call): Promise<void> {
     const { key, value, shard, offset, retained } = item;
     const members = { key, shard, offset, retained };
     if (value !== null) call.printRecord(members, "value", value, key);
-    else call.printLine({ ...members, value }, key, "(deleted)");
+    else {call.printLine(
+        { ...members, value, ...(item.expired ? { expired: true } : {}) },
+        key,
+        "(deleted)",
+      );}
     if (--left === 0) return;
   }
 }

@@ -28,6 +28,8 @@ export interface CachePut {
 export interface CacheDelete {
   readonly op: "delete";
   readonly key: string;
+  /** When the value expired, if that is why it goes. */
+  readonly expiresAtMs?: number;
 }
 
 /** One change of a cache. */
@@ -53,7 +55,7 @@ export function encodeCacheRecord(record: CacheRecord): Uint8Array {
   const view = new DataView(bytes.buffer);
   bytes[0] = version === null ? PLAIN : CARRIED;
   bytes[1] = put === null ? DELETE : PUT;
-  setU64Le(view, 2, put?.expiresAtMs ?? 0);
+  setU64Le(view, 2, record.expiresAtMs ?? 0);
   view.setUint32(10, key.length, true);
   if (version !== null) setU64Le(view, HEADER_BYTES, version);
   bytes.set(key, keyAt);
@@ -76,8 +78,8 @@ export function decodeCacheRecord(bytes: Uint8Array): CacheRecord | CacheRecordF
   if (keyEnd > bytes.length) return "key_beyond_record";
   const key = decodeUtf8(bytes.subarray(keyAt, keyEnd));
   if (key === null) return "key_not_utf8";
-  if (op === DELETE) return { op: "delete", key };
   const expiresAtMs = getU64Le(view, 2);
+  if (op === DELETE) return { op: "delete", key, ...(expiresAtMs > 0 ? { expiresAtMs } : null) };
   const carried = version === CARRIED ? getU64Le(view, HEADER_BYTES) : null;
   if (expiresAtMs < 0 || (carried !== null && carried < 0)) return "number_too_large";
   return { op: "put", key, value: bytes.subarray(keyEnd), expiresAtMs, version: carried };

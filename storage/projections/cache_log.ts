@@ -233,7 +233,7 @@ export class CacheLog implements CacheIndex, Compactable {
       changes.push(
         change.op === "put"
           ? { key, value: change.value, offset, expiresAtMs: change.expiresAtMs }
-          : { key, value: null, offset, expiresAtMs: 0 },
+          : { key, value: null, offset, expiresAtMs: change.expiresAtMs ?? 0 },
       );
     }
     return { changes, next };

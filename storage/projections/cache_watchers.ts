@@ -16,7 +16,7 @@ export interface CacheChange {
   /** `null`: removed. Not to be changed. */
   readonly value: Uint8Array | null;
   readonly offset: number;
-  /** Unix milliseconds; 0 = never. */
+  /** Unix milliseconds; 0 = never. Of a removal: when the value expired; 0 = it was deleted. */
   readonly expiresAtMs: number;
 }
 

@@ -127,7 +127,7 @@ export class CacheWrite implements Write {
         if (!this.#holds(request.entry)) return this.#leave(null);
         if (request.op === "copy") this.#own(encodePut(request, request.entry), request.value);
     }
-    this.#payload ??= encodeCacheRecord({ op: "delete", key });
+    this.#payload ??= encodeCacheRecord({ op: "delete", key, expiresAtMs: expiryOf(request) });
     this.#bytes = this.#payload.length;
     this.#offset = offset;
     this.#previous = this.#index.staged.get(key) ?? null;
@@ -142,7 +142,7 @@ export class CacheWrite implements Write {
     const value = this.#value;
     if (value === null) {
       this.#index.remove(key, this.#bytes);
-      this.#index.notify({ key, value, offset, expiresAtMs: 0 });
+      this.#index.notify({ key, value, offset, expiresAtMs: expiryOf(request) });
       return this.#answer(true, null);
     }
     const version = request.op === "copy" ? request.entry.version : offset;
@@ -218,7 +218,7 @@ export class CacheWrite implements Write {
 
 function expiryOf(request: CacheRequest): number {
   if (request.op === "put") return request.expiresAtMs;
-  return request.op === "copy" ? request.entry.expiresAtMs : 0;
+  return request.op === "copy" || request.op === "expire" ? request.entry.expiresAtMs : 0;
 }
 
 function encodePut(
