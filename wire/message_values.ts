@@ -31,6 +31,18 @@ export interface AckDurability {
   readonly fsync?: "none" | "periodic" | "on_commit";
 }
 
+/** A record that a group set aside. */
+export interface DeadLetterRecord {
+  /** Its offset. */
+  readonly offset: bigint;
+  /** Its bytes. */
+  readonly payload: Uint8Array;
+  /** Deliveries until then; 0 = not known. */
+  readonly attempts: number;
+  /** Why; empty = not known. */
+  readonly reason: string;
+}
+
 /** Detail of an error; both members are optional. */
 export interface ErrorDetail {
   /** Why. */

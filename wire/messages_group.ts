@@ -2,6 +2,7 @@
 // Members carry their names on the wire; integers of 64 bits are `bigint`.
 
 import type {
+  DeadLetterRecord,
   GroupRecord,
   ShardView,
   SubscribeStart,
@@ -124,6 +125,8 @@ export interface GroupDeadLetterMessage {
   readonly offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: why, kept with the dead letter. */
+  readonly reason?: string;
 }
 
 /** Asks for the dead letters. */
@@ -142,6 +145,8 @@ export interface GroupDeadLettersMessage {
   readonly group: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: asks for a page of `records` from this offset on. */
+  readonly records_from?: bigint;
 }
 
 /** Discards a dead letter. */
@@ -270,6 +275,8 @@ export interface GroupDeadLetterListMessage {
   readonly offsets: readonly bigint[];
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** Instead of `offsets` where `records_from` asked; empty behind the last. */
+  readonly records?: readonly DeadLetterRecord[];
 }
 
 /** The group's position. */

@@ -15,6 +15,7 @@ import {
 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
+  DEAD_LETTER_RECORD,
   GROUP_RECORD,
   KIND,
   SHARD_VIEW,
@@ -83,6 +84,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("offset", U64),
     required("request_id", U64),
+    optional("reason", TEXT),
   ),
   message(
     "group_dead_letters",
@@ -92,6 +94,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("shard", U32),
     required("group", TEXT),
     required("request_id", U64),
+    optional("records_from", U64),
   ),
   message(
     "group_discard",
@@ -144,7 +147,12 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
   ),
   message("group_records", required("records", list(GROUP_RECORD)), required("request_id", U64)),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
-  message("group_dead_letter_list", required("offsets", list(U64)), required("request_id", U64)),
+  message(
+    "group_dead_letter_list",
+    required("offsets", list(U64)),
+    required("request_id", U64),
+    optional("records", list(DEAD_LETTER_RECORD)),
+  ),
   message(
     "group_position",
     required("offset", U64),

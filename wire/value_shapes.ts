@@ -81,6 +81,13 @@ export const STREAM_RECORD: JsonShape = object(
   optional("publisher", TEXT),
   required("timestamp_micros", U64),
 );
+/** `DeadLetterRecord`. */
+export const DEAD_LETTER_RECORD: JsonShape = object(
+  required("offset", U64),
+  required("payload", BYTES),
+  required("attempts", U32),
+  required("reason", TEXT),
+);
 /** `GroupRecord`. */
 export const GROUP_RECORD: JsonShape = object(
   required("offset", U64),

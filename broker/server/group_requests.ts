@@ -292,7 +292,7 @@ export class GroupRequests {
         settled.nack++;
         break;
       case "group_dead_letter":
-        await group.deadLetter(offset);
+        await group.deadLetter(offset, request.reason);
         settled.dead_letter++;
         break;
       case "group_extend": {

@@ -29,6 +29,11 @@ export async function manageGroup(
   const { request_id } = request;
   switch (request.type) {
     case "group_dead_letters":
+      if (request.records_from !== undefined) {
+        const letters = await group.readDeadLetters(Number(request.records_from));
+        const records = letters.map((letter) => ({ ...letter, offset: BigInt(letter.offset) }));
+        return { type: "group_dead_letter_list", offsets: [], request_id, records };
+      }
       return {
         type: "group_dead_letter_list",
         offsets: group.deadLetters().map(BigInt),

@@ -65,6 +65,16 @@ async function listDeadLetters(call: Call): Promise<void> {
   call.print({ dead_letters: records }, lines.join(""));
 }
 
+async function showDeadLetters(call: Call): Promise<void> {
+  const [stream, name] = call.args as [string, string];
+  await using client = await call.connect();
+  const letters = client.group(stream, name, shardsOf(call.flags)).readDeadLetters();
+  for await (const { shard, offset, attempts, reason, payload } of letters) {
+    const label = `${shard}:${offset}:${attempts} (${reason ?? "no reason was kept"})`;
+    call.printRecord({ shard, offset, attempts, reason }, "payload", payload, label);
+  }
+}
+
 /** Does the same to each dead letter that is named. */
 async function eachDeadLetter(
   call: Call,
@@ -130,11 +140,21 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
     run: listDeadLetters,
   },
   {
+    name: "group dead-letters show",
+    takes: "STREAM GROUP",
+    summary: "dead letters with attempts, reason and payload",
+    flags: SHARD,
+    examples: ["group dead-letters show events billing"],
+    run: showDeadLetters,
+  },
+  {
     name: "group dead-letters add",
     takes: "STREAM GROUP CLAIM...",
     summary: "set claimed records aside",
+    flags: { reason: { takes: "TEXT", summary: "why; kept with each" } },
     examples: ["group dead-letters add events billing 0:17"],
-    run: (call) => each(call, "set aside", (claim) => claim.deadLetter()),
+    run: (call) =>
+      each(call, "set aside", (claim) => claim.deadLetter({ reason: call.flags.text("reason") })),
   },
   {
     name: "group dead-letters redrive",

@@ -97,7 +97,9 @@ export class FelixClaim implements HeldClaim {
     return grantedMs;
   }
 
-  async deadLetter(options: CallOptions = {}): Promise<void> {
+  async deadLetter(
+    options: CallOptions & { readonly reason?: string | undefined } = {},
+  ): Promise<void> {
     // The message does not say which delivery is meant, so a late one must not leave at all.
     if (!this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
@@ -107,7 +109,7 @@ export class FelixClaim implements HeldClaim {
         resource: groupResource(this.#parts.scope, this.shard),
       });
     }
-    await this.#settle(deadLetterRequest(this.#parts.scope, this), null, options);
+    await this.#settle(deadLetterRequest(this.#parts.scope, this, options.reason), null, options);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

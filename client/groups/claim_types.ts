@@ -10,6 +10,20 @@ export interface RecordReference {
   readonly offset: Offset;
 }
 
+/** A record that was set aside; `redrive` and `discard` take it. */
+export interface DeadLetter extends RecordReference {
+  /** Its bytes. */
+  readonly payload: Uint8Array;
+  /** Deliveries until it was set aside; 0 = the broker does not know. */
+  readonly attempts: number;
+  /** What its consumer or the broker said of it; `null` = nothing was kept. */
+  readonly reason: string | null;
+  /** The payload as UTF-8 text. */
+  text(): string;
+  /** The payload as JSON. @throws {SyntaxError} it is none */
+  json<T = unknown>(): T;
+}
+
 /** What can be done with a claimed record. */
 export interface ClaimControl {
   /** Finishes the record. */
@@ -24,8 +38,11 @@ export interface ClaimControl {
    * @throws {StaleClaimError} it has lapsed or was handed out again
    */
   extend(extendMs: number, options?: CallOptions): Promise<number>;
-  /** Sets the record aside as a dead letter. @throws {StaleClaimError} the claim has lapsed */
-  deadLetter(options?: CallOptions): Promise<void>;
+  /**
+   * Sets the record aside as a dead letter, with the first 256 characters of `reason`.
+   * @throws {StaleClaimError} the claim has lapsed
+   */
+  deadLetter(options?: CallOptions & { readonly reason?: string | undefined }): Promise<void>;
 }
 
 /** A claim as workers see it: by the clock that is never set. */

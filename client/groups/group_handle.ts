@@ -11,7 +11,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StartPosition } from "../types.ts";
 import { FelixClaim, wasDoneBefore } from "./claim.ts";
 import type { ClaimParts } from "./claim.ts";
-import type { Claim, ClaimControl, HeldClaim, RecordReference } from "./claim_types.ts";
+import type { Claim, ClaimControl, DeadLetter, HeldClaim, RecordReference } from "./claim_types.ts";
 import { askGroup } from "./group_requests.ts";
 import type { GroupRequest } from "./group_requests.ts";
 import type { GroupScope } from "./group_scope.ts";
@@ -24,6 +24,7 @@ import type {
 } from "./group_types.ts";
 import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
+import { readDeadLetters } from "./read_dead_letters.ts";
 import { RemovalWatch } from "./removal_watch.ts";
 import { ClaimWorker } from "./worker.ts";
 import { checkNumber, resolveWorker } from "./worker_options.ts";
@@ -140,6 +141,12 @@ export class FelixGroup implements GroupHandle {
     return lists.flatMap(({ shard, answer }) =>
       answer.offsets.map((offset) => ({ shard, offset }))
     );
+  }
+
+  async *readDeadLetters(options: CallOptions = {}): AsyncGenerator<DeadLetter> {
+    for (const shard of await this.#allShards(options)) {
+      yield* readDeadLetters(this.#groups, this.#scope, shard, options);
+    }
   }
 
   async discard(record: RecordReference, options: CallOptions = {}): Promise<void> {

@@ -3,7 +3,7 @@
 // settles it. Delivery is at least once.
 
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
-import type { Claim, ClaimControl, RecordReference } from "./claim_types.ts";
+import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
 import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker_types.ts";
 
 /** Which part of a group, and as whom. */
@@ -109,6 +109,11 @@ export interface GroupHandle {
   claimed(record: RecordReference & { readonly attempts?: number }): ClaimControl;
   /** Records that were set aside. */
   deadLetters(options?: CallOptions): Promise<RecordReference[]>;
+  /**
+   * The same with payload, attempts and reason, read page by page; `options` hold for each page.
+   * @throws {UnsupportedError} the broker tells offsets only
+   */
+  readDeadLetters(options?: CallOptions): AsyncIterable<DeadLetter>;
   /** Forgets a dead letter. */
   discard(record: RecordReference, options?: CallOptions): Promise<void>;
   /** Hands a dead letter out again. */

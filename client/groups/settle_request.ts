@@ -84,8 +84,15 @@ export function extendRequest(
   };
 }
 
+/** What a broker keeps of a reason (spec/storage.md §13.4). */
+const MAX_REASON_LENGTH = 256;
+
 /** Sets a record aside. */
-export function deadLetterRequest(scope: GroupScope, { shard, offset }: Delivery): SettleRequest {
+export function deadLetterRequest(
+  scope: GroupScope,
+  { shard, offset }: Delivery,
+  reason?: string,
+): SettleRequest {
   return {
     operation: "group.deadLetter",
     scope,
@@ -96,6 +103,7 @@ export function deadLetterRequest(scope: GroupScope, { shard, offset }: Delivery
     message: (request_id) => ({
       type: "group_dead_letter",
       ...groupFields(scope, shard),
+      ...(reason ? { reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() } : {}),
       offset,
       request_id,
     }),

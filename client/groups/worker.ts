@@ -227,6 +227,7 @@ export class ClaimWorker implements GroupWorker {
       this.#counts.handled++;
     } catch (error) {
       this.#counts.failed++;
+      if (error instanceof Error || typeof error === "string") job.failure = String(error);
       verdict = this.#judge(error, claim);
     }
     if (signal.aborted || claim.settled) return null;

@@ -27,6 +27,8 @@ export class WorkerJob {
   /** The newest claim on the record. */
   claim: HeldClaim;
   state: JobState = "waiting";
+  /** What its handler threw: the reason, should it become a dead letter. */
+  failure: string | undefined;
   readonly #abort = new AbortController();
   /** What is asked for. */
   #wantedMs = 0;
@@ -107,7 +109,7 @@ export class WorkerJob {
     }
     const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;
     try {
-      if (settlement.kind === "deadLetter") await claim.deadLetter();
+      if (settlement.kind === "deadLetter") await claim.deadLetter({ reason: this.failure });
       else await claim.nack({ delayMs });
       return settlement.kind;
     } catch (error) {

@@ -60,7 +60,8 @@ async function groups(felix: Felix): Promise<void> {
   assertEquals(await done(felix, "group poll events billing"), "0:1:2\tone\n");
   const extended = await done(felix, "group extend events billing 0:1:2 --for-ms 9000 --json");
   assertEquals(JSON.parse(extended).for_ms, 9000);
-  await done(felix, "group dead-letters add events billing 0:1");
+  await done(felix, "group dead-letters add events billing 0:1 --reason odd");
+  assertEquals(await done(felix, "group dead-letters show events billing"), "0:1:2 (odd)\tone\n");
   assertEquals(await done(felix, "group dead-letters ls events billing"), "0:1\n");
   await done(felix, "group dead-letters redrive events billing 0:1");
   await fails(felix, 4, "group dead-letters discard events billing 0:1 --yes");

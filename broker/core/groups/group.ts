@@ -10,6 +10,7 @@ import { GroupTracker } from "./group_tracker.ts";
 import type { Claimed } from "./claim.ts";
 import type { GroupRecord, GroupShard, GroupStart, GroupView, PollRequest } from "./group_types.ts";
 import { readClaims } from "./read_claims.ts";
+import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Most records of one answer (spec/semantics.md §8.12). */
@@ -110,17 +111,22 @@ export class Group {
   }
 
   /** Sets a record aside. @throws {GroupRefused} @throws {StorageError} */
-  async deadLetter(offset: number): Promise<void> {
+  async deadLetter(offset: number, reason = "set aside by a consumer"): Promise<void> {
     const state = this.#current();
     if (!this.#isOpen(state.tracker, offset)) throw invalid(`offset ${offset} is finished already`);
     state.tracker.bury(offset);
-    await this.#operate(() => this.#setAside(state, [offset]));
+    await this.#operate(() => this.#setAside(state, [offset], reason));
   }
 
   /** Offsets of what was set aside and not put back, ascending. */
   deadLetters(): number[] {
     const dead = [...this.#letters].filter(([, state]) => state === "dead");
     return dead.map(([offset]) => offset).sort((one, other) => one - other);
+  }
+
+  /** A page of them from offset `from` on, with their records. @throws {StorageError} */
+  readDeadLetters(from: number): Promise<DeadLetter[]> {
+    return readDeadLetters(this.#on, this.#name, this.deadLetters().filter((at) => at >= from));
   }
 
   /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
@@ -212,7 +218,7 @@ export class Group {
     return this.#on.journal.deadLetters(this.#name);
   }
 
-  #note(offset: number, state: "dead" | "redriven" | null): Promise<void> {
+  #note(offset: number, state: "redriven" | null): Promise<void> {
     return this.#on.journal.setAside(this.#name, offset, state);
   }
 
@@ -353,9 +359,16 @@ export class Group {
   }
 
   /** Writes buried records down as dead letters, then finishes them. */
-  async #setAside({ tracker, cursor }: State, offsets: readonly number[]): Promise<void> {
+  async #setAside(
+    { tracker, cursor }: State,
+    offsets: readonly number[],
+    reason = "out of attempts",
+  ): Promise<void> {
     try {
-      await Promise.all(offsets.map((offset) => this.#note(offset, "dead")));
+      await Promise.all(offsets.map((offset) => {
+        const cause = { attempts: tracker.attemptsOf(offset), reason };
+        return this.#on.journal.setAside(this.#name, offset, "dead", cause);
+      }));
     } catch (error) {
       tracker.unbury(offsets);
       throw error;

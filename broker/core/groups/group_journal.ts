@@ -8,6 +8,16 @@ import type { CacheEnvironment, SegmentLog } from "@felix/storage";
 /** What became of a record that was set aside: `redriven` by an operator and not finished yet. */
 export type DeadLetterState = "dead" | "redriven";
 
+/** How a record came to be set aside. */
+export interface DeadLetterCause {
+  /** Deliveries until then; 0 = not known. */
+  readonly attempts: number;
+  /** Empty = not known. */
+  readonly reason: string;
+}
+
+/** A reason is part of a key, and keys stay in memory. */
+const MAX_REASON_LENGTH = 256;
 /** Stands between a group's name and an offset in a key. */
 const SEPARATOR = "\u001f";
 const DEAD = new Uint8Array(0);
@@ -23,6 +33,8 @@ export function isGroupName(name: string): boolean {
 export class GroupJournal {
   readonly #cursors = new Map<string, number>();
   readonly #deadLetters = new Map<string, Map<number, DeadLetterState>>();
+  /** `attempts:reason` by key of dead letter. Stored as keys: old brokers refuse new values. */
+  readonly #causes = new Map<string, string>();
   #cursorLog!: CacheLog;
   #deadLetterLog!: CacheLog;
   /** Dead letters first: a cursor may have passed them. */
@@ -57,6 +69,14 @@ export class GroupJournal {
       if (at < 1 || !Number.isSafeInteger(offset) || `${offset}` !== digits || !known) {
         throw damaged(deadLetters, `${JSON.stringify(key)} is no dead letter`);
       }
+      const nameEnd = key.indexOf(SEPARATOR);
+      if (nameEnd < at) {
+        const letter = keyOf(key.slice(0, nameEnd), offset);
+        const cause = key.slice(nameEnd + 1, at);
+        if (value !== null) journal.#causes.set(letter, cause);
+        else if (journal.#causes.get(letter) === cause) journal.#causes.delete(letter);
+        return;
+      }
       const state = value === null ? null : value.length === 0 ? "dead" : "redriven";
       journal.#note(key.slice(0, at), offset, state);
     });
@@ -78,6 +98,12 @@ export class GroupJournal {
     return this.#deadLetters.get(group) ?? NONE;
   }
 
+  /** What is known of how a dead letter came to be one. */
+  causeOf(group: string, offset: number): DeadLetterCause {
+    const cause = /^(\d+):(.*)$/s.exec(this.#causes.get(keyOf(group, offset)) ?? "");
+    return { attempts: Number(cause?.[1] ?? 0), reason: cause?.[2] ?? "" };
+  }
+
   /** Group and offset of everything that was set aside. */
   *allDeadLetters(): Generator<readonly [group: string, offset: number]> {
     for (const [group, letters] of this.#deadLetters) {
@@ -94,10 +120,29 @@ export class GroupJournal {
   }
 
   /** Writes what became of a record; `null`: nothing is outstanding. @throws {StorageError} */
-  async setAside(group: string, offset: number, state: DeadLetterState | null): Promise<void> {
-    const key = `${group}${SEPARATOR}${offset}`;
-    if (state === null) await this.#deadLetterLog.delete(key, 0);
-    else await this.#deadLetterLog.put(key, state === "dead" ? DEAD : REDRIVEN, null, 0);
+  async setAside(
+    group: string,
+    offset: number,
+    state: DeadLetterState | null,
+    cause?: DeadLetterCause,
+  ): Promise<void> {
+    const key = keyOf(group, offset);
+    const log = this.#deadLetterLog;
+    // In this order no crash leaves a cause without its dead letter.
+    const writes: Promise<unknown>[] = [];
+    const before = this.#causes.get(key);
+    this.#causes.delete(key);
+    if (before !== undefined) writes.push(log.delete(keyOf(group, before, offset), 0));
+    if (state === null) writes.push(log.delete(key, 0));
+    else writes.push(log.put(key, state === "dead" ? DEAD : REDRIVEN, null, 0));
+    if (cause !== undefined) {
+      // Taken apart, since a slice would keep all of a long reason in memory.
+      const reason = [...cause.reason.slice(0, MAX_REASON_LENGTH).toWellFormed()].join("");
+      const text = `${cause.attempts}:${reason}`;
+      this.#causes.set(key, text);
+      writes.push(log.put(keyOf(group, text, offset), DEAD, null, 0));
+    }
+    await Promise.all(writes);
     this.#note(group, offset, state);
   }
 
@@ -130,6 +175,10 @@ export class GroupJournal {
     } else if (known === undefined) this.#deadLetters.set(group, new Map([[offset, state]]));
     else known.set(offset, state);
   }
+}
+
+function keyOf(...parts: readonly (string | number)[]): string {
+  return parts.join(SEPARATOR);
 }
 
 function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {

@@ -299,9 +299,13 @@ export class GroupTracker {
     return true;
   }
 
+  attemptsOf(offset: number): number {
+    return this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
+  }
+
   /** Keeps an open record from everybody while it is being set aside. */
   bury(offset: number): void {
-    const attempts = this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
+    const attempts = this.attemptsOf(offset);
     this.#drop(offset);
     this.#hold(offset, buried(attempts));
   }

@@ -1,0 +1,50 @@
+// The dead letters of one shard with their records, a page at a time (spec/client.md §11.1).
+
+import { fromUtf8 } from "../bytes.ts";
+import { UnsupportedError } from "../failure/classes.ts";
+import type { CallOptions } from "../types.ts";
+import type { DeadLetter } from "./claim_types.ts";
+import { askGroup } from "./group_requests.ts";
+import type { GroupScope } from "./group_scope.ts";
+import type { Groups } from "./groups.ts";
+
+/** @throws {UnsupportedError} the broker tells offsets only */
+export async function* readDeadLetters(
+  groups: Groups,
+  scope: GroupScope,
+  shard: number,
+  options: CallOptions,
+): AsyncGenerator<DeadLetter> {
+  const operation = "group.readDeadLetters";
+  for (let from = 0n;;) {
+    groups.checkOpen(operation);
+    const { answer: { records }, broker } = await askGroup(groups.context, scope, shard, {
+      operation,
+      feature: "groupDeadLetters",
+      answer: "group_dead_letter_list",
+      idempotent: true,
+      message: (fields, request_id) => ({
+        type: "group_dead_letters",
+        ...fields,
+        request_id,
+        records_from: from,
+      }),
+    }, options);
+    if (records === undefined) {
+      const message = `${broker} tells only the offsets of dead letters`;
+      throw new UnsupportedError({ message, operation, broker, feature: "deadLetterRecords" });
+    }
+    if (records.length === 0) return;
+    for (const record of records) {
+      const text = (): string => fromUtf8(record.payload);
+      yield {
+        shard,
+        ...record,
+        reason: record.reason || null,
+        text,
+        json: () => JSON.parse(text()),
+      };
+      from = record.offset + 1n;
+    }
+  }
+}

@@ -1,0 +1,88 @@
+// This repository's client is told why something went: a record that became a dead letter, a value
+// that expired. Both outlive the broker's process.
+
+import { assertEquals } from "@std/assert";
+import { connect } from "@felix/client";
+import type { CacheWatch, FelixClient } from "@felix/client";
+import { testsOnOneBroker } from "../support/one_broker.ts";
+import type { DevBroker } from "../support/servers.ts";
+
+function clientOf(broker: DevBroker, namespace: string): Promise<FelixClient> {
+  const { broker: addresses, tenant, token, caFile } = broker;
+  return connect({ addresses, tenant, namespace, token, tls: { caFile } });
+}
+
+function lettersOf(client: FelixClient): Promise<string[]> {
+  const letters = client.group("events", "jobs").readDeadLetters();
+  return Array.fromAsync(
+    letters,
+    ({ text, attempts, reason }) => `${text()} ${attempts} ${reason}`,
+  );
+}
+
+async function untilExpiry(watch: CacheWatch): Promise<(string | null)[]> {
+  const texts = [];
+  while (texts.length < 4) {
+    const item = await watch.next({ timeoutMs: 20_000 });
+    if (item?.type === "change") texts.push(item.expired ? "expired" : item.text());
+  }
+  return texts;
+}
+
+testsOnOneBroker("why something went", { durable: true }, {
+  "dead letters have payload, attempts and reason": async (broker, namespace) => {
+    await using client = await clientOf(broker, namespace);
+    const jobs = client.group("events", "jobs");
+    await client.stream("events").publishBatch(["a", "b", "c"]);
+    const [a, b, c] = await jobs.poll({ maxRecords: 3 });
+    const reason = "1:\u001f\n".padEnd(300, "x");
+    await a!.deadLetter({ reason });
+    await b!.deadLetter({ reason: "at first" });
+    let attempts = 0;
+    for (let claim = c; claim !== undefined; [claim] = await jobs.poll({ waitMs: 0 })) {
+      attempts = claim.attempts;
+      await claim.nack();
+    }
+    await jobs.redrive(b!);
+    const failed = Promise.withResolvers<void>();
+    const worker = jobs.consume(() => {
+      failed.resolve();
+      throw new RangeError("odd");
+    }, { retry: { maxAttempts: 1 } });
+    await failed.promise;
+    await worker.stop();
+    const expected = [
+      `a 1 ${reason.slice(0, 256)}`,
+      "b 1 RangeError: odd",
+      `c ${attempts} out of attempts`,
+    ];
+    assertEquals(await lettersOf(client), expected);
+    await client.close();
+    await broker.stop();
+    await broker.restart();
+    await using later = await clientOf(broker, namespace);
+    assertEquals(await lettersOf(later), expected);
+    assertEquals((await later.stream("events").groups()).map(({ group }) => group), ["jobs"]);
+  },
+
+  "more dead letters than a page are all read": async (broker, namespace) => {
+    await using client = await clientOf(broker, namespace);
+    const texts = Array.from({ length: 300 }, (_, at) => `${at}`);
+    await client.stream("events").publishBatch(texts);
+    const claims = await client.group("events", "jobs").poll({ maxRecords: 300 });
+    await Promise.all(claims.map((claim) => claim.deadLetter()));
+    assertEquals(await lettersOf(client), texts.map((text) => `${text} 1 set aside by a consumer`));
+  },
+
+  "a watch tells expiry from deletion, live and from the log": async (broker, namespace) => {
+    await using client = await clientOf(broker, namespace);
+    const sessions = client.cache("sessions");
+    await using live = await sessions.watch({ key: "k" });
+    await sessions.put("k", "a", { ttlMs: 600_000 });
+    await sessions.delete("k");
+    await sessions.put("k", "b", { ttlMs: 1 });
+    assertEquals(await untilExpiry(live), ["a", null, "b", "expired"]);
+    await using past = await sessions.watch({ key: "k", from: 0n });
+    assertEquals(await untilExpiry(past), ["a", null, "b", "expired"]);
+  },
+});
