@@ -41,6 +41,8 @@ export const LATER_SETTINGS = {
   retentionBytes: null,
   retentionSeconds: null,
   retentionIntervalSeconds: 60,
+  recordHeaders: true,
+  recordPublishers: false,
   indexSpacingBytes: 4096,
   maxRecordsPerRead: 10_000,
   verifyAllOnOpen: false,
@@ -119,10 +121,12 @@ export function allGrants(grants: Grants): AllGrants {
     tenant,
     subject,
     expiresAtSeconds,
+    viewsCluster: grants.viewsCluster ?? false,
     allows: (action, object) => grants.allows(action, object),
     allowsGroup: (action, stream, group) =>
       grants.allowsGroup?.(action, stream, group) ??
         grants.allows(ON_STREAM[action], `stream:${stream}`),
+    keysOf: (action, cache) => grants.keysOf?.(action, cache) ?? [],
     sees: (kind, name) => grants.sees?.(kind, name) ?? true,
   };
 }

@@ -24,6 +24,7 @@ import {
   FEATURE_HI_ACK_DURABILITY,
   FEATURE_HI_EXPLICIT_SHARD,
   FEATURE_HI_HEAD_TRIM,
+  FEATURE_HI_INSPECT,
   FEATURE_HI_PUBLISH_WIDTH,
   FEATURE_HI_STREAM_DELETED,
   FEATURE_HI_SUBSCRIBE_END,
@@ -85,6 +86,7 @@ export type FeatureName =
   | "groupSkipped"
   | "headTrim"
   | "idempotentProducer"
+  | "inspect"
   | "publishConditional"
   | "publishers"
   | "publishPipeline"
@@ -147,6 +149,7 @@ const BITS: Readonly<Record<FeatureName, readonly [Place, number]>> = {
   groupSkipped: ["features", FEATURE_GROUP_SKIPPED],
   headTrim: ["featuresHigh", FEATURE_HI_HEAD_TRIM],
   idempotentProducer: ["features", FEATURE_IDEMPOTENT_PRODUCER],
+  inspect: ["featuresHigh", FEATURE_HI_INSPECT],
   publishConditional: ["features", FEATURE_PUBLISH_CONDITIONAL],
   publishers: ["flags", FLAG_EVENT_BATCH_PUBLISHER],
   publishPipeline: ["features", FEATURE_PUBLISH_PIPELINE],

@@ -67,6 +67,8 @@ export interface Grants {
   readonly subject: string;
   /** `exp` of the token, in seconds since the epoch. */
   readonly expiresAtSeconds: number;
+  /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
+  readonly viewsCluster?: boolean;
   /**
    * Whether `action` over `object` is allowed, as
    * `allows("stream.publish", "stream:t1/ns/events")`.
@@ -79,6 +81,11 @@ export interface Grants {
    * (spec/auth.md §9.2).
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
+  /**
+   * The keys of a cache, named as `t1/ns/sessions`, that grants of `action` name: each a key, or a
+   * prefix with `*` behind it. Absent: grants are over whole caches.
+   */
+  keysOf?(action: "cache.read" | "cache.write", cache: string): readonly string[];
   /**
    * Whether anything is allowed on a stream, named as `t1/ns/jobs`, on a group of it, or on a
    * cache: who may do nothing there does not learn that it exists (spec/auth.md §9.2).

@@ -2,16 +2,17 @@
 // only remembers and answers; who keeps it up to date is `ClusterMember`.
 
 import type { RetentionPolicy } from "@felix/storage";
-import type { BrokerAddress, ShardOwner } from "@felix/wire";
+import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import type { CatalogFile, ListedStream } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { CacheDefinition } from "../core/mod.ts";
 import { assignedShard } from "../replication/mod.ts";
-import type { AssignedShard } from "../replication/mod.ts";
+import type { AssignedShard, CopyStanding } from "../replication/mod.ts";
 import type { ClusterView, NamedShard } from "../server/cluster_view.ts";
 import type { Assignment, ShardKey } from "./assignment.ts";
 import { AssignmentTable } from "./assignment_table.ts";
 import { CatalogTable } from "./catalog_table.ts";
+import { shardView } from "./shard_view.ts";
 
 /** A stream as the control plane lists it, as much of it as a broker goes by. */
 export interface ListedByControlPlane {
@@ -66,6 +67,8 @@ export interface SavedMap {
   readonly caches: readonly CacheOfControlPlane[];
   readonly assignments: readonly Assignment[];
   readonly brokers: readonly KnownBroker[];
+  /** Absent in what earlier releases kept. */
+  readonly features?: readonly string[];
 }
 
 /** Copies that this broker has of shards with several. */
@@ -74,6 +77,8 @@ export interface LocalCopies {
   has(shard: NamedShard): boolean;
   /** Whether the shard that it leads is ready for clients. */
   isServing(shard: NamedShard): boolean;
+  /** How its copy is; `null`: it has none. */
+  inspect(shard: NamedShard): CopyStanding | null;
 }
 
 /** The cluster as `self` knows it. */
@@ -84,6 +89,9 @@ export class ClusterMap implements ClusterView {
   readonly assignments = new AssignmentTable();
   /** `null`: this broker keeps no copies with others. */
   copies: LocalCopies | null = null;
+  features: ReadonlySet<string> = new Set();
+  /** How long this broker counts itself a member yet, in milliseconds. */
+  leaseMs: () => number = () => 0;
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
   /** The directory that this broker had in its life before; `undefined`: nobody has said yet. */
@@ -179,6 +187,22 @@ export class ClusterMap implements ClusterView {
     return listed === undefined ? {} : listedStream(listed).retention ?? {};
   }
 
+  get nodeId(): string {
+    return this.self.node_id;
+  }
+
+  inspect(shard: NamedShard): Partial<ShardView> {
+    const assignment = this.assignments.get(keyOf(shard));
+    return assignment === undefined ? {} : shardView({
+      self: this.nodeId,
+      assignment,
+      isHeld: this.#holds(assignment),
+      isServed: this.serves(shard),
+      copy: this.copies?.inspect(shard) ?? null,
+      leaseMs: this.leaseMs(),
+    });
+  }
+
   brokers(): BrokerAddress[] {
     const others = [...this.#brokers.values()]
       .filter(({ node_id, isRoutable }) => isRoutable && node_id !== this.self.node_id)
@@ -226,11 +250,13 @@ export class ClusterMap implements ClusterView {
       caches: [...this.caches.values()],
       assignments: [...this.assignments.values()],
       brokers: [...this.#brokers.values()],
+      features: [...this.features],
     };
   }
 
   /** Knows what was known before, until the control plane says more. */
-  restore({ tenants, streams, caches, assignments, brokers }: SavedMap): void {
+  restore({ tenants, streams, caches, assignments, brokers, features }: SavedMap): void {
+    this.features = new Set(features);
     this.tenants.restore(tenants);
     this.streams.restore(streams);
     this.caches.restore(caches);

@@ -5,6 +5,7 @@ import {
   decodeMessage,
   FLAG_BINARY_PUBLISH_BATCH,
   FLAG_BINARY_PUBLISH_KEYED,
+  FLAG_EXTENDED,
   FrameReader,
   WireError,
 } from "@felix/wire";
@@ -58,14 +59,14 @@ export class PublishOnlySession {
 
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
+    const grants = this.#publisher?.peer.grants;
+    if (grants && hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
     while (!this.#ended && pause === null) {
       const frame = this.#reader.next();
       if (frame === null) break;
       pause = this.#publisher === null ? this.#authenticate(frame) : this.#frame(frame);
     }
     if (this.#publisher !== null) {
-      const { grants } = this.#publisher.peer;
-      if (hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
       this.#context.pump();
       this.#context.pipeline.ownPending();
     }
@@ -74,8 +75,9 @@ export class PublishOnlySession {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     const publisher = this.#publisher!;
+    const served = publisher.peer.readsHeaders ? SERVED_FLAGS | FLAG_EXTENDED : SERVED_FLAGS;
     if (flags === 0) this.#message(publisher, payload);
-    else if ((flags & ~SERVED_FLAGS) !== 0) this.#ended = true;
+    else if ((flags & ~served) !== 0) this.#ended = true;
     else if (publisher.frame(flags, payload) === "end") this.#ended = true;
     return publisher.full ? publisher.room() : null;
   }

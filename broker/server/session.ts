@@ -17,6 +17,7 @@ import type { ByteStream } from "@felix/transport";
 import { watchCache } from "./cache_watch.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
+import { inspect } from "./inspect.ts";
 import { authOk, offers, offersCodes } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import { Outbox } from "./outbox.ts";
@@ -147,7 +148,8 @@ export class Session {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     const peer = this.#peer;
-    if ((flags & ~KNOWN_FLAGS) !== 0) {
+    const mayBeExtended = peer?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
+    if ((flags & ~KNOWN_FLAGS) !== 0 && !mayBeExtended) {
       this.#context.metrics.wire.unknownFlags++;
       return this.#error(REFUSAL.unknownFlags);
     }
@@ -195,6 +197,11 @@ export class Session {
       case "cache_shards":
       case "shard_owners":
         return this.#query(peer, message);
+      case "shard_inspect":
+      case "subscriptions_list": {
+        const answer = inspect(this.#context, peer, message);
+        return "type" in answer ? this.#say(answer) : this.#error(answer);
+      }
       case "publish_width":
         this.#publish(peer).declareWidth(message);
         return null;
@@ -286,7 +293,7 @@ export class Session {
     this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
     const answer: Message = auth.client_flags === undefined
       ? { type: "ok" }
-      : authOk(peer, this.#context.settings);
+      : authOk(peer, this.#context);
     encodeMessage(answer, this.#outbox.writer);
   }
 
