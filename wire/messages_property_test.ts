@@ -201,3 +201,11 @@ Deno.test("a table has at most 30 members and no name twice", () => {
   // Every message of spec/wire.md §4, and one of spec/wire-next.md §3.1.
   assertEquals(SCHEMAS.size, 81);
 });
+
+Deno.test("an assignment has its replicas even when there are none: readers need them", () => {
+  const text = '{"type":"shard_inspect_info","view":{"node_id":"a","shards":1,"role":"leader",' +
+    '"phase":"active","serving":true,"assignment":{"generation":1,"leader":"a","replicas":[]}},' +
+    '"request_id":1}';
+  const payload = new TextEncoder().encode(text);
+  assertEquals(payloadOf(decodeMessage(payload)), payload);
+});

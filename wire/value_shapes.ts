@@ -4,6 +4,7 @@
 import {
   BOOL,
   BYTES,
+  defaulted,
   list,
   NONE,
   object,
@@ -107,7 +108,7 @@ export const ACK_DURABILITY: JsonShape = object(
 export const SHARD_ASSIGNMENT: JsonShape = object(
   required("generation", U64),
   required("leader", TEXT),
-  omitted("replicas", list(TEXT), NONE),
+  defaulted("replicas", list(TEXT), NONE),
   omitted("draining", BOOL, false),
   optional("successor", TEXT),
 );
