@@ -57,6 +57,9 @@ const CHANGE = { type: "change", key: HOSTILE, shard: 0, offset: 1n, retained: f
 /** A client that knows one thing of each kind. */
 const CLIENT = {
   stream: () => ({ groups: () => Promise.resolve([{ ...GROUP, deadLetters: 0 }]) }),
+  group: () => ({
+    readDeadLetters: () => [{ ...CHANGE, reason: HOSTILE, payload: new Uint8Array(0) }],
+  }),
   cache: () => ({
     watch: () =>
       Promise.resolve({

@@ -108,7 +108,7 @@ export class RecordBatcher implements Batcher {
     key: Uint8Array | null,
     block: RecordBlocks | null,
   ): Promise<PublishResult> {
-    const bytes = payload.length + (block?.each[0]!.length ?? 0);
+    const bytes = payload.length + (block?.each[0]?.length ?? 0);
     const group = this.#groupFor(key, bytes);
     const index = group.payloads.push(payload) - 1;
     if (block !== null) group.blocks.set(index, block);

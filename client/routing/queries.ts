@@ -63,7 +63,7 @@ export class Queries {
   /** What an ack on a stream is worth. @throws {NotFoundError} when it is unknown */
   async ackDurability(namespace: string, stream: string): Promise<AckDurability> {
     const context = { operation: "ackDurability", resource: `${namespace}/${stream}` };
-    const answer = await this.#ask("ackDurability", "stream_shards_view", context, {
+    const answer = await this.ask("ackDurability", "stream_shards_view", context, {
       type: "stream_shards",
       ...this.#names(namespace),
       stream,

@@ -66,7 +66,7 @@ export class EventQueue {
     const bytes = eventBytes(run, at);
     batch.at = at + run.prefixBytes + bytes;
     this.#events--;
-    this.#bytes -= bytes + (run.eventBlocks?.[batch.next - 1]!.length ?? 0);
+    this.#bytes -= bytes + (run.eventBlocks?.[batch.next - 1]?.length ?? 0);
     if (batch.next === run.count) this.#current = this.#batches.shift() ?? null;
     return event;
   }

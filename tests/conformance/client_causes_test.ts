@@ -2,15 +2,9 @@
 // that expired. Both outlive the broker's process.
 
 import { assertEquals } from "@std/assert";
-import { connect } from "@felix/client";
 import type { CacheWatch, FelixClient } from "@felix/client";
+import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
-import type { DevBroker } from "../support/servers.ts";
-
-function clientOf(broker: DevBroker, namespace: string): Promise<FelixClient> {
-  const { broker: addresses, tenant, token, caFile } = broker;
-  return connect({ addresses, tenant, namespace, token, tls: { caFile } });
-}
 
 function lettersOf(client: FelixClient): Promise<string[]> {
   const letters = client.group("events", "jobs").readDeadLetters();
@@ -31,7 +25,7 @@ async function untilExpiry(watch: CacheWatch): Promise<(string | null)[]> {
 
 testsOnOneBroker("why something went", { durable: true }, {
   "dead letters have payload, attempts and reason": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+    await using client = await connectTo(broker, { namespace });
     const jobs = client.group("events", "jobs");
     await client.stream("events").publishBatch(["a", "b", "c"]);
     const [a, b, c] = await jobs.poll({ maxRecords: 3 });
@@ -60,13 +54,13 @@ testsOnOneBroker("why something went", { durable: true }, {
     await client.close();
     await broker.stop();
     await broker.restart();
-    await using later = await clientOf(broker, namespace);
+    await using later = await connectTo(broker, { namespace });
     assertEquals(await lettersOf(later), expected);
     assertEquals((await later.stream("events").groups()).map(({ group }) => group), ["jobs"]);
   },
 
   "more dead letters than a page are all read": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+    await using client = await connectTo(broker, { namespace });
     const texts = Array.from({ length: 300 }, (_, at) => `${at}`);
     await client.stream("events").publishBatch(texts);
     const claims = await client.group("events", "jobs").poll({ maxRecords: 300 });
@@ -75,7 +69,7 @@ testsOnOneBroker("why something went", { durable: true }, {
   },
 
   "a watch tells expiry from deletion, live and from the log": async (broker, namespace) => {
-    await using client = await clientOf(broker, namespace);
+    await using client = await connectTo(broker, { namespace });
     const sessions = client.cache("sessions");
     await using live = await sessions.watch({ key: "k" });
     await sessions.put("k", "a", { ttlMs: 600_000 });

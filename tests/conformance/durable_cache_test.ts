@@ -80,6 +80,8 @@ async function changes(events: FrameStream, count: number): Promise<string[]> {
   while (seen.length < count) {
     const { type, key, value, offset, expires_at_millis } = await events.message();
     assertEquals([type, typeof expires_at_millis], ["cache_event", "number"]);
+    // Only a watch that asks is told when a removed value expired.
+    if (value === undefined) assertEquals(expires_at_millis, 0);
     const held = value === undefined ? " gone" : `=${atob(value as string)}`;
     seen.push(`${offset} ${key}${held}`);
   }

@@ -1,10 +1,13 @@
 // This repository's client on a development broker, as its development files say.
 
-import { connect, type FelixClient } from "@felix/client";
+import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import type { DevBroker } from "./servers.ts";
 
 /** Connects; the caller closes. */
-export function connectTo(broker: DevBroker): Promise<FelixClient> {
+export function connectTo(
+  broker: DevBroker,
+  options: Partial<ConnectOptions> = {},
+): Promise<FelixClient> {
   const { broker: addresses, tenant, namespace, token, caFile } = broker;
   return connect({
     addresses,
@@ -13,5 +16,6 @@ export function connectTo(broker: DevBroker): Promise<FelixClient> {
     token,
     serverName: "localhost",
     tls: { caFile },
+    ...options,
   });
 }
