@@ -21,6 +21,7 @@ const CODES: Readonly<Record<string, number>> = {
   forbidden: 4,
   revoked: 4,
   stale_claim: 4,
+  offset_mismatch: 4,
   not_found: 5,
   unknown_node: 5,
   unknown_shard: 5,
