@@ -4,6 +4,7 @@
 import {
   BOOL,
   BYTES,
+  defaulted,
   list,
   NONE,
   object,
@@ -81,6 +82,13 @@ export const STREAM_RECORD: JsonShape = object(
   optional("publisher", TEXT),
   required("timestamp_micros", U64),
 );
+/** `DeadLetterRecord`. */
+export const DEAD_LETTER_RECORD: JsonShape = object(
+  required("offset", U64),
+  required("payload", BYTES),
+  required("attempts", U32),
+  required("reason", TEXT),
+);
 /** `GroupRecord`. */
 export const GROUP_RECORD: JsonShape = object(
   required("offset", U64),
@@ -100,7 +108,7 @@ export const ACK_DURABILITY: JsonShape = object(
 export const SHARD_ASSIGNMENT: JsonShape = object(
   required("generation", U64),
   required("leader", TEXT),
-  omitted("replicas", list(TEXT), NONE),
+  defaulted("replicas", list(TEXT), NONE),
   omitted("draining", BOOL, false),
   optional("successor", TEXT),
 );
