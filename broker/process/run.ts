@@ -8,7 +8,7 @@ import {
   listenToProbes,
   ProcessRequests,
 } from "@felix/service";
-import type { KeyPair, Logger, PlainListener } from "@felix/service";
+import type { KeyPair, Listener, Logger } from "@felix/service";
 import { RealDisk } from "@felix/storage";
 import { resolve } from "node:path";
 import type { CatalogShard } from "../catalog/catalog.ts";
@@ -99,7 +99,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   if (prepared.catalog !== null) {
     await applyCatalog(catalog, prepared.catalog, settings.catalogFile, log);
   }
-  const probes = bindProbes(parts, links, state);
+  const probes = await bindProbes(parts, links, state);
   if (probes === null) return EXIT.failed;
   const stopLag = measureLoopLag(metrics.process.eventLoopLag);
   const requests = new ProcessRequests(settings.stopWithStdin);
@@ -161,16 +161,16 @@ async function generatedTls(
   return read;
 }
 
-function bindProbes(
+async function bindProbes(
   parts: Parts,
   { cluster, workers, certificates }: Links,
   state: ProbeState,
-): PlainListener | null {
+): Promise<Listener | null> {
   const { settings: { metricsBind }, log } = parts;
   const page = metricsOf(parts, cluster?.metrics ?? null, certificates);
   const ready = () => readiness(state);
   try {
-    const probes = listenToProbes(metricsBind, {
+    const probes = await listenToProbes(metricsBind, {
       "/live": () => new Response("ok"),
       "/ready": ready,
       "/healthz": ready,

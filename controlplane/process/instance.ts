@@ -2,14 +2,12 @@
 // Rule: what was promised is kept while it goes: it says that it is on its way out, serves on until
 // others have noticed, ends what waits, and only then leaves.
 
-import { listenToProbes, PlainListener, readKeyPair, readPem } from "@felix/service";
-import type { Answer, Listener } from "@felix/service";
+import { Listener, listenToProbes, readKeyPair, readPem } from "@felix/service";
+import type { Answer, Credentials } from "@felix/service";
 import { LeaderLoops } from "../leader/leader_loops.ts";
 import { assemble } from "./assemble.ts";
 import type { Assembly, InstanceOptions } from "./assemble.ts";
 import type { InstanceMetrics } from "./instance_metrics.ts";
-import { SecureListener } from "./secure_listener.ts";
-import type { Credentials } from "./secure_listener.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
 const LAST_SCRAPE_MS = 1000;
@@ -61,7 +59,7 @@ export class Instance {
       return response;
     };
     // The last to go, and so the first to come: whoever looks sees the others come and go.
-    const metrics = listenToProbes(settings.metricsBind, probes);
+    const metrics = await listenToProbes(settings.metricsBind, probes);
     return new Instance(
       options,
       {
@@ -109,9 +107,9 @@ async function listen(
   answer: Answer,
   read: (() => Credentials) | null,
 ): Promise<Listener> {
-  if (read === null) return new PlainListener(address, answer);
+  if (read === null) return await Listener.open(address, answer);
   const shown = read();
-  const listener = await SecureListener.open(address, answer, shown);
+  const listener = await Listener.open(address, answer, shown);
   certificates.add({ name, shown, read, show: (next) => listener.show(next) });
   return listener;
 }

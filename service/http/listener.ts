@@ -1,5 +1,14 @@
-// A listener for HTTP that can be stopped without cutting off who is being answered.
+// A listener for HTTP, plain or over TLS (spec/controlplane.md §15). Rules: it stops without
+// cutting off who is being answered; a connection that asks nothing is closed in time. Node's
+// server, since `Deno.serve` closes no idle connection, changes no certificate and asks for none.
 
+import { Buffer } from "node:buffer";
+import http from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import https from "node:https";
+import type { AddressInfo, Socket } from "node:net";
+import { Readable } from "node:stream";
+import type { KeyPair } from "../certificates/key_pair.ts";
 import { formatAddress } from "../settings/kinds.ts";
 
 /** Answers a request from somewhere. */
@@ -8,56 +17,135 @@ export type Answer = (
   remote: { readonly remoteAddr: { readonly hostname: string } },
 ) => Response | Promise<Response>;
 
-/** Where requests arrive. */
-export interface Listener {
-  /** Where it is reached; the port that was found when any would do. */
-  readonly port: number;
-  /** Takes no more requests; resolves to how many had no answer when `deadline` came. */
-  stop(deadline: AbortSignal): Promise<number>;
+/** What a listener shows and asks for, as PEM. */
+export interface Credentials extends KeyPair {
+  /** Authority of whoever may connect; absent: everybody may. */
+  readonly ca?: string;
 }
 
-/** A listener for plain HTTP. */
-export class PlainListener implements Listener {
-  readonly port: number;
-  readonly #server: Deno.HttpServer<Deno.NetAddr>;
-  readonly #cut = new AbortController();
+/** How long a connection may take to agree on a secret, and stay without a request. */
+export type Patience = Readonly<Record<"handshakeMs" | "idleMs", number>>;
+
+/** Load balancers use an idle connection again for up to a minute. */
+const PATIENCE: Patience = { handshakeMs: 10_000, idleMs: 75_000 };
+
+/** A connection, the requests that it waits for, and what ends it when there is none. */
+interface Caller {
+  readonly socket: Socket;
+  requests: number;
+  timer: ReturnType<typeof setTimeout>;
+}
+
+/** Where requests arrive. */
+export class Listener {
+  readonly #server: http.Server;
+  readonly #authority: Pick<Credentials, "ca">;
+  /** By their other end. */
+  readonly #callers = new Map<string, Caller>();
+  #bound = { hostname: "", port: 0 };
   #answering = 0;
+  #isStopping = false;
+
+  private constructor(answer: Answer, credentials: Credentials | null, patience: Patience) {
+    const { handshakeMs, idleMs } = patience;
+    const ca = credentials?.ca;
+    const asks = ca !== undefined;
+    this.#authority = asks ? { ca } : {};
+    this.#server = credentials === null
+      ? http.createServer()
+      : https.createServer({ ...credentials, requestCert: asks, rejectUnauthorized: asks });
+    this.#server.keepAliveTimeout = idleMs;
+    this.#server.on("request", (incoming, outgoing) => {
+      this.#hold(incoming.socket, outgoing, idleMs);
+      this.#answering++;
+      reply(answer, incoming, outgoing, () => this.#isStopping)
+        .catch(() => outgoing.destroy())
+        .finally(() => this.#answering--);
+    });
+    this.#server.on("connection", (socket: Socket) => {
+      this.#watch(socket, credentials === null ? idleMs : handshakeMs);
+    });
+    this.#server.on("secureConnection", (socket: Socket) => this.#watch(socket, idleMs));
+  }
+
+  /**
+   * Listens at `address`; without `credentials`, for plain HTTP.
+   * @throws {Deno.errors.AddrInUse} somebody else listens there
+   */
+  static async open(
+    address: { readonly hostname: string; readonly port: number },
+    answer: Answer,
+    credentials: Credentials | null = null,
+    patience: Partial<Patience> = {},
+  ): Promise<Listener> {
+    const listener = new Listener(answer, credentials, { ...PATIENCE, ...patience });
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    // Stays: a later error, as of a process without free descriptors, must not end the process.
+    listener.#server.on("error", reject);
+    listener.#server.listen(address.port, address.hostname, resolve);
+    await promise.catch((error) => {
+      throw error.code === "EADDRINUSE" ? addressTaken(address) : error;
+    });
+    listener.#bound = { ...address, port: (listener.#server.address() as AddressInfo).port };
+    return listener;
+  }
+
+  /** Where it is reached; the port that was found when any would do. */
+  get port(): number {
+    return this.#bound.port;
+  }
 
   /** The same as `host:port`. */
   get address(): string {
-    return formatAddress(this.#server.addr);
+    return formatAddress(this.#bound);
   }
 
-  /** Listens at once. @throws {Deno.errors.AddrInUse} somebody else does */
-  constructor(address: { readonly hostname: string; readonly port: number }, answer: Answer) {
-    const { hostname, port } = address;
-    const options = { hostname, port, signal: this.#cut.signal, onListen: () => {} };
-    const counted = async (request: Request, remote: Parameters<Answer>[1]): Promise<Response> => {
-      this.#answering++;
-      try {
-        return await answer(request, remote);
-      } finally {
-        this.#answering--;
-      }
-    };
-    try {
-      this.#server = Deno.serve(options, counted);
-    } catch (error) {
-      throw error instanceof Deno.errors.AddrInUse ? addressTaken(address) : error;
-    }
-    this.port = this.#server.addr.port;
+  /** Shows `next` to whoever connects from now on. The authority of clients stays. */
+  show({ cert, key }: KeyPair): void {
+    if (!(this.#server instanceof https.Server)) return;
+    this.#server.setSecureContext({ ...this.#authority, cert, key });
   }
 
+  /** Takes no more requests; resolves to how many had no answer when `deadline` came. */
   async stop(deadline: AbortSignal): Promise<number> {
     let lost = 0;
     const cut = (): void => {
       lost = this.#answering;
-      this.#cut.abort();
+      this.#server.closeAllConnections();
     };
+    this.#isStopping = true;
     deadline.addEventListener("abort", cut);
-    await this.#server.shutdown();
+    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    for (const { socket, requests } of this.#callers.values()) if (requests === 0) socket.destroy();
+    await closed;
+    for (const { timer } of this.#callers.values()) clearTimeout(timer);
     deadline.removeEventListener("abort", cut);
     return lost;
+  }
+
+  /** Ends a connection that has not asked for anything within `ms`. */
+  #watch(socket: Socket, ms: number): void {
+    const end = otherEnd(socket);
+    clearTimeout(this.#callers.get(end)?.timer);
+    const caller = { socket, requests: 0, timer: setTimeout(() => socket.destroy(), ms) };
+    this.#callers.set(end, caller);
+    socket.on("close", () => {
+      clearTimeout(caller.timer);
+      if (this.#callers.get(end) === caller) this.#callers.delete(end);
+    });
+  }
+
+  /** A connection is not idle until an answer has left, however long that takes. */
+  #hold(socket: Socket, outgoing: ServerResponse, idleMs: number): void {
+    const caller = this.#callers.get(otherEnd(socket));
+    if (caller === undefined) return;
+    clearTimeout(caller.timer);
+    caller.requests++;
+    outgoing.on("close", () => {
+      if (--caller.requests > 0 || socket.destroyed) return;
+      if (this.#isStopping) socket.destroySoon();
+      else caller.timer = setTimeout(() => socket.destroy(), idleMs);
+    });
   }
 }
 
@@ -66,4 +154,38 @@ export function addressTaken(
   address: { readonly hostname: string; readonly port: number },
 ): Deno.errors.AddrInUse {
   return new Deno.errors.AddrInUse(`${formatAddress(address)} is in use by another process`);
+}
+
+/** Tells connections of a listener apart, with a secret or without. */
+function otherEnd({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress} ${remotePort}`;
+}
+
+async function reply(
+  answer: Answer,
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  isLast: () => boolean,
+): Promise<void> {
+  const gone = new AbortController();
+  outgoing.on("close", () => gone.abort());
+  const { method = "GET", url = "/", headers, socket } = incoming;
+  const hasBody = method !== "GET" && method !== "HEAD";
+  const origin = `${"encrypted" in socket ? "https" : "http"}://${headers.host ?? "localhost"}`;
+  const request = new Request(new URL(url, origin), {
+    method,
+    headers: Object.entries(headers).flatMap(([name, value]) =>
+      [value ?? []].flat().map((each): [string, string] => [name, each])
+    ),
+    signal: gone.signal,
+    ...(hasBody ? { body: Readable.toWeb(incoming) as ReadableStream<Uint8Array> } : {}),
+  });
+  const response = await answer(request, { remoteAddr: { hostname: socket.remoteAddress ?? "" } });
+  const body = Buffer.from(await response.arrayBuffer());
+  outgoing.statusCode = response.status;
+  for (const [name, value] of response.headers) outgoing.setHeader(name, value);
+  if (isLast()) outgoing.setHeader("connection", "close");
+  outgoing.end(body);
+  // What nobody read of this request would be in the way of the next one.
+  incoming.resume();
 }

@@ -2,7 +2,7 @@
 // what `/live`, `/ready` and `/metrics` answer; there is nothing else.
 
 import { metricsAnswer } from "../metrics/metrics_page.ts";
-import { PlainListener } from "./listener.ts";
+import { Listener } from "./listener.ts";
 
 /** What a server answers, by path. */
 export interface ProbeRoutes {
@@ -33,6 +33,6 @@ export async function answerProbe(request: Request, routes: ProbeRoutes): Promis
 export function listenToProbes(
   address: { readonly hostname: string; readonly port: number },
   routes: ProbeRoutes,
-): PlainListener {
-  return new PlainListener(address, (request) => answerProbe(request, routes));
+): Promise<Listener> {
+  return Listener.open(address, (request) => answerProbe(request, routes));
 }

@@ -1,6 +1,6 @@
 // The listener of probes: what it answers, and that there is nothing else.
 
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { answerProbe, listenToProbes } from "./probes.ts";
 import type { ProbeRoutes } from "./probes.ts";
 
@@ -36,14 +36,14 @@ Deno.test({
   sanitizeOps: true,
   sanitizeResources: true,
   fn: async () => {
-    const listener = listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
+    const listener = await listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
     const base = `http://${listener.address}`;
     assertEquals(await fetch(`${base}/ready`).then((answer) => answer.text()), "starting");
     const metrics = await fetch(`${base}/metrics`);
     const type = "text/plain; version=0.0.4; charset=utf-8";
     assertEquals([metrics.headers.get("content-type"), await metrics.text()], [type, "x 1\n"]);
     const taken = { hostname: "127.0.0.1", port: listener.port };
-    assertThrows(() => listenToProbes(taken, ROUTES), Deno.errors.AddrInUse);
+    await assertRejects(() => listenToProbes(taken, ROUTES), Deno.errors.AddrInUse);
     assertEquals(await listener.stop(new AbortController().signal), 0);
   },
 });

@@ -4,7 +4,8 @@ import { assertEquals } from "@std/assert";
 import net from "node:net";
 import tls from "node:tls";
 import { testCertificates } from "../../tests/support/certificates.ts";
-import { SecureListener } from "./secure_listener.ts";
+import { within } from "../../tests/support/poll.ts";
+import { Listener } from "./listener.ts";
 
 const HANDSHAKE_MS = 1000;
 
@@ -22,7 +23,9 @@ Deno.test("connections from the same port of two machines are told apart", async
   const { cert, key } = await testCertificates();
   const address = { hostname: "127.0.0.1", port: 0 };
   const answer = () => Promise.resolve(new Response());
-  const listener = await SecureListener.open(address, answer, { cert, key }, HANDSHAKE_MS);
+  const listener = await Listener.open(address, answer, { cert, key }, {
+    handshakeMs: HANDSHAKE_MS,
+  });
   const one = await dialFrom("127.0.0.2", 0, listener.port);
   const other = await dialFrom("127.0.0.3", one.localPort!, listener.port);
   const isOver = endOf(one);
@@ -46,7 +49,7 @@ Deno.test("an idle connection stays for whoever uses it again, and keeps nobody"
   const { ca, cert, key } = await testCertificates();
   const address = { hostname: "127.0.0.1", port: 0 };
   const answer = () => Promise.resolve(new Response("here"));
-  const listener = await SecureListener.open(address, answer, { cert, key });
+  const listener = await Listener.open(address, answer, { cert, key });
   const { port } = listener;
   using connection = await Deno.connectTls({ hostname: "localhost", port, caCerts: [ca] });
   const ask = async () => {
@@ -61,3 +64,35 @@ Deno.test("an idle connection stays for whoever uses it again, and keeps nobody"
   assertEquals(await ask(), "HTTP/1.1 200");
   assertEquals(await listener.stop(AbortSignal.timeout(10_000)), 0);
 });
+
+for (const isSecure of [false, true]) {
+  Deno.test(`${isSecure ? "https" : "http"}: who asks nothing goes, who waits stays`, async () => {
+    const { ca, cert, key } = await testCertificates();
+    const slow = Promise.withResolvers<void>();
+    const answer = async ({ url }: Request) => {
+      if (url.endsWith("/slow")) await slow.promise;
+      return new Response("here");
+    };
+    const address = { hostname: "127.0.0.1", port: 0 };
+    const credentials = isSecure ? { cert, key } : null;
+    const listener = await Listener.open(address, answer, credentials, { idleMs: 3000 });
+    const there = { hostname: "localhost", port: listener.port, caCerts: [ca] };
+    const untilClosed = async (said: string) => {
+      using connection = await (isSecure ? Deno.connectTls(there) : Deno.connect(there));
+      if (said !== "") await connection.write(new TextEncoder().encode(said));
+      const bytes = new Uint8Array(1000);
+      for (let heard = "";;) {
+        const count = await connection.read(bytes).catch(() => null);
+        if (count === null) return heard.slice(-4);
+        heard += new TextDecoder().decode(bytes.subarray(0, count));
+      }
+    };
+    const get = (path: string) => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`;
+    const waiting = untilClosed(get("/slow"));
+    const idle = Promise.all(["", "GET /", get("/")].map(untilClosed));
+    assertEquals(await within(idle, "idle connections to end", 30_000), ["", "", "here"]);
+    const stopped = listener.stop(new AbortController().signal);
+    slow.resolve();
+    assertEquals([await waiting, await stopped], ["here", 0]);
+  });
+}
