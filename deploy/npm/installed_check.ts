@@ -72,8 +72,14 @@ Deno.test("the README's first command, in an empty folder, and its tour", async 
     await run("npm", ["install", "bun@1"], folder.path);
     assertEquals(await run("npx", ["bun", "tour.mjs"], folder.path), "hello\nonline\n");
     await Deno.copyFile(`${ROOT}deploy/npm/client_check.mjs`, `${folder.path}/check.mjs`);
-    await run("node", ["check.mjs"], folder.path);
     await run("npx", ["bun", "check.mjs"], folder.path);
+    for (const major of [20, 22, 24]) {
+      await using runtime = await temporaryFolder();
+      await run("npm", ["install", "--prefix", ".", `node@${major}`], runtime.path);
+      const node = `${runtime.path}/node_modules/.bin/node`;
+      assertEquals((await run(node, ["--version"], folder.path)).split(".")[0], `v${major}`);
+      await run(node, ["check.mjs"], folder.path);
+    }
   });
 });
 
