@@ -128,6 +128,11 @@ export class LogStore {
     return this.#damaged.size;
   }
 
+  /** Whether a log is one of those. */
+  isDamaged(kind: LogKind, key: ShardKey): boolean {
+    return this.#damaged.has(this.directoryOf(kind, key));
+  }
+
   /** Directory of a log, whether it exists or not. */
   directoryOf(kind: LogKind, key: ShardKey): string {
     return `${this.#rootOf(kind)}/${shardDirectoryName(key)}`;

@@ -26,6 +26,7 @@ import type { ClusterMap, LocalCopies } from "../routing/cluster_map.ts";
 import type { ReportedShard } from "../routing/replica_reporter.ts";
 import { CopyKeeper, logKeeper } from "./copy_keeper.ts";
 import type { KeepFailures } from "./copy_keeper.ts";
+import { damagedShards } from "./damaged_shards.ts";
 
 const KIND_OF: Readonly<Record<ShardLogName, LogKind>> = {
   stream: "streams",
@@ -168,6 +169,7 @@ export class Copies implements LocalCopies {
   reports(): ReportedShard[] {
     const { stream, cache } = this.#drivers;
     return [
+      ...damagedShards(this.#options.map, this.#options.storage.store),
       ...stream.reports().map((report) => ({ kind: "stream" as const, report })),
       ...cache.reports().flatMap(({ shard }) => this.#reportsOf(shard)),
     ];

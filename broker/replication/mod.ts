@@ -26,5 +26,5 @@ export type { CopySetup, CopyStanding, LeadPhase, OpenCopy } from "./shard_copy.
 export { NotLeadingError } from "./replica_setup.ts";
 export { ShardReplica } from "./shard_replica.ts";
 export type { LeadState, ReplicaSetup } from "./replica_setup.ts";
-export { joinReports } from "./shard_report.ts";
+export { joinReports, reportOfLost } from "./shard_report.ts";
 export type { HaltedReplica, ShardReport } from "./shard_report.ts";

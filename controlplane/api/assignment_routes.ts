@@ -52,6 +52,9 @@ function reported(state: Metadata, assignment: RoutedAssignment): RoutedAssignme
   const { leader, replicas, generation } = assignment;
   const report = state.reports.get(shardKey(assignment));
   if (report?.generation !== generation) return assignment;
+  // Of an only copy nothing is told but that it is damaged: that it is not is no news.
+  const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
+  if (replicas.length === 0 && isSilent) return assignment;
   const copies = [leader, ...replicas].map((node_id): CopyStanding => {
     const durable_offset = report.offsets[node_id];
     const halted = report.halted[node_id]?.reason;

@@ -53,6 +53,11 @@ export class ClusterBroker implements AsyncDisposable {
     return this.#plan.id;
   }
 
+  /** Its data directory. */
+  get directory(): string {
+    return this.#plan.directory;
+  }
+
   /** What clients connect to. */
   get address(): string {
     return `127.0.0.1:${this.#plan.ports[0]}`;
