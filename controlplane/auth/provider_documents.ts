@@ -130,7 +130,8 @@ export class ProviderDocuments {
       return await readDocument(await this.#network.fetch(url, addresses, signal));
     } catch (error) {
       if (error instanceof ProviderDocumentError) throw error;
-      throw new ProviderDocumentError("the identity provider cannot be reached", { cause: error });
+      const message = `the identity provider cannot be reached${causeOf(error)}`;
+      throw new ProviderDocumentError(message, { cause: error });
     }
   }
 
@@ -167,4 +168,15 @@ function parse(text: string): unknown {
   } catch {
     return null;
   }
+}
+
+/** By its code alone: whoever logs in reads it, and the runtime's words hold addresses. */
+function causeOf(error: unknown): string {
+  const code = error instanceof Error && "code" in error ? error.code : null;
+  if (typeof code !== "string") return "";
+  if (code === "ABORT_ERR") return ": no answer in time";
+  const isUntrusted = /ISSUER|SELF_SIGNED|LEAF_SIGNATURE/.test(code);
+  return isUntrusted
+    ? ": its authority is not trusted; name it in NODE_EXTRA_CA_CERTS"
+    : `: ${code}`;
 }

@@ -2,6 +2,7 @@
 // means to the system.
 
 import { assertEquals, assertRejects } from "@std/assert";
+import { IdentityProvider } from "../../tests/support/identity_provider.ts";
 import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
 import { providerNetwork } from "./provider_network.ts";
 
@@ -27,4 +28,21 @@ Deno.test("a request goes to the given address under the name of the URL", async
   } finally {
     await server.shutdown();
   }
+});
+
+Deno.test("a provider that is not reached: the message names the cause", async () => {
+  const policy = { allowPrivate: true, allowInsecureHttp: false };
+  const fails = (url: string, said: string) =>
+    assertRejects(
+      () => new ProviderDocuments(providerNetwork, policy).get(url),
+      ProviderDocumentError,
+      said,
+    );
+  const provider = await IdentityProvider.start();
+  const url = `${provider.issuer}/keys`;
+  {
+    await using _ = provider;
+    await fails(url, "NODE_EXTRA_CA_CERTS");
+  }
+  await fails(url, "ECONNREFUSED");
 });
