@@ -123,3 +123,7 @@ Deno.test("YAML that is not flat is refused", () => {
     assertThrows(() => parseFlatYaml(text), InvalidArgumentError);
   }
 });
+
+Deno.test("a byte order mark, which Node leaves in a file's text, is no part of a key", () => {
+  assertEquals([...parseFlatYaml("\ufeffa: 1\n")], [["a", "1"]]);
+});

@@ -26,7 +26,7 @@ function scalar(text: string, line: number): string {
  */
 export function parseFlatYaml(text: string): Map<string, string> {
   const values = new Map<string, string>();
-  for (const [index, raw] of text.split(/\r?\n/).entries()) {
+  for (const [index, raw] of text.replace(/^\ufeff/, "").split(/\r?\n/).entries()) {
     const line = index + 1;
     if (/^\s*(#.*)?$/.test(raw) || (index === 0 && raw.trim() === "---")) continue;
     const entry = /^([A-Za-z_][\w.-]*)\s*:(?:\s+(.*))?$/.exec(raw);

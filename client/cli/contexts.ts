@@ -43,15 +43,15 @@ export function readContexts(text: string): Contexts {
   const named = new Map<string, Map<string, string>>();
   let current: string | null = null;
   let context: Map<string, string> | null = null;
-  for (const [index, line] of text.split("\n").entries()) {
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (/^\s*(?:#.*)?$/.test(line)) continue;
-    const header = /^\s*\[contexts\.([\w-]+)\]\s*$/.exec(line);
+    const header = /^\s*\[contexts\.([\w-]+)\]\s*(?:#.*)?$/.exec(line);
     if (header !== null) {
       named.set(header[1]!, context = new Map());
       continue;
     }
     const [, key = "", written = ""] =
-      /^\s*([\w-]+)\s*=\s*(true|"(?:[^"\\]|\\.)*")\s*$/.exec(line) ??
+      /^\s*([\w-]+)\s*=\s*(true|"(?:[^"\\]|\\.)*")\s*(?:#.*)?$/.exec(line) ??
         [];
     const value = written === "true" ? "" : unquoted(written);
     const known: readonly string[] = context === null ? ["current"] : CONTEXT_FLAGS;

@@ -36,3 +36,8 @@ Deno.test("where the file is", () => {
   assertEquals(contextsPath(NOTHING, { HOME: "/h" }), "/h/.config/felix/config.toml");
   assertEquals(contextsPath(NOTHING, {}), null);
 });
+
+Deno.test("a comment may follow what a line says", () => {
+  const { named } = readContexts('[contexts.a] # ours\r\ntoken = "x # y"  # "new"\r\n');
+  assertEquals(named, new Map([["a", new Map([["token", "x # y"]])]]));
+});

@@ -29,6 +29,7 @@ Deno.test("a pair is read however its files were left", () => {
   const written: [KeyPair, string][] = [
     [first, first.cert],
     [{ cert: dos(first.cert), key: dos(first.key) }, first.cert],
+    [{ ...first, key: first.key.replaceAll("\n", " \n  ") }, first.cert],
     [{ cert: ca + first.cert, key: `\n${first.key}` }, chain],
     [{ cert: `${first.key}Bag Attributes\n${chain}`, key: first.key + chain }, chain],
   ];

@@ -54,7 +54,7 @@ export function certificateEndMs(cert: string): number {
 }
 
 function blocksIn(text: string, label: RegExp): string[] {
-  return [...text.replace(/\r\n?/g, "\n").matchAll(BLOCK)]
+  return [...text.replace(/\r\n?/g, "\n").replace(/^[ \t]+|[ \t]+$/gm, "").matchAll(BLOCK)]
     .filter(([, name]) => label.test(name!))
     .map(([block]) => `${block}\n`);
 }
