@@ -26,6 +26,13 @@ Deno.test("the environment wins over the file, and the file over defaults", () =
   ]);
 });
 
+Deno.test("what looks like a number stays as written, and a secret loses its line's end", () => {
+  for (const text of ["007", "1e3", "1.10"]) {
+    assertEquals(read({}, `region_id: ${text}`).regionId, text);
+  }
+  assertEquals(read({ FELIX_BOOTSTRAP_TOKEN: "secret\n" }).bootstrapToken, "secret");
+});
+
 Deno.test("a switch is read as the brokers read it", () => {
   const isOn = (text: string) => read({ FELIX_PROMOTE_REQUIRE_REPORT: text }).promoteRequireReport;
   assertEquals(["1", "true", "yes", "YES"].map(isOn), [true, true, true, true]);

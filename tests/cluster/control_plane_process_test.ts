@@ -56,3 +56,22 @@ Deno.test("what another process has is named: a state, an address", async () => 
   assertEquals((await third.ended()).code, 1);
   assertStringIncludes(third.stderr, `${taken} is in use by another process`);
 });
+
+Deno.test("a misspelt setting is named, and every gauge has a name without `_total`", async () => {
+  await using folder = await temporaryFolder();
+  await using plane = new ServerProcess({
+    module: "controlplane/main.ts",
+    args: ["--memory", "--state", folder.path],
+    env: {
+      FELIX_CONTROLPLANE_BIND: "127.0.0.1:0",
+      FELIX_CONTROLPLANE_METRICS_BIND: "127.0.0.1:0",
+      FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
+      FELIX_CONTROLPLANE_TLS_CRT: "cert.pem",
+    },
+  });
+  const [, port] = await poll(() => /"metrics":(\d+)/.exec(plane.stdout), { what: "its port" });
+  assertStringIncludes(plane.stdout, "FELIX_CONTROLPLANE_TLS_CRT");
+  const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+  const older = page.match(/^# TYPE \w+_total gauge$/gm)!;
+  assertEquals(older.filter((line) => !page.includes(line.replace("_total ", " "))), []);
+});
