@@ -41,7 +41,8 @@ export interface Batcher extends AsyncDisposable {
 }
 
 interface Group {
-  readonly key: Uint8Array | null;
+  /** Of each record. */
+  readonly keys: (Uint8Array | null)[];
   readonly payloads: Uint8Array[];
   /** By index of the payload, of those that have one. */
   readonly blocks: Map<number, RecordBlocks>;
@@ -112,6 +113,7 @@ export class RecordBatcher implements Batcher {
     const group = this.#groupFor(key, bytes);
     const index = group.payloads.push(payload) - 1;
     if (block !== null) group.blocks.set(index, block);
+    group.keys.push(key);
     group.bytes += bytes;
     this.#pendingBytes += bytes;
     const own = group.result.then((result) => resultOfRecord(result, index));
@@ -142,7 +144,7 @@ export class RecordBatcher implements Batcher {
       this.#sendAll();
       group = undefined;
     }
-    if (group === undefined) this.#groups.set(place, group = makeGroup(key));
+    if (group === undefined) this.#groups.set(place, group = makeGroup());
     return group;
   }
 
@@ -156,9 +158,15 @@ export class RecordBatcher implements Batcher {
   }
 
   #send(group: Group): void {
+    const { route } = this.#scope;
+    const width = this.#width;
+    const key = group.keys[0] ?? null;
     const request = {
       operation: "publishBatch",
-      key: group.key,
+      key,
+      staysTogether: () =>
+        route.width === width ||
+        group.keys.every((each) => route.shardOf(each) === route.shardOf(key)),
       shard: 0,
       blocks: blocksOfGroup(group),
       ack: ACK_BYTE[this.#ack],
@@ -181,10 +189,10 @@ function blocksOfGroup({ payloads, blocks }: Group): RecordBlocks | null {
   };
 }
 
-function makeGroup(key: Uint8Array | null): Group {
+function makeGroup(): Group {
   let resolve!: (result: Promise<PublishResult>) => void;
   const result = new Promise<PublishResult>((done) => resolve = done);
-  return { key, payloads: [], blocks: new Map(), bytes: 0, result, resolve };
+  return { keys: [], payloads: [], blocks: new Map(), bytes: 0, result, resolve };
 }
 
 /** Records for a {@link WritableStream}: bytes, or bytes with keys and headers. */

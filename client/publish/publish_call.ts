@@ -39,7 +39,9 @@ export type PublishScope = StreamScope<PublishCall, CallLane>;
 export type PublishCall = PendingCall<PublishWork, PublishResult>;
 
 /** What a caller says of a frame besides its payloads. */
-export type PublishRequest = Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">;
+export type PublishRequest =
+  & Pick<PublishWork, "operation" | "key" | "shard" | "blocks" | "ack">
+  & Partial<Pick<PublishWork, "staysTogether">>;
 
 /** What is published: one frame. */
 export class PublishWork implements CallWork, BudgetWaiter {
@@ -47,6 +49,8 @@ export class PublishWork implements CallWork, BudgetWaiter {
   readonly key: Uint8Array | null;
   readonly shard: number;
   blocks: RecordBlocks | null;
+  /** Of records with several keys: whether one shard is still that of them all. */
+  readonly staysTogether: (() => boolean) | undefined;
   /** As on the wire; 0 = unanswered. */
   readonly ack: 0 | 1 | 2;
   /** Bytes of the frame behind its header. */
@@ -64,7 +68,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
   constructor(
     readonly scope: PublishScope,
     readonly payloads: readonly Uint8Array[],
-    { operation, key, shard, blocks, ack }: PublishRequest,
+    { operation, key, shard, blocks, ack, staysTogether }: PublishRequest,
     { delivery, retrySafe = true }: PublishOptions,
     admitted: (work: PublishWork) => void,
   ) {
@@ -73,6 +77,7 @@ export class PublishWork implements CallWork, BudgetWaiter {
     this.shard = shard;
     this.blocks = blocks;
     this.ack = ack;
+    this.staysTogether = staysTogether;
     this.frameBytes = framePayloadBytes(this);
     this.idempotent = delivery === "atLeastOnce";
     this.retrySafe = retrySafe;

@@ -262,7 +262,12 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   #enqueue(call: PublishCall): void {
-    const { scope, key } = call.work;
+    const { scope, key, staysTogether, operation } = call.work;
+    if (staysTogether?.() === false) {
+      const message = "the stream has other shards now: add the records of this batch again";
+      const { resource } = scope;
+      return this.#reject(call, new ShardUnavailableError({ message, operation, resource }));
+    }
     const shard = key === null ? call.work.shard : scope.route.shardOf(key);
     const { roundRobin, publishConnections, publishStreams } = this.#core.settings.pools;
     const turn = roundRobin ? this.#turn++ % (publishConnections * publishStreams) : 0;

@@ -232,3 +232,24 @@ networkTest("unacked frames that were not taken are counted as lost", async () =
   // Also what waited for a writer when the client closed is settled.
   assertEquals((await settled).length, 30);
 });
+
+networkTest("a batch of several keys is not sent again to the shard of its first", async () => {
+  const memory = new MemoryBroker({ wide: 2 });
+  await using broker = await ScriptedBroker.start({
+    publish(stream, frame) {
+      const declared = broker.of("publish_width").at(-1)?.shards;
+      if (declared === memory.streams.get("wide")!.length) return false;
+      stream.refusePublish(frame.requestId, "stale_width", "retry");
+      return true;
+    },
+  }, { memory, featuresHigh: FEATURE_HI_PUBLISH_WIDTH });
+  await using client = await connectTo(broker);
+  await client.stream("wide").publish("a", { key: "k" });
+  memory.streams.set("wide", [...memory.streams.get("wide")!, ...memory.streams.get("wide")!]);
+  await using batcher = client.stream("wide").batcher();
+  const codes = [..."abcdefghijklmnopqrst"].map((key) =>
+    batcher.add(key, key).then(() => "written", ({ code }) => code)
+  );
+  assertEquals(new Set(await Promise.all(codes)), new Set(["shard_unavailable"]));
+  assertEquals((await batcher.add("a", "a")).attempts, 1);
+});
