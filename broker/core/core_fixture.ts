@@ -111,6 +111,7 @@ export class TestPublish implements PublishJob {
       case "offset_refused":
         return `ends at ${outcome.tail}`;
       case "trim_refused":
+        return outcome.reason;
       case "sequence_refused":
         return outcome.reason;
       default:

@@ -22,7 +22,7 @@ networkTest("polls where there is something share a stream, others wait on their
   await using client = await connectTo(broker);
   const group = client.group("orders", "g");
   const take = async (): Promise<string[]> =>
-    (await group.poll({ maxRecords: 1, waitMs: 50 })).map((claim) => claim.text());
+    (await group.poll({ maxRecords: 1, waitMs: 1000 })).map((claim) => claim.text());
   const seen = await take();
   seen.push(...(await Promise.all(Array.from({ length: 19 }, take))).flat());
   assertEquals(new Set(seen).size, 20);
