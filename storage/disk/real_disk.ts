@@ -27,6 +27,7 @@ import {
 import { dirname } from "node:path";
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
+import { SpareDescriptor } from "./spare_descriptor.ts";
 
 /** What is written here is nobody else's: records, values, and the keys that sign tokens. */
 const FILE_MODE = 0o600;
@@ -37,13 +38,19 @@ const FLAGS: Readonly<Record<OpenMode, string>> = { read: "r", write: "r+", crea
 /** Number of EDQUOT, a quota that is used up: the runtime has no name for it. */
 const NO_QUOTA = Deno.build.os === "linux" ? 122 : 69;
 
+/**
+ * Whether a call failed because a sync has its descriptor. The runtime syncs through a second one;
+ * when the process may open no more, it takes the file's own until that is done.
+ */
+function isTaken(cause: unknown): boolean {
+  return cause instanceof Deno.errors.Busy;
+}
+
 /** What a failed call of the system is to a log. */
 export function diskFailure(what: string, path: string, cause: unknown): StorageError {
   const { code, errno } = (cause ?? {}) as { code?: string; errno?: number };
   const isFull = code === "ENOSPC" || code === "EDQUOT" || Math.abs(errno ?? 0) === NO_QUOTA;
-  // The runtime syncs through a second descriptor; when the process may open no more, it takes the
-  // file's own until that is done.
-  const isBusy = code === "EMFILE" || code === "ENFILE" || cause instanceof Deno.errors.Busy;
+  const isBusy = code === "EMFILE" || code === "ENFILE" || isTaken(cause);
   const kind = isFull ? "full" : isBusy ? "busy" : "io";
   const reason = code ?? (cause instanceof Error ? cause.message : String(cause));
   return new StorageError(kind, `${what} ${path}: ${reason}`, { cause });
@@ -65,70 +72,125 @@ function settled(what: string, path: string, call: (done: Callback) => void): Pr
   });
 }
 
+/** What tells a file from another one that has got its name. */
+function inodeOf(descriptor: number): bigint {
+  return fstatSync(descriptor, { bigint: true }).ino;
+}
+
 class RealFile implements DiskFile {
   #open = true;
+  /** Known from the first sync on: while one has the descriptor, that cannot be asked. */
+  #inode: bigint | null = null;
 
-  constructor(readonly path: string, readonly descriptor: number) {}
+  /** `spare` is `null` for a file that is only read. */
+  constructor(
+    readonly path: string,
+    readonly descriptor: number,
+    readonly spare: SpareDescriptor | null,
+  ) {
+    spare?.join(dirname(path));
+  }
 
   write(bytes: Uint8Array, start: number, end: number, position: number): number {
-    return attempt(
-      "writing",
-      this.path,
-      () => writeSync(this.descriptor, bytes, start, end - start, position),
-    );
+    return this.#use("writing", (file) => writeSync(file, bytes, start, end - start, position));
   }
 
   read(buffer: Uint8Array, position: number): Promise<number> {
     return new Promise((resolve, reject) => {
       read(this.descriptor, buffer, 0, buffer.length, position, (error, count) => {
         if (error === null) resolve(count);
-        else reject(diskFailure("reading", this.path, error));
+        else if (isTaken(error) && this.#open) {
+          resolve(Promise.try(() => this.readSync(buffer, position)));
+        } else reject(diskFailure("reading", this.path, error));
       });
     });
   }
 
   readSync(buffer: Uint8Array, position: number): number {
-    return attempt(
-      "reading",
-      this.path,
-      () => readSync(this.descriptor, buffer, 0, buffer.length, position),
-    );
+    return this.#use("reading", (file) => readSync(file, buffer, 0, buffer.length, position));
   }
 
   size(): number {
-    return attempt("looking at", this.path, () => fstatSync(this.descriptor).size);
+    return this.#use("looking at", (file) => fstatSync(file).size);
   }
 
   truncate(length: number): void {
-    attempt("cutting", this.path, () => ftruncateSync(this.descriptor, length));
+    this.#use("cutting", (file) => ftruncateSync(file, length));
   }
 
   syncData(): Promise<void> {
-    return settled("syncing", this.path, (done) => fdatasync(this.descriptor, done));
+    return this.#sync(fdatasync);
   }
 
   syncDataNow(): boolean {
-    attempt("syncing", this.path, () => fdatasyncSync(this.descriptor));
-    return true;
+    try {
+      fdatasyncSync(this.descriptor);
+      return true;
+    } catch (error) {
+      // Never through another descriptor: that may not hear of a write-back that failed.
+      if (isTaken(error)) return false;
+      throw diskFailure("syncing", this.path, error);
+    }
   }
 
   sync(): Promise<void> {
-    return settled("syncing", this.path, (done) => fsync(this.descriptor, done));
+    return this.#sync(fsync);
   }
 
   close(): void {
     if (!this.#open) return;
     this.#open = false;
+    this.spare?.leave();
     attempt("closing", this.path, () => closeSync(this.descriptor));
+  }
+
+  #sync(call: (descriptor: number, done: Callback) => void): Promise<void> {
+    return settled("syncing", this.path, (done) => {
+      this.#inode ??= this.#use("syncing", inodeOf);
+      call(this.descriptor, done);
+    });
+  }
+
+  /** Calls with the file's descriptor or, while a sync has taken that, with one of its own. */
+  #use<Result>(what: string, call: (descriptor: number) => Result): Result {
+    try {
+      return call(this.descriptor);
+    } catch (error) {
+      const failure = diskFailure(what, this.path, error);
+      if (!isTaken(error) || this.spare === null) throw failure;
+      return this.spare.lend(dirname(this.path), () => this.#useAnother(what, call, failure));
+    }
+  }
+
+  #useAnother<Result>(
+    what: string,
+    call: (descriptor: number) => Result,
+    busy: StorageError,
+  ): Result {
+    let another: number;
+    try {
+      another = openSync(this.path, FLAGS.write);
+    } catch {
+      throw busy;
+    }
+    try {
+      if (attempt(what, this.path, () => inodeOf(another)) !== this.#inode) throw busy;
+      return attempt(what, this.path, () => call(another));
+    } finally {
+      attempt("closing", this.path, () => closeSync(another));
+    }
   }
 }
 
 /** The file system of this machine. */
 export class RealDisk implements Disk {
+  readonly #spare = new SpareDescriptor();
+
   open(path: string, mode: OpenMode): DiskFile {
     return new RealFile(
       path,
       attempt("opening", path, () => openSync(path, FLAGS[mode], FILE_MODE)),
+      mode === "read" ? null : this.#spare,
     );
   }
 

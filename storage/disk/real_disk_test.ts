@@ -1,0 +1,20 @@
+// The disk of this machine in a process that may open no more files.
+
+import { assertEquals } from "@std/assert";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+
+Deno.test("the real disk: without free descriptors a file is used while it is synced", async () => {
+  await using folder = await temporaryFolder("felix-descriptors-");
+  const program = import.meta.resolve("./no_descriptors_fixture.ts");
+  const run = [Deno.execPath(), "run", "--allow-read", "--allow-write", program, folder.path];
+  const { code, stdout, stderr } = await new Deno.Command("sh", {
+    args: ["-c", 'ulimit -n 100 && exec "$@"', "sh", ...run],
+  }).output();
+  assertEquals(code, 0, new TextDecoder().decode(stderr));
+  assertEquals(JSON.parse(new TextDecoder().decode(stdout)), {
+    rounds: [[1, 1, 1], [2, 2, 2], [3, 3, 3]],
+    refusal: "busy",
+  });
+  assertEquals([...await Deno.readFile(`${folder.path}/file`)], [1, 2, 3]);
+  assertEquals((await Deno.stat(`${folder.path}/name`)).size, 0, "another file has that name now");
+});
