@@ -1,7 +1,7 @@
 // Where the other members, and operators, reach this one: one port for connections between members
 // and for plain HTTP requests (spec/raft.md §7). Rules: nobody gets past `refuse`; with
-// certificates, nobody without one gets that far; a connection that sends nonsense is closed, and
-// only that one.
+// certificates, nobody without one gets that far; a connection that sends nonsense, or proves
+// nothing in time, is closed, and only that one.
 
 import http from "node:http";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -22,6 +22,8 @@ import type { PeerAnswer, PeerHandler } from "./requests.ts";
 const ROOT = "/internal/raft/";
 /** A member proves every second that it is there; one that was silent for so long is gone. */
 const IDLE_MS = 10_000;
+/** From connecting to the first request that is let in, whatever is sent meanwhile. */
+const PROOF_MS = 10_000;
 
 /** What a listener is made of. */
 export interface PeerListenerOptions {
@@ -30,6 +32,8 @@ export interface PeerListenerOptions {
   readonly handler: PeerHandler;
   /** Told of everyone who was turned away. */
   readonly refused: (reason: AccessReason) => void;
+  /** How long a connection has to prove who it is; default 10 s. */
+  readonly proofMs?: number;
 }
 
 /** An open listener. */
@@ -37,6 +41,8 @@ export class PeerListener {
   readonly #options: PeerListenerOptions;
   readonly #server: http.Server;
   readonly #sockets = new Set<Socket>();
+  /** What ends each connection that has proved nothing yet, by `endsOf`. */
+  readonly #deadlines = new Map<string, ReturnType<typeof setTimeout>>();
 
   private constructor(options: PeerListenerOptions) {
     this.#options = options;
@@ -47,10 +53,7 @@ export class PeerListener {
     this.#server = tls === null
       ? http.createServer(serve)
       : https.createServer({ ...tls, requestCert: true, rejectUnauthorized: true }, serve);
-    this.#server.on("connection", (socket: Socket) => {
-      this.#sockets.add(socket);
-      socket.on("close", () => this.#sockets.delete(socket));
-    });
+    this.#server.on("connection", (socket: Socket) => this.#watch(socket));
     this.#server.on(
       "upgrade",
       (request, socket, head) => this.#accept(request, socket as Socket, head),
@@ -87,12 +90,26 @@ export class PeerListener {
   async close(): Promise<void> {
     const closed = Promise.withResolvers<void>();
     this.#server.close(() => closed.resolve());
+    for (const deadline of this.#deadlines.values()) clearTimeout(deadline);
     for (const socket of this.#sockets) socket.destroy();
     await closed.promise;
   }
 
+  #watch(socket: Socket): void {
+    const ends = endsOf(socket);
+    const deadline = setTimeout(() => socket.destroy(), this.#options.proofMs ?? PROOF_MS);
+    this.#sockets.add(socket);
+    this.#deadlines.set(ends, deadline);
+    socket.on("close", () => {
+      clearTimeout(deadline);
+      this.#sockets.delete(socket);
+      if (this.#deadlines.get(ends) === deadline) this.#deadlines.delete(ends);
+    });
+  }
+
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const answer = this.#turnAway(request.headers, false) ?? await this.#ask(request);
+    const answer = this.#turnAway(request.socket, request.headers, false) ??
+      await this.#ask(request);
     response.writeHead(answer.status, { "content-type": "application/json" });
     response.end(answer.body);
     // What nobody read of this request would be in the way of the next one.
@@ -123,9 +140,12 @@ export class PeerListener {
     }
   }
 
-  #turnAway(headers: Headers, member: boolean): PeerAnswer | null {
+  #turnAway(socket: Socket, headers: Headers, member: boolean): PeerAnswer | null {
     const refusal = refuse(headers, this.#options.identity, member);
-    if (refusal === null) return null;
+    if (refusal === null) {
+      clearTimeout(this.#deadlines.get(endsOf(socket)));
+      return null;
+    }
     this.#options.refused(refusal.reason);
     return jsonAnswer(refusal.status, { error: refusal.reason });
   }
@@ -137,7 +157,7 @@ export class PeerListener {
     // A half that is open would stay so for ever.
     socket.on("end", end);
     socket.setTimeout(IDLE_MS, end);
-    const refusal = this.#turnAway(headers, true);
+    const refusal = this.#turnAway(socket, headers, true);
     if (refusal !== null) {
       socket.end(`HTTP/1.1 ${refusal.status} Refused\r\nContent-Length: 0\r\n\r\n`, end);
       return;
@@ -178,4 +198,9 @@ export class PeerListener {
       socket.write(writer.take());
     });
   }
+}
+
+/** Names a connection: under TLS a request comes on another socket than was accepted. */
+function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
 }

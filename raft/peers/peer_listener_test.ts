@@ -10,6 +10,7 @@ import { encodeMessage } from "./message_codec.ts";
 import type { PeerListener } from "./peer_listener.ts";
 import { CountingLink, Hearer, identityOf, messageOf } from "./peers_fixture.ts";
 import { encodeRequest, writeFrame } from "./requests.ts";
+import type { PeerAnswer } from "./requests.ts";
 import { askMember } from "./ask_member.ts";
 import { MEMBER_TLS, STRANGER_TLS } from "./tls_fixture.ts";
 
@@ -261,3 +262,31 @@ Deno.test({
     await impostor.close();
   },
 });
+
+for (const tls of [null, MEMBER_TLS]) {
+  const how = tls === null ? "plain" : "with certificates";
+  Deno.test(`who proves nothing in time is closed, and nobody else: ${how}`, async () => {
+    await using ends = new AsyncDisposableStack();
+    const hearer = new Hearer();
+    const listener = await hearer.listen(0, tls, { proofMs: 2000 });
+    ends.defer(() => listener.close());
+    const answer = Promise.withResolvers<PeerAnswer>();
+    let asked = 0;
+    hearer.answer = () => {
+      asked++;
+      return answer.promise;
+    };
+    const address = `127.0.0.1:${listener.port}`;
+    const member = new CountingLink(address, {}, tls ?? undefined);
+    ends.defer(() => member.close());
+    const waiting = [
+      member.request("any", NOTHING, 60_000),
+      askMember({ ...identityOf(2), tls }, address, "any", NOTHING, 60_000),
+    ];
+    await poll(() => asked === 2, { what: "both questions" });
+    const texts = ["", "GET / HT", "GET / HTTP/1.1\r\nhost: a\r\n\r\n"];
+    await Promise.all(texts.map(async (text) => readAll(await connect(listener.port, text))));
+    answer.resolve({ status: 200, body: NOTHING });
+    assertEquals((await Promise.all(waiting)).map((each) => each?.status), [200, 200]);
+  });
+}

@@ -6,6 +6,7 @@ import type { PeerIdentity } from "./access.ts";
 import { PeerLink } from "./peer_link.ts";
 import type { PeerTls } from "./peer_link.ts";
 import { PeerListener } from "./peer_listener.ts";
+import type { PeerListenerOptions } from "./peer_listener.ts";
 import type { PeerAnswer } from "./requests.ts";
 
 /** Who member `memberId` of the test's group is. */
@@ -24,7 +25,11 @@ export class Hearer {
   hear: (message: Message) => void = () => {};
 
   /** Opens its listener. */
-  listen(port = 0, tls: PeerTls | null = null): Promise<PeerListener> {
+  listen(
+    port = 0,
+    tls: PeerTls | null = null,
+    more: Pick<PeerListenerOptions, "proofMs"> = {},
+  ): Promise<PeerListener> {
     const handler = {
       message: (message: Message) => {
         this.messages.push(message);
@@ -33,7 +38,8 @@ export class Hearer {
       request: (route: string, body: Uint8Array, from: number) => this.answer(route, body, from),
     };
     const refused = (reason: string) => void this.refusals.push(reason);
-    return PeerListener.open({ identity: identityOf(2), tls, handler, refused }, "127.0.0.1", port);
+    const options = { identity: identityOf(2), tls, handler, refused, ...more };
+    return PeerListener.open(options, "127.0.0.1", port);
   }
 }
 
