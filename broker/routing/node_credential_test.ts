@@ -1,8 +1,8 @@
 // The broker's own token: renewed in time, replaced by hand, and never at the cost of the chain of
 // refresh tokens.
 
-import { silentLog } from "@felix/service";
-import { assertEquals } from "@std/assert";
+import { createLog } from "@felix/service";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ControlPlane } from "./control_plane.ts";
 import { factsOf, NodeCredential } from "./node_credential.ts";
 
@@ -34,6 +34,8 @@ function world(given = tokenUntil(900)) {
     refreshes: { ok: 0, rejected: 0, unavailable: 0 },
     rotations: { ok: 0, rejected: 0 },
   };
+  const lines: Record<string, string>[] = [];
+  const write = (line: string) => void lines.push(JSON.parse(line));
   let next = 0;
   const fetch = (input: URL | RequestInfo, init?: RequestInit): Promise<Response> => {
     const { refresh_token } = JSON.parse(String(init!.body));
@@ -63,7 +65,7 @@ function world(given = tokenUntil(900)) {
     },
     controlPlane: new ControlPlane({ urls: ["http://cp"], token: null, fetch }),
     counters,
-    log: silentLog,
+    log: createLog({ component: "broker", filter: "warn", format: "json", write }),
     nowMs: () => state.nowMs,
     sleep(ms) {
       state.nowMs += ms;
@@ -75,7 +77,7 @@ function world(given = tokenUntil(900)) {
     state.untilMs = seconds * 1000;
     return credential.run(stopping.signal);
   };
-  return { state, asked, counters, credential, runUntil };
+  return { state, asked, lines, counters, credential, runUntil };
 }
 
 Deno.test("credential: it is renewed after two thirds of its life, again and again", async () => {
@@ -110,6 +112,18 @@ Deno.test("credential: a refresh token that was refused is shown no more", async
   state.answer = "refused";
   assertEquals(await credential.renewIfDue(), false);
   assertEquals(asked.length, 2);
+});
+
+Deno.test("credential: a refusal names its cure, and silence is no refusal", async () => {
+  const { state, lines, credential } = world(tokenUntil(0));
+  for (const answer of ["away", "refused"] as const) {
+    state.answer = answer;
+    await credential.renewIfDue();
+  }
+  const [away, refused] = lines;
+  assertEquals([away!.level, away!.hint], ["warn", undefined]);
+  assertEquals([refused!.level, refused!.code], ["error", "refresh_refused"]);
+  assertStringIncludes(refused!.hint!, "felix token exchange ID-TOKEN --save FILE");
 });
 
 Deno.test("credential: what a renewal brings is not used before it is kept", async () => {

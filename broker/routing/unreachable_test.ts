@@ -33,3 +33,17 @@ Deno.test("a control plane that is not reached: the line says what is the matter
   await plain.shutdown();
   assertStringIncludes(await failureOf(`http://127.0.0.1:${http}`), "Connection refused");
 });
+
+Deno.test("a control plane whose certificate has expired: the line says so", async () => {
+  const authority = await createCertificateAuthority("a test");
+  const { cert, key } = await issueCertificate(authority, {
+    names: ["127.0.0.1"],
+    validFrom: new Date("2020-01-01"),
+    validUntil: new Date("2020-02-01"),
+  });
+  const options = { hostname: "127.0.0.1", port: 0, cert, key, onListen: () => {} };
+  await using server = Deno.serve(options, () => new Response("here"));
+  using trusting = Deno.createHttpClient({ caCerts: [authority.cert] });
+  const said = await failureOf(`https://127.0.0.1:${server.addr.port}`, trusting);
+  assertStringIncludes(said, "its certificate has expired");
+});

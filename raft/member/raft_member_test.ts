@@ -174,6 +174,31 @@ Deno.test("raft bug 31: a member without its volume is not ready at once", async
   assertEquals(group.all[2]!.machine.get("a"), "b");
 });
 
+for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
+  Deno.test(`raft member: one from an older copy is not ready while it lacks ${by}`, async () => {
+    await using group = await TestGroup.of(3, { readyMaxLag: 0 });
+    const members = await group.startAll();
+    await ready(members);
+    const leader = await leaderOf(group);
+    const follower = group.all.find(({ id }) => id !== leader)!;
+    const copy = follower.disk.afterCrash({ names: "lost", data: "lost" });
+    await follower.running!.write(put("count", "0"));
+    await group.stop(follower.id);
+    for (let at = 1; at <= writes; at++) await members[leader - 1]!.write(put("count", `${at}`));
+    follower.disk = copy;
+    const restored = await group.start(follower.id);
+    const isLevel = () => follower.machine.get("count") === `${writes}`;
+    // It catches up faster than anybody polls: it is asked whenever it touches its disk.
+    const said = new Set<string | null>();
+    copy.beforeOperation = () => {
+      if (!isLevel()) said.add(restored.notReady);
+    };
+    await ready([restored]);
+    assert(isLevel());
+    assert(said.has("the member lags behind") && !said.has(null), JSON.stringify([...said]));
+  });
+}
+
 Deno.test("raft bug 35: a directory has one member at a time", async () => {
   await using group = await TestGroup.of(1);
   await group.start(1);
