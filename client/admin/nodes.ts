@@ -65,6 +65,12 @@ export interface Nodes {
   deregister(id: string): Promise<void>;
   /** Forgets one that is out and has no shards. @throws {AdminError} `conflict` */
   delete(id: string): Promise<void>;
+  /**
+   * Gives broker `id` the shards of broker `from`, whose data directory it was started with.
+   * Answers how many they were, and how many go on naming `from`. It may be repeated.
+   * @throws {AdminError} `other_store`, `source_not_gone`, `destination_not_live`, `unknown_node`
+   */
+  adopt(id: string, from: string): Promise<{ readonly adopted: number; readonly skipped: number }>;
 }
 
 const NODES = "/v1/nodes";
@@ -82,6 +88,14 @@ export function nodesOver(rest: Rest): Nodes {
     },
     async deregister(id) {
       await rest.change("POST", pathOf(NODES, id, "deregister"));
+    },
+    async adopt(id, from) {
+      const { adopted, skipped } = await rest.change<{ adopted: number; skipped: unknown[] }>(
+        "POST",
+        pathOf(NODES, id, "adopt"),
+        { body: { from } },
+      );
+      return { adopted, skipped: skipped.length };
     },
     async delete(id) {
       await rest.change("DELETE", pathOf(NODES, id));

@@ -8,7 +8,7 @@ export type AuditEventName =
   | `rbac.${"policy" | "grouping"}.${"add" | "remove"}`
   | `idp.${"upsert" | "delete"}`
   | `key.${"stage" | "activate" | "retire"}`
-  | `node.${"register" | "drain" | "deregister" | "delete"}`
+  | `node.${"register" | "drain" | "deregister" | "delete" | "adopt"}`
   | `move.${"start" | "cancel"}`
   | `placement.${"pause" | "resume" | "abandon"}`
   | "auth.refused"

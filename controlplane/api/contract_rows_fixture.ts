@@ -179,6 +179,7 @@ const CLUSTER: readonly ContractRow[] = [
   // No shard is left by now; what they do where there is one has tests of its own.
   { route: "POST /v1/shard-moves", rights: MANAGER, body: MOVE, status: 404 },
   { route: `DELETE /v1/shard-moves/${SHARD}`, rights: MANAGER, status: 404 },
+  { route: "POST /v1/nodes/{node}/adopt", rights: MANAGER, body: { from: "nobody" }, status: 404 },
   { route: `POST /v1/placement/abandon/${SHARD}`, rights: MANAGER, status: 404 },
   {
     route: "PATCH /v1/nodes/{node}",

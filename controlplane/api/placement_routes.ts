@@ -69,10 +69,16 @@ const NewMove = ShardKeyBody.extend({
   dry_run: z.boolean().default(false),
 }).openapi("NewShardMove");
 
+const Adoption = z.object({
+  adopted: Count,
+  skipped: z.array(ShardKeyBody).readonly(),
+}).openapi("Adoption");
+
 /** Adds the routes. */
 export function addPlacementRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addMoves(app, context);
   addPlan(app, context);
+  addAdoption(app, context);
 }
 
 function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
@@ -166,6 +172,16 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     async ({ path: { tenant: tenant_id, ...names }, query: { kind, keep: kept = null } }) =>
       stepBody(await operators.abandon({ key: { tenant_id, ...names, kind }, kept })),
   );
+}
+
+function addAdoption(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  routesOf(app, context, "Placement")("POST /v1/nodes/{node}/adopt", {
+    summary: "Give a node the shards of the one whose data directory it was started with",
+    guard: overCluster("node.manage"),
+    audit: "node.adopt",
+    body: z.object({ from: z.string() }).openapi("NewAdoption"),
+    answers: { 200: json(Adoption, "What was done") },
+  }, async ({ path: { node }, body: { from } }) => await context.operators.adopt({ node, from }));
 }
 
 function stepBody({ action, assignment, zones_before, zones_after, kept_below }: RequestedStep) {

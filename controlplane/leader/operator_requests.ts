@@ -3,6 +3,8 @@
 // when it comes too late it is chosen anew.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
+import { planAdoption } from "../placement/adoption.ts";
+import type { AdoptRequest } from "../placement/adoption.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
 import { listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
@@ -10,6 +12,7 @@ import { abandonShard, cancelMove, keepCopy, requestMove } from "../placement/op
 import type { RequestedStep } from "../placement/operator_moves.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
+import { WRITES_AT_ONCE } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 
 /** How often a step is chosen anew when others write as well. */
@@ -29,6 +32,12 @@ export interface AbandonRequest {
   readonly kept: string | null;
 }
 
+/** How many shards name the new id now, and which still name the old one. */
+export interface Adoption {
+  readonly adopted: number;
+  readonly skipped: readonly ShardKey[];
+}
+
 /** Asks the leading instance. Each throws `PlacementRefusal` or `StoreUnavailable`. */
 export class OperatorRequests {
   /** What the next pass would do. */
@@ -38,6 +47,7 @@ export class OperatorRequests {
   readonly move: (request: MoveRequest) => Promise<RequestedStep>;
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
   readonly abandon: (request: AbandonRequest) => Promise<RequestedStep>;
+  readonly adopt: (request: AdoptRequest) => Promise<Adoption>;
   readonly #placement: ShardPlacement;
 
   constructor(desk: LeaderDesk, placement: ShardPlacement) {
@@ -58,6 +68,7 @@ export class OperatorRequests {
       "cancel",
       (key: ShardKey) => this.#carryOut((input) => cancelMove(input, key)),
     );
+    this.adopt = desk.add("adopt", (request: AdoptRequest) => this.#adopt(request));
     this.abandon = desk.add(
       "abandon",
       // A member of an earlier release sends the key alone.
@@ -68,6 +79,18 @@ export class OperatorRequests {
         );
       },
     );
+  }
+
+  async #adopt(request: AdoptRequest): Promise<Adoption> {
+    for (let adopted = 0, failures = 0; failures < MAX_ATTEMPTS;) {
+      const { steps, skipped } = planAdoption(this.#placement.input(), request);
+      if (steps.length === 0) return { adopted, skipped };
+      const outcomes = await this.#placement.write(steps.slice(0, WRITES_AT_ONCE)) ?? [];
+      const written = outcomes.filter((outcome) => !("code" in outcome)).length;
+      adopted += written;
+      if (written === 0) failures++;
+    }
+    throw new StoreUnavailable("the places of the shards change all the time");
   }
 
   async #carryOut(choose: (input: PlacementInput) => RequestedStep): Promise<RequestedStep> {

@@ -32,7 +32,7 @@ const CACHES = "replicated_caches";
 /** What a new cluster enables by itself. Not `publisher_principal`: every record pays for it. */
 const FROM_THE_START = [STREAMS, CACHES, "atomic_commit", "head_trim", "record_headers"];
 /** Assignments of one command. */
-const WRITES_AT_ONCE = 500;
+export const WRITES_AT_ONCE = 500;
 
 /** What placement has done. */
 export interface PlacementCounters {

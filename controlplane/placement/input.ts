@@ -107,6 +107,7 @@ export type StepAction =
   | "retake"
   | "discard"
   | "keep"
+  | "adopt"
   | "waiting"
   | "unplaceable";
 

@@ -16,6 +16,8 @@ export type RefusalCode =
   | "no_storage"
   | "not_moving"
   | "not_stranded"
+  | "other_store"
+  | "source_not_gone"
   | "unplaceable";
 
 /** A request that cannot be done as things are. */

@@ -55,6 +55,19 @@ export const NODE_COMMANDS: readonly Command[] = [
     run: (admin, { args }) => admin.nodes.deregister(args[0]!),
   }),
   doing({
+    name: "node adopt",
+    takes: "NODE FROM",
+    summary: "give NODE the shards of FROM, whose data directory it has now",
+    examples: ["node adopt broker-4 broker-1 --yes"],
+    question: ({ args: [node, from] }) =>
+      `Has ${from} stopped for good, and does ${node} have its directory as it was left?`,
+    done: "adopted",
+    async run(admin, { args }) {
+      const { adopted, skipped } = await admin.nodes.adopt(args[0]!, args[1]!);
+      return `${adopted} of ${adopted + skipped} shards`;
+    },
+  }),
+  doing({
     name: "node delete",
     takes: "NODE",
     summary: "forget a broker that is out and has no shards",
