@@ -1,48 +1,19 @@
-// The faults of spec/cluster-tests.md §3 that the brokers of a replicated stream have to stand, one
-// after the other on a running cluster, each under the load of a stream of its own. What clients
-// did and saw is checked after each; FELIX_TEST_FAULTS="F3 F8" runs only these. Then random kills,
-// as `kills.ts` does many of: FELIX_TEST_KILLS says how many, FELIX_TEST_SEED repeats the choices.
+// The faults of spec/cluster-tests.md §3 that the brokers of a replicated stream have to stand.
+// Then random kills, as `kills.ts` does many of: FELIX_TEST_KILLS says how many, FELIX_TEST_SEED
+// repeats the choices.
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
-import { ServerFailed } from "../../support/server_process.ts";
-import { Load } from "./load.ts";
+import type { Load } from "./load.ts";
 import { describeKills, killAtRandom } from "./random_kills.ts";
-import { ReplicatedCluster } from "./replicated_cluster.ts";
-import type { ClusterOrigin } from "./replicated_cluster.ts";
+import { isLedByAnother, isWithoutMajority, strikeAll } from "./strike.ts";
+import type { Fault, Scene } from "./strike.ts";
 
-const ONLY = Deno.env.get("FELIX_TEST_FAULTS");
 const KILLS = Number(Deno.env.get("FELIX_TEST_KILLS") ?? 5);
 const SEED = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 
 /** What a slow link takes longer. */
 const SLOW_MS = 250;
-
-/** What a fault happens to. */
-interface Scene {
-  readonly cluster: ReplicatedCluster;
-  readonly stream: string;
-  readonly load: Load;
-}
-
-/** Something bad; what is still broken when it resolves is started again or let go on. */
-type Fault = (scene: Scene) => Promise<void>;
-
-/** The fault's id in the specification. */
-const idOf = (name: string): string => name.split(" ")[0]!;
-
-/** Waits until another broker leads and acknowledges. */
-async function isLedByAnother({ cluster, stream, load }: Scene, former: string): Promise<void> {
-  const isOther = async () => (await cluster.leaderOf(stream)).id !== former;
-  await poll(isOther, { deadlineMs: 60_000, what: `a leader other than ${former}` });
-  await load.flows();
-}
-
-/** With two of three copies away a write may fail, and none is acknowledged. */
-async function isWithoutMajority({ load }: Scene, sinceMs: number): Promise<void> {
-  await poll(() => load.failedSince(sinceMs) > 0, { what: "a write without a majority" });
-  assertEquals(load.ackedSince(sinceMs), 0, "acknowledged by one of three");
-}
 
 /** The control plane has noticed that a broker is silent. */
 async function isMissed({ cluster }: Scene, id: string): Promise<void> {
@@ -204,50 +175,6 @@ const SLOW_LINKS: Readonly<Record<string, Fault>> = {
     assertEquals(load.failedSince(sinceMs), 0, "failed for a slow link");
   },
 };
-
-/** Runs one fault on `cluster`; afterwards everything is as before, and all promises were kept. */
-async function strike(cluster: ReplicatedCluster, name: string, fault: Fault): Promise<void> {
-  const stream = idOf(name).toLowerCase();
-  await cluster.createStream(stream);
-  await using load = await Load.start(cluster, stream);
-  try {
-    await fault({ cluster, stream, load });
-    await cluster.heal();
-    await load.flows();
-    await cluster.settled();
-    await load.flows();
-    assertEquals((await load.finish()).slice(0, 10), []);
-  } catch (error) {
-    throw new ServerFailed(`${name}: ${error}\n${await cluster.describe()}`, { cause: error });
-  }
-}
-
-async function strikeAll(
-  context: Deno.TestContext,
-  faults: Readonly<Record<string, Fault>>,
-  origin: Partial<ClusterOrigin> = {},
-): Promise<void> {
-  let cluster: ReplicatedCluster | null = null;
-  try {
-    for (const [name, fault] of Object.entries(faults)) {
-      if (ONLY !== undefined && !ONLY.split(" ").includes(idOf(name))) continue;
-      const struck = cluster ??= await ReplicatedCluster.start(origin);
-      const isGood = await context.step({
-        name,
-        // The cluster's processes are read from all the time.
-        sanitizeOps: false,
-        sanitizeResources: false,
-        fn: () => strike(struck, name, fault),
-      });
-      if (isGood) continue;
-      // What one fault has broken is no test of the next.
-      cluster = null;
-      await struck[Symbol.asyncDispose]();
-    }
-  } finally {
-    await cluster?.[Symbol.asyncDispose]();
-  }
-}
 
 Deno.test("a replicated stream stands every fault of its brokers", async (context) => {
   await strikeAll(context, FAULTS);

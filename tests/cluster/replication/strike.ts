@@ -1,0 +1,85 @@
+// Faults one after the other on a running cluster, each under the load of a stream of its own. What
+// clients did and saw is checked after each; FELIX_TEST_FAULTS="F3 F8" runs only these.
+
+import { assertEquals } from "@std/assert";
+import { poll } from "../../support/poll.ts";
+import { ServerFailed } from "../../support/server_process.ts";
+import { Load } from "./load.ts";
+import { ReplicatedCluster } from "./replicated_cluster.ts";
+import type { ClusterOrigin } from "./replicated_cluster.ts";
+
+const ONLY = Deno.env.get("FELIX_TEST_FAULTS");
+
+/** What a fault happens to. */
+export interface Scene {
+  readonly cluster: ReplicatedCluster;
+  readonly stream: string;
+  readonly load: Load;
+}
+
+/** Something bad; what is still broken when it resolves is started again or let go on. */
+export type Fault = (scene: Scene) => Promise<void>;
+
+/** The fault's id in the specification. */
+const idOf = (name: string): string => name.split(" ")[0]!;
+
+/** Waits until another broker leads and acknowledges. */
+export async function isLedByAnother(
+  { cluster, stream, load }: Scene,
+  former: string,
+): Promise<void> {
+  const isOther = async () => (await cluster.leaderOf(stream)).id !== former;
+  await poll(isOther, { deadlineMs: 60_000, what: `a leader other than ${former}` });
+  await load.flows();
+}
+
+/** With two of three copies away a write may fail, and none is acknowledged. */
+export async function isWithoutMajority({ load }: Scene, sinceMs: number): Promise<void> {
+  await poll(() => load.failedSince(sinceMs) > 0, { what: "a write without a majority" });
+  assertEquals(load.ackedSince(sinceMs), 0, "acknowledged by one of three");
+}
+
+/** Runs one fault on `cluster`; afterwards everything is as before, and all promises were kept. */
+async function strike(cluster: ReplicatedCluster, name: string, fault: Fault): Promise<void> {
+  const stream = idOf(name).toLowerCase();
+  await cluster.createStream(stream, 1, 3);
+  await using load = await Load.start(cluster, stream);
+  try {
+    await fault({ cluster, stream, load });
+    await cluster.heal();
+    await load.flows();
+    await cluster.settled();
+    await load.flows();
+    assertEquals((await load.finish()).slice(0, 10), []);
+  } catch (error) {
+    throw new ServerFailed(`${name}: ${error}\n${await cluster.describe()}`, { cause: error });
+  }
+}
+
+/** Runs each as a step, on one cluster for as long as they go well. */
+export async function strikeAll(
+  context: Deno.TestContext,
+  faults: Readonly<Record<string, Fault>>,
+  origin: Partial<ClusterOrigin> = {},
+): Promise<void> {
+  let cluster: ReplicatedCluster | null = null;
+  try {
+    for (const [name, fault] of Object.entries(faults)) {
+      if (ONLY !== undefined && !ONLY.split(" ").includes(idOf(name))) continue;
+      const struck = cluster ??= await ReplicatedCluster.start(origin);
+      const isGood = await context.step({
+        name,
+        // The cluster's processes are read from all the time.
+        sanitizeOps: false,
+        sanitizeResources: false,
+        fn: () => strike(struck, name, fault),
+      });
+      if (isGood) continue;
+      // What one fault has broken is no test of the next.
+      cluster = null;
+      await struck[Symbol.asyncDispose]();
+    }
+  } finally {
+    await cluster?.[Symbol.asyncDispose]();
+  }
+}
