@@ -258,8 +258,11 @@ export class ListedCatalog implements Catalog {
   }
 
   /** Forgets streams that are not listed any more, and answers them. */
-  #dropStreams({ streams, deleted }: CatalogFile, removed: string[]): Stream[] {
-    const dropped = beside(this.streams.list(), streams, deleted);
+  #dropStreams({ streams, replaces, deleted }: CatalogFile, removed: string[]): Stream[] {
+    const replaced = replaces?.streams.flatMap(({ tenant, namespace, stream }) =>
+      this.streams.find(tenant, namespace, stream) ?? []
+    );
+    const dropped = beside(replaced ?? this.streams.list(), streams, deleted);
     for (const { definition } of dropped) {
       this.streams.remove(definition.tenant, definition.namespace, definition.stream);
       this.#kept.delete(identityOf(definition));
@@ -292,8 +295,11 @@ export class ListedCatalog implements Catalog {
   }
 
   /** Forgets caches that are not listed any more, and answers them. */
-  #dropCaches({ caches, deleted }: CatalogFile, removed: string[]): Cache[] {
-    const dropped = beside(this.caches.list(), caches, deleted);
+  #dropCaches({ caches, replaces, deleted }: CatalogFile, removed: string[]): Cache[] {
+    const replaced = replaces?.caches.flatMap(({ tenant, namespace, cache }) =>
+      this.caches.find(tenant, namespace, cache) ?? []
+    );
+    const dropped = beside(replaced ?? this.caches.list(), caches, deleted);
     for (const { definition } of dropped) {
       this.caches.remove(definition.tenant, definition.namespace, definition.cache);
       removed.push(cacheName(definition));

@@ -21,6 +21,8 @@ export interface CatalogFile {
   readonly tenants: readonly string[];
   readonly streams: readonly ListedStream[];
   readonly caches: readonly CacheDefinition[];
+  /** The streams and caches take the place of these alone; absent: of all that there are. */
+  readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
   /** Deleted since the list before, for good: what is on disk of them goes too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
   /** The file says nothing at all, not even that there is nothing. */

@@ -4,15 +4,16 @@
 import type { Logger } from "@felix/service";
 import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
+import type { Refusal } from "../catalog/list_change.ts";
 import { readCatalog } from "./prepare.ts";
 
-/** Makes the catalog what `file` lists. `path`: where that was read; `null`: it is no file. */
+/** Applies `file`, and answers what was refused. `path`: where it was read; `null`: nowhere. */
 export async function applyCatalog(
   catalog: ListedCatalog,
   file: CatalogFile,
   path: string | null,
   log: Logger,
-): Promise<void> {
+): Promise<readonly Refusal[]> {
   const { added, removed, refused } = await catalog.apply(file);
   for (const { name, error } of refused) {
     log.warn("catalog change refused", { name, error, code: "definition_refused" });
@@ -27,6 +28,7 @@ export async function applyCatalog(
     removed: removed.length,
     refused: refused.length,
   });
+  return refused;
 }
 
 /** What is to be said of a catalog file in which nothing is; `null`: something is. */

@@ -171,7 +171,7 @@ export class ClusterLink {
       syncIntervalMs,
       apply: async (file) => {
         await this.#peers?.dropGone();
-        await applyCatalog(catalog, file, null, log);
+        return await applyCatalog(catalog, file, null, log);
       },
       place: async (shard) => {
         // A new cluster enables its features with its first shard, and heartbeats tell of them.

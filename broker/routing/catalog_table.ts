@@ -20,6 +20,8 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   readonly #kind: "tenant" | "stream" | "cache";
   /** Records that the control plane deleted, since this was last taken. */
   #deleted: Item[] = [];
+  /** Names that changed since this was last taken, each with the record that it had then. */
+  readonly #touched = new Map<string, Item | undefined>();
   #items = new Map<string, Item>();
   #next: number | null = null;
 
@@ -41,6 +43,20 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     return this.#items.values();
   }
 
+  /** The records that changed since the last call: as they were then, and as they are. */
+  takeChanged(): { before: Item[]; now: Item[] } {
+    const before = [...this.#touched.values()].filter((item) => item !== undefined);
+    const now = [...this.#touched.keys()].flatMap((name) => this.#items.get(name) ?? []);
+    this.#touched.clear();
+    return { before, now };
+  }
+
+  /** Has the record of that name taken with the next change. */
+  touch(names: object): void {
+    const name = this.#nameOf(names);
+    if (!this.#touched.has(name)) this.#touched.set(name, this.#items.get(name));
+  }
+
   /** The records that were deleted since the last call. */
   takeDeleted(): Item[] {
     const deleted = this.#deleted;
@@ -54,6 +70,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
    */
   applySnapshot({ items, next_seq }: FeedSnapshot<Item>, isReset = false): boolean {
     if (!isReset && next_seq < (this.#next ?? 0)) return false;
+    for (const item of [...items, ...this.values()]) this.touch(item);
     this.#items = new Map(items.map((item) => [this.#nameOf(item), item]));
     this.#next = next_seq;
     this.changed = true;
@@ -72,6 +89,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     for (const change of page.items) {
       const item = (change as unknown as Record<string, Item | null>)[this.#kind] ?? null;
       const name = this.#nameOf(change.key ?? change);
+      this.touch(change.key ?? change);
       if (item === null) this.#delete(name);
       else this.#items.set(name, item);
       this.changed = true;

@@ -5,6 +5,7 @@ import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 import type { CatalogFile, ListedStream } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import { cacheName, type Refusal, streamName } from "../catalog/list_change.ts";
 import type { CacheDefinition } from "../core/mod.ts";
 import { assignedShard } from "../replication/mod.ts";
 import type { AssignedShard, CopyStanding } from "../replication/mod.ts";
@@ -229,17 +230,36 @@ export class ClusterMap implements ClusterView {
     return { node_id: leader, addr: broker.addr, generation };
   }
 
-  /** What there is, as the catalog takes it, and what was deleted since the last call. */
+  /** What changed since the last call, as the catalog takes it. */
   takeCatalog(): CatalogFile {
+    const streams = this.streams.takeChanged();
+    const caches = this.caches.takeChanged();
+    // Tenants are names alone, and are listed in full.
+    this.tenants.takeChanged();
     return {
+      replaces: {
+        streams: streams.before.map(listedStream),
+        caches: caches.before.map(cacheDefinition),
+      },
       deleted: [
         ...this.streams.takeDeleted().map(listedStream),
         ...this.caches.takeDeleted().map(cacheDefinition),
       ],
       tenants: [...this.tenants.values()].map(({ tenant_id }) => tenant_id),
-      streams: [...this.streams.values()].map(listedStream),
-      caches: [...this.caches.values()].map(cacheDefinition),
+      streams: streams.now.map(listedStream),
+      caches: caches.now.map(cacheDefinition),
     };
+  }
+
+  /** What the catalog refused of `taken` comes again with the next change. */
+  putBack(taken: CatalogFile, refused: readonly Refusal[]): void {
+    const names = new Set(refused.map(({ name }) => name));
+    for (const each of taken.streams) {
+      if (names.has(streamName(each))) this.streams.touch({ ...each, tenant_id: each.tenant });
+    }
+    for (const each of taken.caches) {
+      if (names.has(cacheName(each))) this.caches.touch({ ...each, tenant_id: each.tenant });
+    }
   }
 
   /** Everything, for `restore`. */

@@ -5,6 +5,7 @@ import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import type { Refusal } from "../catalog/list_change.ts";
 import { shardText } from "./assignment.ts";
 import type { ClusterMap, KnownBroker } from "./cluster_map.ts";
 import type { ClusterMemory } from "./cluster_memory.ts";
@@ -20,8 +21,8 @@ export interface ClusterMemberOptions {
   readonly controlPlane: ControlPlane;
   /** Milliseconds between two rounds without news. */
   readonly syncIntervalMs: number;
-  /** Makes the catalog what the control plane lists. */
-  readonly apply: (file: CatalogFile) => Promise<void>;
+  /** Hands the catalog what changed in the control plane's; answers what it refused. */
+  readonly apply: (file: CatalogFile) => Promise<readonly Refusal[]>;
   /** Serves a shard from now on, or leaves it, as the map says. */
   readonly place: (shard: CatalogShard) => Promise<void>;
   readonly log: Logger;
@@ -135,7 +136,8 @@ export class ClusterMember {
     if ([tenants, streams, caches].some(({ changed }) => changed)) {
       tenants.changed = streams.changed = caches.changed = false;
       this.#isUnsaved = true;
-      await apply(map.takeCatalog());
+      const change = map.takeCatalog();
+      map.putBack(change, await apply(change));
     }
     for (const [key, assignment] of assignments.changed) {
       const { kind, tenant_id: tenant, namespace, stream: name, shard } = assignment;

@@ -4,6 +4,8 @@ import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
 import { StorageError } from "@felix/storage";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import type { ListedStream } from "../catalog/catalog_file.ts";
+import { freshCatalog } from "../catalog/catalog_fixture.ts";
 import { ClusterMap } from "./cluster_map.ts";
 import { ClusterMember } from "./cluster_member.ts";
 import { ClusterMemory } from "./cluster_memory.ts";
@@ -18,6 +20,7 @@ const STREAM = {
   durable: true,
   retention: { max_age_seconds: 5, max_size_bytes: null },
 };
+const inMemory = (stream: string) => ({ ...STREAM, stream, durable: false });
 const node = (id: string, routable = true) => ({
   node: { node_id: id, spec: { advertise_addr: `10.0.0.${id.length}:1`, client_addr: `${id}:5` } },
   placement: { routable },
@@ -38,10 +41,19 @@ function world() {
   };
   const nodes: unknown[] = [node("me"), node("other")];
   const state = { isAway: false, isDiskFull: false, saved: null as string | null, nodes, answers };
+  const changes: object[] = [];
+  /** The stream `name` is `stream` from now on. */
+  const change = (name: string, stream: object | null) =>
+    changes.push({ seq: 2 + changes.length, key: inMemory(name), stream });
   const fetch = (input: URL | RequestInfo): Promise<Response> => {
     if (state.isAway) return Promise.reject(new TypeError("away"));
-    const [, , name, kind] = new URL(String(input)).pathname.split("/");
+    const { pathname, searchParams } = new URL(String(input));
+    const [, , name, kind] = pathname.split("/");
     if (name === "nodes") return Promise.resolve(Response.json({ items: state.nodes }));
+    if (name === "streams" && kind === "changes") {
+      const items = changes.slice(Number(searchParams.get("since")) - 2);
+      return Promise.resolve(Response.json({ items, next_seq: 2 + changes.length }));
+    }
     const items = kind === "snapshot" ? answers[name!] : [];
     return Promise.resolve(Response.json({ items, next_seq: 2 }));
   };
@@ -51,16 +63,20 @@ function world() {
     const placed: CatalogShard[] = [];
     const applied: string[][] = [];
     const deleted: (number | undefined)[] = [];
-    const stopping = new AbortController();
+    const listed: ListedStream[] = [];
+    const catalog = freshCatalog();
+    let stopping = new AbortController();
     const member = new ClusterMember({
       map,
       memory: new ClusterMemory(file),
       controlPlane: new ControlPlane({ urls: ["http://cp"], token: () => "", fetch }),
       syncIntervalMs: 1,
-      apply: ({ streams, deleted: gone = [] }) => {
+      apply: async (change) => {
+        const { streams, deleted: gone = [] } = change;
+        listed.push(...streams);
         deleted.push(...gone.map(({ incarnation }) => incarnation));
         applied.push(streams.map(({ stream }) => stream));
-        return Promise.resolve();
+        return (await catalog.apply(change)).refused;
       },
       place: (moved) => {
         placed.push(moved);
@@ -72,27 +88,70 @@ function world() {
       sleep: () => Promise.resolve(stopping.abort()),
     });
     await member.start(stopping.signal);
-    const follow = () => member.run(stopping.signal);
-    return { map, placed, applied, deleted, follow, isStopped: () => stopping.signal.aborted };
+    const follow = () => {
+      stopping = new AbortController();
+      return member.run(stopping.signal);
+    };
+    const isStopped = () => stopping.signal.aborted;
+    return { map, placed, applied, listed, catalog, deleted, follow, isStopped };
   };
-  return { state, start };
+  return { state, start, change };
 }
 
 Deno.test("member: it knows what there is, what it serves, and where the rest is", async () => {
   const { start, state } = world();
-  const { map, placed, applied } = await start();
+  const { map, placed, applied, listed } = await start();
   assertEquals([applied, placed.length], [[["s"]], 2]);
   assertEquals([map.serves(shard(0)), map.serves(shard(1))], [true, false]);
   assertEquals(map.ownerOf(shard(0)), { node_id: "me", addr: "me:5", generation: 1n });
   assertEquals(map.ownerOf(shard(1)), { node_id: "other", addr: "other:5", generation: 3n });
   assertEquals(map.ownerOf(shard(2)), { generation: 0n, unavailable: "not_assigned" });
   assertEquals(map.brokers().map(({ node_id }) => node_id), ["me", "other"]);
-  const [{ retention } = { retention: null }] = map.takeCatalog().streams;
+  const [{ retention } = { retention: null }] = listed;
   assertEquals(retention, { maxAgeMicros: 5_000_000 });
   state.nodes = [node("me"), node("other", false)];
   const later = await start();
   assertEquals(later.map.ownerOf(shard(1)), { generation: 3n, unavailable: "owner_unavailable" });
   assertEquals(later.map.brokers().length, 1);
+});
+
+Deno.test("member: a stream that comes or goes among thousands touches only itself", async () => {
+  const { start, state, change } = world();
+  state.answers["streams"] = Array.from({ length: 3000 }, (_, at) => inMemory(`s${at}`));
+  const { applied, catalog, follow } = await start();
+  change("new", inMemory("new"));
+  await follow();
+  assertEquals([applied.slice(1), catalog.streams.list().length], [[["new"]], 3001]);
+  change("s7", null);
+  await follow();
+  assertEquals([applied.slice(2), catalog.streams.list().length], [[[]], 3000]);
+  assertEquals(catalog.streams.find("t1", "ns", "s7"), undefined);
+});
+
+Deno.test("member: a refused stream is tried again with each change", async () => {
+  const { start, change } = world();
+  // `s` is durable, and the catalog has no store.
+  const { applied, follow } = await start();
+  await follow();
+  for (const name of ["a", "b", "s", "c"]) {
+    change(name, inMemory(name));
+    await follow();
+  }
+  assertEquals(applied, [["s"], ["s", "a"], ["s", "b"], ["s"], ["c"]]);
+});
+
+Deno.test("member: what a later snapshot lacks, or has in another life, is replaced", async () => {
+  const { start, state } = world();
+  state.answers["streams"] = ["gone", "anew", "same"].map(inMemory);
+  const { map, catalog } = await start();
+  const items = [{ ...inMemory("anew"), incarnation: 2 }, inMemory("same")];
+  map.streams.applySnapshot({ items, next_seq: 9 });
+  map.caches.restore([{ tenant_id: "t1", namespace: "ns", cache: "c", shards: 1 }]);
+  const { added, removed } = await catalog.apply(map.takeCatalog());
+  assertEquals(added, ["stream t1/ns/anew", "cache t1/ns/c"]);
+  assertEquals(removed, ["stream t1/ns/anew", "stream t1/ns/gone"]);
+  map.caches.restore([]);
+  assertEquals((await catalog.apply(map.takeCatalog())).removed, ["cache t1/ns/c"]);
 });
 
 Deno.test("member: without the control plane it serves what it was told last", async () => {
