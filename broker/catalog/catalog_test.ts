@@ -3,7 +3,8 @@
 import { assertEquals, assertStrictEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import { ListedCatalog } from "./catalog.ts";
-import { CatalogError, parseCatalog } from "./catalog_file.ts";
+import { CatalogError } from "./catalog_file.ts";
+import { parseCatalog } from "./parse_catalog.ts";
 import { freshCatalog } from "./catalog_fixture.ts";
 
 const YAML = `
@@ -58,6 +59,7 @@ const BAD: [string, string][] = [
   ["tenants: 1", "tenants: must be a list"],
   ["tenants: [1]", "tenants[0]: must be a map"],
   ["tenants: [{}]", "tenants[0].id: must be a name"],
+  ["tenants: [{ di: a }]", "tenants[0].di: unknown key; known here: id, namespaces"],
   ["tenants: [{ id: 7 }]", "tenants[0].id: must be a name, in quotes"],
   ["tenants: [{ id: a }, { id: a }]", 'tenants[1].id: "a" is there twice'],
   ["tenants: [{ id: a, name: b }]", "tenants[0].name: unknown key"],

@@ -70,7 +70,7 @@ async function run(options: DevOptions): Promise<number> {
     return await runCluster(whole, { out: stdout, err: stderr });
   }
   const state = await prepareState(options.state, catalog, options.memory);
-  const warning = catalog === null ? null : emptyCatalog(catalog, readCatalog(catalog));
+  const warning = catalog === null ? null : emptyCatalog(catalog, await readCatalog(catalog));
   if (warning !== null) stderr(`dev: ${warning}\n`);
   removeIfThere(state.devFile);
   const code = await runChild(planChild(options, state, env), state, () => {

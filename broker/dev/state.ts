@@ -6,7 +6,8 @@ import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
 import { join, resolve } from "node:path";
 import { parse, stringify } from "yaml";
-import { CatalogError, parseCatalog } from "../catalog/catalog_file.ts";
+import { CatalogError } from "../catalog/catalog_file.ts";
+import { parseCatalog } from "../catalog/parse_catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { ensureDevelopmentKey, signDevelopmentToken, writeWhole } from "./development_token.ts";
 

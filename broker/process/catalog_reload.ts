@@ -48,7 +48,7 @@ export async function reloadCatalog(
     return;
   }
   try {
-    const file = readCatalog(path);
+    const file = await readCatalog(path);
     const { length } = [...catalog.streams.list(), ...catalog.caches.list()];
     if (file.isBlank && length > 0) {
       const hint = "`tenants: []` in it removes every stream and cache";

@@ -3,7 +3,6 @@
 
 import { ConfigError, readFileOrNull, readPem } from "@felix/service";
 import type { KeyPair } from "@felix/service";
-import { parseCatalog } from "../catalog/catalog_file.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { parseKeySet } from "../auth/key_set.ts";
 import type { KeySourceConfig } from "../auth/token_verifier.ts";
@@ -39,7 +38,7 @@ export async function prepare(settings: BrokerSettings, isStart = false): Promis
     keyServerCa: settings.controlplaneCa === null
       ? null
       : readPem("FELIX_CONTROLPLANE_CA", settings.controlplaneCa),
-    catalog: settings.catalogFile === null ? null : checkedCatalog(settings),
+    catalog: settings.catalogFile === null ? null : await checkedCatalog(settings),
   };
 }
 
@@ -74,8 +73,10 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
 }
 
 /** What is durable needs storage: known before anything is bound, not at the first publish. */
-function checkedCatalog({ catalogFile, durableStorageDir }: BrokerSettings): CatalogFile {
-  const file = readCatalog(catalogFile!);
+async function checkedCatalog(
+  { catalogFile, durableStorageDir }: BrokerSettings,
+): Promise<CatalogFile> {
+  const file = await readCatalog(catalogFile!);
   const durable = file.streams.find((stream) => stream.durable);
   if (durable !== undefined && durableStorageDir === null) {
     const name = `${durable.tenant}/${durable.namespace}/${durable.stream}`;
@@ -89,7 +90,9 @@ function checkedCatalog({ catalogFile, durableStorageDir }: BrokerSettings): Cat
 }
 
 /** The catalog in `path`. @throws {ConfigError} `bad_file` */
-export function readCatalog(path: string): CatalogFile {
+export async function readCatalog(path: string): Promise<CatalogFile> {
+  // Its library takes 7 MiB, which a broker without such a file is spared.
+  const { parseCatalog } = await import("../catalog/parse_catalog.ts");
   const text = readText("FELIX_CATALOG_FILE", path);
   try {
     return parseCatalog(text);

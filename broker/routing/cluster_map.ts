@@ -3,7 +3,7 @@
 
 import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
-import type { CatalogFile, ListedStream } from "../catalog/catalog_file.ts";
+import { type CatalogFile, type ListedStream, retentionPolicy } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import { cacheName, type Refusal, streamName } from "../catalog/list_change.ts";
 import type { CacheDefinition } from "../core/mod.ts";
@@ -185,7 +185,7 @@ export class ClusterMap implements ClusterView {
   /** What is kept of a stream, where it says so itself. */
   retentionOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): RetentionPolicy {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
-    return listed === undefined ? {} : listedStream(listed).retention ?? {};
+    return listed === undefined ? {} : retentionPolicy(listed.retention);
   }
 
   get nodeId(): string {
@@ -291,7 +291,6 @@ function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): ShardKey {
 }
 
 function listedStream(stream: ListedByControlPlane): ListedStream {
-  const { max_age_seconds, max_size_bytes } = stream.retention;
   return {
     tenant: stream.tenant_id,
     namespace: stream.namespace,
@@ -300,10 +299,7 @@ function listedStream(stream: ListedByControlPlane): ListedStream {
     routing: stream.routing ?? "modulo",
     durable: stream.durable,
     ...incarnationOf(stream),
-    retention: {
-      ...(max_age_seconds === null ? {} : { maxAgeMicros: max_age_seconds * 1_000_000 }),
-      ...(max_size_bytes === null ? {} : { maxBytes: max_size_bytes }),
-    },
+    retention: retentionPolicy(stream.retention),
   };
 }
 

@@ -38,7 +38,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
     rooms: ["wire", "transport", "storage", "service"],
-    packages: ["node:", "@std/", "jose", "yaml"],
+    packages: ["node:", "@std/", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
   "broker/replication": { rooms: ["storage"], packages: [] },

@@ -1,0 +1,102 @@
+// Reads a catalog file (YAML). Rule: an unknown key, a missing name, a name twice or a value out of
+// range is refused with its path; a key without a value is as good as none.
+
+import { parse } from "yaml";
+import * as z from "zod";
+import { MAX_SHARDS } from "../core/mod.ts";
+import type { CacheDefinition } from "../core/mod.ts";
+import { CatalogError, retentionPolicy } from "./catalog_file.ts";
+import type { CatalogFile, ListedStream } from "./catalog_file.ts";
+
+const MAX_NAME_BYTES = 65_535;
+
+const Name = z.string("must be a name, in quotes if it looks like a number").min(1).refine(
+  (name) => new TextEncoder().encode(name).length <= MAX_NAME_BYTES,
+  `is longer than ${MAX_NAME_BYTES} bytes`,
+);
+const Shards = z.int(`must be a whole number from 1 to ${MAX_SHARDS}`).min(1).max(MAX_SHARDS);
+const Bound = z.int("must be a whole number, 1 or more").min(1).nullable().default(null);
+
+const Stream = mapOf({
+  name: Name,
+  shards: Shards.nullish(),
+  routing: z.enum(["modulo", "jump_hash"], "must be modulo or jump_hash").nullish(),
+  durable: z.boolean("must be true or false").nullish(),
+  retention: mapOf({ max_size_bytes: Bound, max_age_seconds: Bound }).nullish(),
+});
+const Cache = mapOf({ name: Name, shards: Shards.nullish() });
+const Namespace = mapOf({
+  name: Name,
+  streams: listOf(Stream, "name"),
+  caches: listOf(Cache, "name"),
+});
+const Tenant = mapOf({ id: Name, namespaces: listOf(Namespace, "name") });
+const Catalog = mapOf({ tenants: listOf(Tenant, "id") });
+
+/** @throws {CatalogError} */
+export function parseCatalog(text: string): CatalogFile {
+  const document = readYaml(text);
+  if (document === null) return { tenants: [], streams: [], caches: [], isBlank: true };
+  const { data, error } = Catalog.safeParse(document);
+  if (error !== undefined) throw refusalOf(error);
+  const streams: ListedStream[] = [];
+  const caches: CacheDefinition[] = [];
+  for (const tenant of data.tenants) {
+    for (const namespace of tenant.namespaces) {
+      const scope = { tenant: tenant.id, namespace: namespace.name };
+      for (const { name, shards, routing, durable, retention } of namespace.streams) {
+        streams.push({
+          ...scope,
+          stream: name,
+          shards: shards ?? 1,
+          routing: routing ?? "modulo",
+          durable: durable ?? false,
+          retention: retention ? retentionPolicy(retention) : {},
+        });
+      }
+      for (const { name, shards } of namespace.caches) {
+        caches.push({ ...scope, cache: name, shards: shards ?? 1 });
+      }
+    }
+  }
+  return { tenants: data.tenants.map(({ id }) => id), streams, caches };
+}
+
+function readYaml(text: string): unknown {
+  try {
+    return parse(text, { maxAliasCount: 100 }) ?? null;
+  } catch (error) {
+    const message = error instanceof Error ? error.message.split("\n", 1)[0]! : String(error);
+    throw new CatalogError(message, { cause: error });
+  }
+}
+
+function refusalOf({ issues }: z.ZodError): CatalogError {
+  // A key that is misspelt says more than the one that is missing for it.
+  const unknown = issues.find((issue) => issue.code === "unrecognized_keys");
+  const { path, message } = unknown ?? issues[0]!;
+  const steps = [z.core.toDotPath(path), unknown?.keys[0]].filter(Boolean);
+  return new CatalogError(`${steps.join(".") || "the catalog"}: ${message}`);
+}
+
+function mapOf<Shape extends z.ZodRawShape>(shape: Shape) {
+  const known = Object.keys(shape).join(", ");
+  return z.strictObject(shape, {
+    error: ({ code }) =>
+      code === "invalid_type" ? `must be a map with ${known}` : `unknown key; known here: ${known}`,
+  });
+}
+
+/** No two of its entries have the same `key`. */
+function listOf<Entry>(entry: z.ZodType<Entry>, key: keyof Entry) {
+  return z.array(entry, "must be a list").superRefine((entries, context) => {
+    const seen = new Set<unknown>();
+    for (const [at, { [key]: name }] of entries.entries()) {
+      if (seen.has(name)) {
+        const message = `${JSON.stringify(name)} is there twice`;
+        context.addIssue({ code: "custom", path: [at, key], message });
+      }
+      seen.add(name);
+    }
+  }).nullish().transform((entries) => entries ?? []);
+}
