@@ -57,6 +57,7 @@ export { CounterLog } from "./projections/counter_log.ts";
 export type { LogKeeper } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";
 export { Pace } from "./projections/pace.ts";
+export { UseOrder } from "./projections/use_order.ts";
 export { ValueMemory } from "./projections/value_memory.ts";
 export { ProducerTable } from "./producers/producer_table.ts";
 export type { Admission, OfferedBatch } from "./producers/producer_table.ts";

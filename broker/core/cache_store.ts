@@ -3,7 +3,7 @@
 // is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
 // one.
 
-import type { CacheCondition } from "@felix/storage";
+import { type CacheCondition, UseOrder } from "@felix/storage";
 import { CacheLimitError, invariant } from "./core_error.ts";
 
 /** What an entry costs besides its key and value: map slot, links and views. */
@@ -41,8 +41,7 @@ export class CacheMemory {
   evicted = 0;
   /** Entries removed because their time had passed. */
   expired = 0;
-  #newest: CacheEntry | null = null;
-  #oldest: CacheEntry | null = null;
+  readonly #order = new UseOrder<CacheEntry>();
 
   /** `budgetBytes`: 0 or more. */
   constructor(readonly budgetBytes: number) {}
@@ -51,21 +50,19 @@ export class CacheMemory {
   add(entry: CacheEntry): void {
     this.bytes += entry.bytes;
     invariant(this.bytes <= this.budgetBytes, "B11: the caches stay within their memory");
-    this.#link(entry);
+    this.#order.add(entry);
   }
 
   /** Counts `entry` out; for `CacheStore`. */
   remove(entry: CacheEntry): void {
     this.bytes -= entry.bytes;
     invariant(this.bytes >= 0, "B11: an entry is counted out once");
-    this.#unlink(entry);
+    this.#order.remove(entry);
   }
 
   /** Marks `entry` as the one used last; for `CacheStore`. */
   use(entry: CacheEntry): void {
-    if (this.#newest === entry) return;
-    this.#unlink(entry);
-    this.#link(entry);
+    this.#order.use(entry);
   }
 
   /** Evicts the entries used least recently until `bytes` more fit; for `CacheStore`. */
@@ -75,28 +72,11 @@ export class CacheMemory {
       throw new CacheLimitError(message);
     }
     while (this.bytes + bytes > this.budgetBytes) {
-      const oldest = this.#oldest;
+      const oldest = this.#order.oldest;
       invariant(oldest !== null, "B11: what is counted is held by an entry");
       this.evicted++;
       oldest.store.forget(oldest);
     }
-  }
-
-  #link(entry: CacheEntry): void {
-    entry.older = this.#newest;
-    if (this.#newest !== null) this.#newest.newer = entry;
-    this.#newest = entry;
-    this.#oldest ??= entry;
-  }
-
-  #unlink(entry: CacheEntry): void {
-    const { newer, older } = entry;
-    if (newer === null) this.#newest = older;
-    else newer.older = older;
-    if (older === null) this.#oldest = newer;
-    else older.newer = newer;
-    entry.newer = null;
-    entry.older = null;
   }
 }
 

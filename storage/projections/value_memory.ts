@@ -3,6 +3,7 @@
 // costs a read when it is wanted again.
 
 import type { CacheEntry } from "./cache_entry.ts";
+import { UseOrder } from "./use_order.ts";
 
 /** What a held value costs besides its key and bytes. */
 const OVERHEAD_BYTES = 160;
@@ -11,8 +12,7 @@ const OVERHEAD_BYTES = 160;
 export class ValueMemory {
   /** Bytes of the values held. */
   bytes = 0;
-  #newest: CacheEntry | null = null;
-  #oldest: CacheEntry | null = null;
+  readonly #order = new UseOrder<CacheEntry>();
 
   /** `budgetBytes`: 0 or more. */
   constructor(readonly budgetBytes: number) {}
@@ -21,17 +21,15 @@ export class ValueMemory {
   hold(entry: CacheEntry, value: Uint8Array): void {
     const cost = costOf(entry, value);
     if (cost > this.budgetBytes) return;
-    while (this.bytes + cost > this.budgetBytes) this.drop(this.#oldest!);
+    while (this.bytes + cost > this.budgetBytes) this.drop(this.#order.oldest!);
     entry.value = value;
     this.bytes += cost;
-    this.#link(entry);
+    this.#order.add(entry);
   }
 
   /** `entry` has just been used. */
   use(entry: CacheEntry): void {
-    if (entry === this.#newest || entry.value === null) return;
-    this.#unlink(entry);
-    this.#link(entry);
+    if (entry.value !== null) this.#order.use(entry);
   }
 
   /** Lets go of the value of `entry`, if it is held. */
@@ -39,24 +37,7 @@ export class ValueMemory {
     if (entry.value === null) return;
     this.bytes -= costOf(entry, entry.value);
     entry.value = null;
-    this.#unlink(entry);
-  }
-
-  #link(entry: CacheEntry): void {
-    entry.older = this.#newest;
-    if (this.#newest !== null) this.#newest.newer = entry;
-    this.#newest = entry;
-    this.#oldest ??= entry;
-  }
-
-  #unlink(entry: CacheEntry): void {
-    const { newer, older } = entry;
-    if (newer === null) this.#newest = older;
-    else newer.older = older;
-    if (older === null) this.#oldest = newer;
-    else older.newer = newer;
-    entry.newer = null;
-    entry.older = null;
+    this.#order.remove(entry);
   }
 }
 
