@@ -94,7 +94,7 @@ function publishFamilies({ publish, pipeline }: BrokerMetrics): Family[] {
       "Appends that threw; the lane went on",
       () => pipeline.workerRestarts,
     ),
-    claimFamily(pipeline.claimJobs),
+    appendFamily(pipeline.claimJobs),
   ];
 }
 
@@ -140,21 +140,21 @@ function ingressFamilies(
   ];
 }
 
-/** Claims counted by their exact size, regrouped into buckets at scrape. */
-function claimFamily(claims: Float64Array): Family {
+/** Appends counted by their exact size, regrouped into buckets at scrape. */
+function appendFamily(appends: Float64Array): Family {
   const name = "felix_broker_publish_claim_jobs";
   const bounds = COUNT_BOUNDS.filter((bound) => bound <= MAX_APPEND_JOBS);
   return {
     name,
     get: () => {
       const regrouped = new Histogram(bounds);
-      claims.forEach((times, jobs) => {
+      appends.forEach((times, jobs) => {
         if (times === 0) return;
         const bucket = bounds.findIndex((bound) => jobs <= bound);
         regrouped.counts[bucket < 0 ? bounds.length : bucket]! += times;
         regrouped.sum += times * jobs;
       });
-      return histogram(name, "Publishes claimed as one append", [[{}, regrouped]]).get();
+      return histogram(name, "Publishes written as one append", [[{}, regrouped]]).get();
     },
   };
 }

@@ -49,7 +49,7 @@ export class Inbound {
   /** Who it is, once that is proven. */
   #node: string | null = null;
   /** Who it says it is, and what will prove it. */
-  #claim: { readonly node: string; readonly proof: Uint8Array } | null = null;
+  #introduced: { readonly node: string; readonly proof: Uint8Array } | null = null;
 
   /** Reads nothing before `serve`. */
   constructor(setup: InboundSetup, connection: Connection) {
@@ -131,15 +131,15 @@ export class Inbound {
   #meet(stream: FrameStream, correlation: number, message: PeerMessage): void {
     switch (message.kind) {
       case Kind.introduce:
-        if (this.#claim !== null) return this.#turnAway("introduced twice");
+        if (this.#introduced !== null) return this.#turnAway("introduced twice");
         return void this.#challenge(message);
       case Kind.challenge:
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.proof:
-        if (this.#claim === null || !isProof(message.proof, this.#claim.proof)) {
+        if (this.#introduced === null || !isProof(message.proof, this.#introduced.proof)) {
           return this.#turnAway("not a proof");
         }
-        this.#node = this.#claim.node;
+        this.#node = this.#introduced.node;
         for (const { reader } of this.#streams) reader.allowAll();
         return void stream.send(correlation, { kind: Kind.proven });
       default:
@@ -153,7 +153,7 @@ export class Inbound {
       return this.#turnAway("not known here");
     }
     const challenge = newChallenge();
-    this.#claim = { node, proof: proofOf(challenge, this.#setup.node) };
+    this.#introduced = { node, proof: proofOf(challenge, this.#setup.node) };
     if (!await peerOf(node).challenge(ticket, challenge)) this.#turnAway("not known there");
   }
 

@@ -16,7 +16,7 @@ import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import { brokerFamilies } from "../metrics/families.ts";
-import { fetchKeysFrom } from "../routing/fetch_keys.ts";
+import { keyFailover } from "../routing/key_failover.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forward.ts";
 import { startBroker } from "../server/server.ts";
@@ -124,7 +124,7 @@ export function keyFetch(
 ): Fetch {
   if (keySource.kind !== "controlplane") return fetch;
   const urls = controlplaneUrl!.split(",");
-  return fetchKeysFrom({ urls, fetch, memory: null, keepMs: 0, wallMs: () => Date.now() });
+  return keyFailover({ urls, fetch, memory: null, keepMs: 0, wallMs: () => Date.now() });
 }
 
 /** A broker that serves, and what can change meanwhile. */

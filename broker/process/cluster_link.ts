@@ -13,7 +13,7 @@ import { ClusterMember } from "../routing/cluster_member.ts";
 import { ClusterMemory } from "../routing/cluster_memory.ts";
 import type { MemoryFile } from "../routing/cluster_memory.ts";
 import { ControlPlane } from "../routing/control_plane.ts";
-import { fetchKeysFrom } from "../routing/fetch_keys.ts";
+import { keyFailover } from "../routing/key_failover.ts";
 import { Membership } from "../routing/membership.ts";
 import { NodeCredential } from "../routing/node_credential.ts";
 import type { RefreshTokenFile } from "../routing/node_credential.ts";
@@ -85,7 +85,7 @@ export class ClusterLink {
     });
     const token = () => this.#credential.token();
     this.#controlPlane = new ControlPlane({ urls, token, fetch });
-    this.fetchKeys = fetchKeysFrom({
+    this.fetchKeys = keyFailover({
       urls,
       fetch,
       memory: this.#memory,

@@ -3,7 +3,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { ClusterMemory } from "./cluster_memory.ts";
 import { ControlPlane, ControlPlaneError } from "./control_plane.ts";
-import { fetchKeysFrom } from "./fetch_keys.ts";
+import { keyFailover } from "./key_failover.ts";
 
 const URLS = ["http://a/", "http://b"];
 
@@ -43,7 +43,7 @@ Deno.test("keys: from whoever answers, then for a time from memory", async () =>
   let nowMs = 0;
   const file = { read: () => saved, write: (text: string) => void (saved = text) };
   const keys = () =>
-    fetchKeysFrom({
+    keyFailover({
       urls: URLS,
       fetch: network(hosts).fetch,
       memory: new ClusterMemory(file),
@@ -69,7 +69,7 @@ Deno.test("keys: from whoever answers, then for a time from memory", async () =>
 Deno.test("keys: an instance that knows no such tenant does not speak for the others", async () => {
   const hosts: Record<string, number | null> = { a: 404, b: 200 };
   const { asked, fetch } = network(hosts);
-  const keys = fetchKeysFrom({ urls: URLS, fetch, memory: null, keepMs: 0, wallMs: () => 0 });
+  const keys = keyFailover({ urls: URLS, fetch, memory: null, keepMs: 0, wallMs: () => 0 });
   assertEquals(await (await keys("http://a/jwks.json")).json(), { from: "b" });
   for (const other of [404, 503, null]) {
     hosts["b"] = other;
@@ -87,7 +87,7 @@ Deno.test("keys: an instance that hangs leaves time for the next one", async () 
     });
   };
   const options = { urls: URLS, fetch: hanging, memory: null, keepMs: 0, wallMs: () => 0 };
-  const keys = fetchKeysFrom(options)("http://a/jwks.json", { signal: AbortSignal.timeout(5000) });
+  const keys = keyFailover(options)("http://a/jwks.json", { signal: AbortSignal.timeout(5000) });
   assertEquals(await (await keys).json(), { from: "b" });
 });
 

@@ -41,8 +41,8 @@ export async function watchCache(
   const wanted = find(context, peer, request);
   if ("code" in wanted) return refuse(context, peer, outbox, wanted);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const claim = connection.claimSubscription(id);
-  if (claim !== null) return refuse(context, peer, outbox, claim);
+  const refusal = connection.reserveSubscription(id);
+  if (refusal !== null) return refuse(context, peer, outbox, refusal);
   const { subscriberQueueBytes } = context.settings;
   const start = startOf(request, context.wallMs());
   const result = wanted.log.watch(wanted.filter, start, subscriberQueueBytes);

@@ -99,7 +99,7 @@ export class ClientConnection {
   readonly #context: BrokerContext;
   readonly #connection: Connection;
   readonly #sessions = new Set<StreamSession>();
-  readonly #claimed = new Set<bigint>();
+  readonly #reserved = new Set<bigint>();
   readonly #peers = new Map<string, Peer>();
   #isGone = false;
   /** The last look at all readers, and when it began. */
@@ -207,7 +207,7 @@ export class ClientConnection {
   }
 
   get #isFull(): boolean {
-    return this.#claimed.size >= this.#context.settings.maxSubscriptionsPerConn;
+    return this.#reserved.size >= this.#context.settings.maxSubscriptionsPerConn;
   }
 
   async #lookAtAll(): Promise<void> {
@@ -235,21 +235,21 @@ export class ClientConnection {
   }
 
   /** Reserves a subscription id, or says why it cannot be had. */
-  claimSubscription(id: bigint): Refusal | null {
+  reserveSubscription(id: bigint): Refusal | null {
     if (this.#isFull) {
       this.#context.metrics.subscribe.connectionLimitRejected++;
       return REFUSAL.tooManySubscriptions;
     }
-    if (this.#claimed.has(id)) {
+    if (this.#reserved.has(id)) {
       return { code: "invalid_request", message: `subscription ${id} exists on this connection` };
     }
-    this.#claimed.add(id);
+    this.#reserved.add(id);
     return null;
   }
 
   /** Gives a subscription id back. */
   releaseSubscription(id: bigint): void {
-    this.#claimed.delete(id);
+    this.#reserved.delete(id);
     this.subscriptions.delete(id);
   }
 

@@ -53,7 +53,7 @@ function newForwards() {
   return { pipeline, budget, forwards, shard, sent, heard, publish, answer };
 }
 
-Deno.test("publish forwards: one claim at a time, and what waits goes together", async () => {
+Deno.test("publish forwards: one forward at a time, and what waits goes together", async () => {
   const { pipeline, budget, forwards, shard, sent, heard, publish, answer } = newForwards();
   publish(1, batchOf("a", "b"));
   publish(2, batchOf("c"));
@@ -81,7 +81,7 @@ Deno.test("publish forwards: a broker without an answer holds up a bound of byte
   await answer({ kind: "published", first: null, by });
   await answer({ kind: "published", first: null, by });
   assertEquals(forwards.full, false, "what can be shed does not hold up the stream");
-  assertEquals(sent[2]?.count, 2, "a claim has a bound");
+  assertEquals(sent[2]?.count, 2, "a forward has a bound");
   while (budget.used > 0) await answer({ kind: "published", first: null, by });
   assertEquals(heard.length, 8);
 });

@@ -55,8 +55,8 @@ export async function subscribe(
   const shard = shardFor(context, peer, request);
   if ("code" in shard) return refuse(context, peer, outbox, shard);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const claim = connection.claimSubscription(id);
-  if (claim !== null) return refuse(context, peer, outbox, claim);
+  const refusal = connection.reserveSubscription(id);
+  if (refusal !== null) return refuse(context, peer, outbox, refusal);
   const content = contentFor(peer, shard, request);
   const { offsets } = content;
   const result = shard.subscribe(startOf(request), {

@@ -50,7 +50,7 @@ async function serve(
   const connection = {
     subscriptions,
     makeRoom: () => null,
-    claimSubscription: () => null,
+    reserveSubscription: () => null,
     releaseSubscription: () => {},
     openEventStream: () => Promise.resolve(sendStream()),
   } as unknown as ClientConnection;

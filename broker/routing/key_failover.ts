@@ -9,7 +9,7 @@ import type { ClusterMemory } from "./cluster_memory.ts";
 const EACH_MS = 1500;
 
 /** What fetching keys needs. */
-export interface KeyFetchOptions {
+export interface KeyFailoverOptions {
   /** Base URLs of the instances; keys are asked for at the first one. */
   readonly urls: readonly string[];
   readonly fetch: typeof fetch;
@@ -20,8 +20,8 @@ export interface KeyFetchOptions {
   readonly wallMs: () => number;
 }
 
-/** A `fetch` for keys. */
-export function fetchKeysFrom(options: KeyFetchOptions): typeof fetch {
+/** A `fetch` for keys that fails over from instance to instance, and then to memory. */
+export function keyFailover(options: KeyFailoverOptions): typeof fetch {
   const { urls, memory, keepMs, wallMs } = options;
   const bases = urls.map((url) => url.replace(/\/+$/, ""));
   return async (input, init) => {
