@@ -1,6 +1,7 @@
 // A member's settings from `FELIX_RAFT_*` and flags (spec/raft.md §12). Rule: what is missing or
 // makes no sense is named by its variable, and nothing starts.
 
+import { parseArgs } from "node:util";
 import type { Member } from "../core/configuration.ts";
 import { isAddress, isMemberId } from "../core/configuration.ts";
 import { DEFAULT_TIMING } from "../core/timing.ts";
@@ -29,13 +30,15 @@ const RAFT_FLAGS: Readonly<Record<string, string>> = {
  */
 export function readFlags(args: readonly string[], read: ReadVariable): ReadVariable {
   const given = new Map<string, string>();
-  const words = args.flatMap((word) => word.startsWith("--") ? word.split(/=(.*)/s, 2) : [word]);
-  for (let at = 0; at < words.length; at += 2) {
-    const name = RAFT_FLAGS[words[at]!];
-    const value = words[at + 1];
-    if (name === undefined) throw invalid(words[at]!, "is not known");
-    if (value === undefined) throw invalid(words[at]!, "needs a value");
-    given.set(name, value);
+  const options = Object.fromEntries(
+    Object.keys(RAFT_FLAGS).map((flag) => [flag.slice(2), { type: "string" } as const]),
+  );
+  for (const token of parseArgs({ args: [...args], options, strict: false, tokens: true }).tokens) {
+    if (token.kind !== "option") throw invalid(args[token.index]!, "is not known");
+    const name = RAFT_FLAGS[token.rawName];
+    if (name === undefined) throw invalid(token.rawName, "is not known");
+    if (token.value === undefined) throw invalid(token.rawName, "needs a value");
+    given.set(name, token.value);
   }
   return (name) => given.get(name) ?? read(name);
 }

@@ -1,6 +1,7 @@
 // The command line of the benchmark. Rule: a word that is neither an option nor a row (or the start
 // of rows' names) is refused with the list of rows, before anything is started.
 
+import { parseArgs } from "node:util";
 import { FULL, isPeer, type Row, rows, SMOKE } from "./rows.ts";
 
 /** What to run and how to print it. */
@@ -36,22 +37,9 @@ const FULL_TRIALS = 3;
 
 /** Reads the command line. @throws {UsageError} */
 export function parseOptions(args: readonly string[]): Options {
-  const names: string[] = [];
-  let smoke = false;
-  let json = false;
-  let alone = false;
-  let trials: number | null = null;
-  let write: string | null = null;
-  for (let index = 0; index < args.length; index++) {
-    const arg = args[index] ?? "";
-    if (arg === "--smoke") smoke = true;
-    else if (arg === "--json") json = true;
-    else if (arg === "--alone") alone = true;
-    else if (arg === "--trials") trials = positiveInteger(args[++index]);
-    else if (arg === "--write") write = required(args[++index]);
-    else if (arg.startsWith("-")) throw new UsageError(`unknown option ${arg}\n\n${USAGE}`);
-    else names.push(arg);
-  }
+  const { values, positionals: names } = readWords(args);
+  const { smoke, json, alone, write = null } = values;
+  const trials = values.trials === undefined ? null : positiveInteger(values.trials);
   const selected = selectRows(rows(smoke ? SMOKE : FULL), names);
   return {
     rows: alone ? selected.filter(needsNothing).map(withoutPeers) : selected,
@@ -86,7 +74,7 @@ function selectRows(all: readonly Row[], names: readonly string[]): Row[] {
   return all.filter(wanted);
 }
 
-function positiveInteger(text: string | undefined): number {
+function positiveInteger(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
     throw new UsageError(`a positive number is due, not ${text}\n\n${USAGE}`);
@@ -94,7 +82,13 @@ function positiveInteger(text: string | undefined): number {
   return value;
 }
 
-function required(text: string | undefined): string {
-  if (text === undefined) throw new UsageError(`--write needs a file\n\n${USAGE}`);
-  return text;
+function readWords(args: readonly string[]) {
+  const flag = { type: "boolean", default: false } as const;
+  const text = { type: "string" } as const;
+  const options = { smoke: flag, json: flag, alone: flag, trials: text, write: text };
+  try {
+    return parseArgs({ args: [...args], options, allowPositionals: true });
+  } catch (error) {
+    throw new UsageError(`${(error as Error).message}\n\n${USAGE}`);
+  }
 }
