@@ -8,7 +8,7 @@ import { shardKey } from "../state/metadata.ts";
 import type { AssignmentChange, Metadata } from "../state/metadata.ts";
 import { keyOf } from "../state/table.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { AssignmentBody } from "./feed_schemas.ts";
+import { AssignmentBody } from "../model/feed_schemas.ts";
 import { overCluster } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { json, routesOf } from "./route.ts";

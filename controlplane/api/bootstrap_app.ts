@@ -29,7 +29,7 @@ import type { BaseOptions } from "./base_app.ts";
 import { ApiError, missing } from "./errors.ts";
 import { json, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
-import { TenantId } from "./schemas.ts";
+import { TenantId } from "../model/schemas.ts";
 
 /** How an attempt to initialize a tenant ended: the labels of its counter. */
 export type BootstrapAttempt =

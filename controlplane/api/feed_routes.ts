@@ -7,12 +7,12 @@ import type { FeedItem } from "../state/feed.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { routed, routedChange } from "./assignment_routes.ts";
-import { AssignmentBody, CHANGES } from "./feed_schemas.ts";
+import { AssignmentBody, CHANGES } from "../model/feed_schemas.ts";
 import { Feeds } from "./feeds.ts";
 import type { FeedOf } from "./feeds.ts";
 import { overCluster } from "./guards.ts";
 import { json, routesOf } from "./route.ts";
-import { CacheBody, NamespaceBody, StreamBody, TenantBody } from "./schemas.ts";
+import { CacheBody, NamespaceBody, StreamBody, TenantBody } from "../model/schemas.ts";
 import { StateWaiters } from "./state_waiters.ts";
 
 /** Longest that a question for changes may wait. */

@@ -9,9 +9,9 @@ import type { ReportOutcome } from "../state/shard_commands.ts";
 import { nodeObject } from "../auth/rbac_object.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
-import { ShardKeyBody } from "./feed_schemas.ts";
+import { ShardKeyBody } from "../model/feed_schemas.ts";
 import { demand, overNode, withinCluster } from "./guards.ts";
-import { LifecycleName, NodeBody, NodeSpecBody } from "./node_schemas.ts";
+import { LifecycleName, NodeBody, NodeSpecBody } from "../model/node_schemas.ts";
 import { json, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
 

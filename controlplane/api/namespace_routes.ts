@@ -10,7 +10,7 @@ import { found } from "./errors.ts";
 import { demand, overPath, withinTenant } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { json, routesOf } from "./route.ts";
-import { NamespaceBody, NewNamespace } from "./schemas.ts";
+import { NamespaceBody, NewNamespace } from "../model/schemas.ts";
 
 const ALL = "/v1/tenants/{tenant}/namespaces";
 

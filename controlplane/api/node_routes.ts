@@ -7,7 +7,7 @@ import type { Node } from "../model/records.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { found } from "./errors.ts";
 import { overCluster, overNode } from "./guards.ts";
-import { LifecycleName, NodeBody, NodePatchBody, NodeViewBody } from "./node_schemas.ts";
+import { LifecycleName, NodeBody, NodePatchBody, NodeViewBody } from "../model/node_schemas.ts";
 import { standingOf } from "./node_view.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { json, routesOf } from "./route.ts";

@@ -4,7 +4,7 @@ import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { RequestedStep } from "../placement/operator_moves.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { AssignmentBody, ShardKeyBody } from "./feed_schemas.ts";
+import { AssignmentBody, ShardKeyBody } from "../model/feed_schemas.ts";
 import { overCluster } from "./guards.ts";
 import { json, routesOf } from "./route.ts";
 

@@ -16,7 +16,14 @@ import { found } from "./errors.ts";
 import { demand, overPath, withinNamespace } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { json, routesOf } from "./route.ts";
-import { CacheBody, CachePatch, NewCache, NewStream, StreamBody, StreamPatch } from "./schemas.ts";
+import {
+  CacheBody,
+  CachePatch,
+  NewCache,
+  NewStream,
+  StreamBody,
+  StreamPatch,
+} from "../model/schemas.ts";
 
 const NAMESPACE = "/v1/tenants/{tenant}/namespaces/{namespace}";
 /** Most streams and caches of one request. */

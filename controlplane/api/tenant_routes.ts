@@ -7,7 +7,7 @@ import { found } from "./errors.ts";
 import { overCluster, overTenantOrCluster } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { json, routesOf } from "./route.ts";
-import { TenantBody } from "./schemas.ts";
+import { TenantBody } from "../model/schemas.ts";
 
 /** Adds the routes. */
 export function addTenantRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {

@@ -2,138 +2,60 @@
 // them and as snapshots hold them, so that nothing is translated on the way; integers are safe
 // ones.
 
-/** A tenant. */
-export interface Tenant {
-  readonly tenant_id: string;
-  readonly display_name: string;
-}
+import type { z } from "zod";
+import type { AssignmentBody, ShardKeyBody } from "./feed_schemas.ts";
+import type { NodeBody } from "./node_schemas.ts";
+import type { CacheBody, NamespaceBody, StreamBody, TenantBody } from "./schemas.ts";
+
+/** A body as the state holds it: never changed in place, and no member is `undefined`. */
+type Kept<Body> = { readonly [Name in keyof Body]: Kept<Exclude<Body[Name], undefined>> };
+
+/** Owns namespaces, and has keys and rights of its own. */
+export type Tenant = Kept<z.infer<typeof TenantBody>>;
 
 /** A namespace of a tenant. */
-export interface Namespace {
-  readonly tenant_id: string;
-  readonly namespace: string;
-  readonly display_name: string;
-}
+export type Namespace = Kept<z.infer<typeof NamespaceBody>>;
 
 /** What a stream keeps; `null`: the broker's own bound. */
-export interface RetentionPolicy {
-  readonly max_age_seconds: number | null;
-  readonly max_size_bytes: number | null;
-}
+export type RetentionPolicy = Stream["retention"];
 
 /** Who has to have a record before it is acknowledged. */
-export type Consistency = "Leader" | "Quorum";
+export type Consistency = Stream["consistency"];
 
 /** How a key picks its shard. */
-export type Routing = "modulo" | "jump_hash";
+export type Routing = NonNullable<Stream["routing"]>;
 
-/** A stream. */
-export interface Stream {
-  readonly tenant_id: string;
-  readonly namespace: string;
-  readonly stream: string;
-  readonly kind: "Stream" | "Queue" | "Cache";
-  readonly shards: number;
-  readonly replication_factor: number;
-  readonly retention: RetentionPolicy;
-  readonly consistency: Consistency;
-  readonly delivery: "AtMostOnce" | "AtLeastOnce";
-  readonly durable: boolean;
-  /** Where its shards may be; absent: anywhere. */
-  readonly region?: string;
-  /** Absent: `modulo`. */
-  readonly routing?: Routing;
-  /** Tells it from others that had its name before. */
-  readonly incarnation?: number;
-}
+/** How a stream is sharded, copied and kept. */
+export type Stream = Kept<z.infer<typeof StreamBody>>;
 
-/** A cache. */
-export interface Cache {
-  readonly tenant_id: string;
-  readonly namespace: string;
-  readonly cache: string;
-  readonly display_name: string;
-  readonly shards: number;
-  readonly replication_factor: number;
-  readonly consistency: Consistency;
-  /** Tells it from others that had its name before. */
-  readonly incarnation?: number;
-}
+/** How a cache is sharded and copied. */
+export type Cache = Kept<z.infer<typeof CacheBody>>;
 
 /** How much a broker takes. */
-export interface NodeCapacity {
-  /** Most shards, led or followed; `null`: any number. */
-  readonly max_shards: number | null;
-  /** 0: nothing new is placed there. */
-  readonly weight: number;
-}
+export type NodeCapacity = NodeSpec["capacity"];
 
 /** What a broker says of itself. */
-export interface NodeSpec {
-  readonly advertise_addr: string;
-  readonly client_addr?: string;
-  readonly kafka_addr?: string;
-  readonly region: string;
-  readonly zone?: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly capacity: NodeCapacity;
-}
+export type NodeSpec = Node["spec"];
 
 /** Where a broker is in its life. */
-export type Lifecycle = "live" | "draining" | "down" | "left";
+export type Lifecycle = NodeStatus["lifecycle"];
 
 /** What the control plane knows of a broker. */
-export interface NodeStatus {
-  readonly lifecycle: Lifecycle;
-  readonly last_heartbeat_at_millis: number;
-  readonly registered_at_millis: number;
-  /** Grows with each registration. */
-  readonly incarnation: number;
-  /** Sorted; absent: none. */
-  readonly features?: readonly string[];
-  /** Id of the broker's data directory. */
-  readonly store_id?: string;
-}
+export type NodeStatus = Node["status"];
 
 /** A broker. */
-export interface Node {
-  readonly node_id: string;
-  readonly spec: NodeSpec;
-  readonly status: NodeStatus;
-}
+export type Node = Kept<z.infer<typeof NodeBody>>;
 
 /** One shard of a stream or cache. */
-export interface ShardKey {
-  readonly tenant_id: string;
-  readonly namespace: string;
-  /** Name of the stream or cache. */
-  readonly stream: string;
-  readonly shard: number;
-  readonly kind: "stream" | "cache";
-}
+export type ShardKey = Kept<z.infer<typeof ShardKeyBody>>;
 
 /** Why a shard moves. */
-export type MoveReason = "drain" | "balance" | "operator" | "replace" | "restore";
+export type MoveReason = NonNullable<ShardAssignment["move_reason"]>;
 
 /** Who serves a shard. */
-export interface ShardAssignment extends ShardKey {
-  readonly leader: string;
-  /** Never the leader, no repeats. */
-  readonly replicas: readonly string[];
-  /** Grows with every assignment of the shard, for ever. */
-  readonly generation: number;
-  readonly state: "assigning" | "active" | "draining";
-  readonly successor?: string;
-  readonly successor_is_learner?: boolean;
-  readonly joining?: string;
-  /** The joining copy is in no majority yet. */
-  readonly joining_is_learner?: boolean;
-  readonly replacing?: string;
-  readonly move_started_at_millis?: number;
-  readonly move_reason?: MoveReason;
-  /** Which data directory holds a copy, by broker: its `store_id` when it got the copy. */
-  readonly stores?: Readonly<Record<string, string>>;
-}
+export type ShardAssignment = Kept<
+  Omit<z.infer<typeof AssignmentBody>, "routing" | "copy_missing" | "copies">
+>;
 
 /** What a leader said of its shard's copies. */
 export interface ReplicaReport {

@@ -30,17 +30,21 @@ const CopyBody = z.object({
 /** Who serves a shard, with the routing of its stream. */
 export const AssignmentBody = ShardKeyBody.extend({
   leader: z.string(),
+  /** Never the leader, no repeats. */
   replicas: z.array(z.string()).readonly(),
+  /** Grows with every assignment of the shard, for ever. */
   generation: z.number().int(),
   state: z.enum(["assigning", "active", "draining"]),
   successor: z.string().optional(),
   successor_is_learner: z.boolean().optional(),
   joining: z.string().optional(),
+  /** The joining copy is in no majority yet. */
   joining_is_learner: z.boolean().optional(),
   replacing: z.string().optional(),
   move_started_at_millis: z.number().int().optional(),
   move_reason: z.enum(["drain", "balance", "operator", "replace", "restore"]).optional(),
   routing: z.enum(["modulo", "jump_hash"]).optional(),
+  /** Which data directory holds a copy, by broker: its `store_id` when it got the copy. */
   stores: z.record(z.string(), z.string()).readonly().optional(),
   copy_missing: z.boolean().optional().openapi({
     description: "The leader came with another data directory: it refuses the shard",

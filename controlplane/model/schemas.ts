@@ -53,7 +53,9 @@ export const StreamBody = z.object({
   consistency: Consistency,
   delivery: z.enum(["AtMostOnce", "AtLeastOnce"]),
   durable: z.boolean(),
+  /** Where its shards may be; absent: anywhere. */
   region: z.string().trim().min(1).max(253).optional(),
+  /** Absent: `modulo`. */
   routing: z.enum(["modulo", "jump_hash"]).optional(),
   replication_factor: Factor,
   retention: Retention,

@@ -9,7 +9,9 @@ const Millis = z.number().int();
 export const LifecycleName = z.enum(["live", "draining", "down", "left"]);
 
 const Capacity = z.object({
+  /** Most shards, led or followed; `null`: any number. */
   max_shards: z.number().int().nullable().default(null),
+  /** 0: nothing new is placed there. */
   weight: z.number().int().default(1),
 }).openapi("NodeCapacity");
 
@@ -34,8 +36,11 @@ export const NodeBody = z.object({
     lifecycle: LifecycleName,
     last_heartbeat_at_millis: Millis,
     registered_at_millis: Millis,
+    /** Grows with each registration. */
     incarnation: z.number().int(),
+    /** Sorted; absent: none. */
     features: z.array(z.string()).readonly().optional(),
+    /** Id of the broker's data directory. */
     store_id: z.string().optional(),
   }),
 }).openapi("Node");
