@@ -7,7 +7,6 @@ import { importJWK } from "jose";
 /** Names of the one algorithm: in general use, and the later one of RFC 9864. */
 export const ALGORITHMS: readonly unknown[] = ["EdDSA", "Ed25519"];
 
-/** One key. */
 export interface VerificationKey {
   /** Key id; `null` where the document gives none. */
   readonly kid: string | null;

@@ -45,7 +45,7 @@ export function createTokenVerifier(options: TokenVerifierOptions): TokenVerifie
 }
 
 /** The JWKS address of a tenant at a control plane (spec/auth.md §3.1). */
-export function controlPlaneKeysUrl(base: string, tenant: string): string {
+function controlPlaneKeysUrl(base: string, tenant: string): string {
   const root = base.replace(/\/+$/, "");
   return `${root}/v1/tenants/${encodeURIComponent(tenant)}/.well-known/jwks.json`;
 }

@@ -4,14 +4,12 @@
 import type { ShardKey } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
-/** The key of one shard of a stream. */
 export function streamShardKey(definition: StreamDefinition, shard: number): ShardKey {
   const { tenant, namespace, stream: name, incarnation } = definition;
   return keyOf({ tenant, namespace, name, shard }, incarnation);
 }
 
-/** The key of one shard of a cache. */
-export function cacheShardKey(definition: CacheDefinition, shard: number): ShardKey {
+function cacheShardKey(definition: CacheDefinition, shard: number): ShardKey {
   const { tenant, namespace, cache: name, incarnation } = definition;
   return keyOf({ tenant, namespace, name, shard }, incarnation);
 }

@@ -23,7 +23,7 @@ export interface DurableWorld {
   disconnect(): void;
 }
 
-const DEFINITION = {
+export const DEFINITION = {
   tenant: "acme",
   namespace: "main",
   stream: "orders",

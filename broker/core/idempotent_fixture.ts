@@ -2,6 +2,7 @@
 // or in memory, batches of producers by number, and outcomes as short texts.
 
 import { LogStore, type SegmentLog, SimulatedDisk } from "@felix/storage";
+import { DEFINITION } from "./durable_fixture.ts";
 import { batchOf, drain, streamIn, subscribed } from "./core_fixture.ts";
 import { PublishCounters } from "./publish_counters.ts";
 import type { PublishOutcome } from "./publish_job.ts";
@@ -23,15 +24,6 @@ export interface World {
   /** Publishes one batch of a producer; what came of it, as `text`. */
   send(id: number, sequence: number, ...texts: string[]): Promise<string>;
 }
-
-const DEFINITION = {
-  tenant: "acme",
-  namespace: "main",
-  stream: "orders",
-  shards: 1,
-  routing: "modulo",
-  durable: true,
-} as const;
 
 function text(outcome: PublishOutcome): string {
   switch (outcome.kind) {

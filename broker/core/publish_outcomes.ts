@@ -14,11 +14,11 @@ export const OVERLOADED: PublishOutcome = Object.freeze({
   retryAfterMs: 10,
 });
 /** The stream has been removed. */
-export const NOT_FOUND: PublishOutcome = Object.freeze({ kind: "refused", code: "not_found" });
+const NOT_FOUND: PublishOutcome = Object.freeze({ kind: "refused", code: "not_found" });
 /** Another broker serves the shard. */
-export const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_served" });
+const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_served" });
 /** Too few copies of the shard answer: it is not written at all. */
-export const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
+const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
 /** An unacked publish was dropped. */
 export const SHED: PublishOutcome = Object.freeze({ kind: "shed" });
 /** It may be appended, or may yet be. */

@@ -24,7 +24,7 @@ import type { StreamShard } from "./stream_shard.ts";
 import { StorageError } from "@felix/storage";
 
 /** Bytes that an append takes behind its first publish. */
-export const MAX_APPEND_BYTES_BEHIND: number = 1024 * 1024;
+const MAX_APPEND_BYTES_BEHIND: number = 1024 * 1024;
 
 /** What `submit` did: `waiting` = read no more of that stream until `onAdmitted` or `settle`. */
 export type Submitted = "queued" | "waiting" | "settled";

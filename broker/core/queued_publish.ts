@@ -9,7 +9,7 @@ import type { PublishJob, PublishOutcome } from "./publish_job.ts";
 import type { RecordBatch } from "./record_batch.ts";
 
 /** How far a publish has come. */
-export const ADMITTING = 0;
+const ADMITTING = 0;
 /** It has no room yet. */
 export const WAITING = 1;
 /** It stands in its lane. */

@@ -22,7 +22,6 @@ export interface ClusterProcess {
   read<Contents>(path: string): Promise<Contents | null>;
 }
 
-/** The processes of one cluster. */
 export class ClusterProcesses {
   /** Resolves with the first exit code that is not 0, when all have ended. */
   readonly ended: Promise<number>;

@@ -24,7 +24,6 @@ export interface DevOptions {
   readonly cluster: boolean;
 }
 
-/** Options of `token`. */
 export interface TokenOptions {
   readonly state: string;
   readonly tenant: string;

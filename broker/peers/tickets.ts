@@ -16,7 +16,6 @@ export function isProof(given: Uint8Array, expected: Uint8Array): boolean {
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 
-/** A new challenge. */
 export function newChallenge(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
 }

@@ -49,7 +49,7 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
 export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
 
 /** Starts a broker; `memory`: without storage. */
-export async function startLinked(node: string, { memory = false } = {}) {
+async function startLinked(node: string, { memory = false } = {}) {
   const { cert, key } = await issueCertificate(authority, { names: [node] });
   const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
   Deno.writeTextFileSync(files.cert, cert);

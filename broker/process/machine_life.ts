@@ -12,7 +12,7 @@ const CLOSED = "closed";
 const TOLERANCE_SECONDS = 5;
 
 /** When the machine started, in seconds since 1970; `null`: this process may not know. */
-export function machineStart(): number | null {
+function machineStart(): number | null {
   const { state } = Deno.permissions.querySync({ name: "sys", kind: "osUptime" });
   return state === "granted" ? Math.round(Date.now() / 1000 - Deno.osUptime()) : null;
 }

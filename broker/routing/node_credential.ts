@@ -25,7 +25,6 @@ export interface RefreshTokenFile {
   write(text: string): Promise<void>;
 }
 
-/** Counters of a credential. */
 export interface CredentialCounters {
   /** Renewals with the refresh token. */
   readonly refreshes: { ok: number; rejected: number; unavailable: number };

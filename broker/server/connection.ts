@@ -25,7 +25,7 @@ import { within } from "./within.ts";
 /** Application close codes (spec/wire.md §1.6). */
 export const CLOSE_SHUTDOWN = 0;
 /** No stream authenticated in time, or the connection cost too much before one did. */
-export const CLOSE_UNAUTHENTICATED = 1;
+const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
 
@@ -87,7 +87,6 @@ export interface SessionMaker {
   publishOnly(connection: ClientConnection, stream: ReceiveStream): Pick<StreamSession, "run">;
 }
 
-/** A client's connection. */
 export class ClientConnection {
   readonly preauth: PreauthGate;
   readonly budget: ConnectionBudget;

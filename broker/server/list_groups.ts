@@ -7,7 +7,6 @@ import type { ShardGroups } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Peer } from "./negotiation.ts";
 
-/** Groups of one page. */
 const PAGE_GROUPS = 500;
 
 /**

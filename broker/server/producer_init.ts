@@ -7,7 +7,7 @@ import type { Message, ProducerInitMessage } from "@felix/wire";
 const MASK = 0x1F_FFFF_FFFF_FFFFn;
 
 /** A random id in [1, 2^53 - 1]. */
-export function newProducerId(): bigint {
+function newProducerId(): bigint {
   const words = new BigUint64Array(1);
   for (;;) {
     const id = crypto.getRandomValues(words)[0]! & MASK;

@@ -60,7 +60,7 @@ ${lines.join("\n")}
 }
 
 /** The script for a shell. @throws {InvalidArgumentError} no such shell */
-export function completionScript(shell: string, commands: readonly Command[]): string {
+function completionScript(shell: string, commands: readonly Command[]): string {
   switch (shell) {
     case "bash":
       return bashScript(commands);

@@ -10,7 +10,7 @@ import type { Window, WriterHost } from "./publish_writer.ts";
 import type { PublishLane } from "./publish_lane.ts";
 
 /** A number from text that differs from client to client by its seed. */
-export function hashText(text: string, seed: number): number {
+function hashText(text: string, seed: number): number {
   let hash = seed | 0;
   for (let at = 0; at < text.length; at++) {
     hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);

@@ -37,7 +37,7 @@ export const NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Whom `ISSUER` vouches for in these tests. */
-export const ALICE = principalId(ISSUER, "alice");
+const ALICE = principalId(ISSUER, "alice");
 
 const OPERATOR = ["ops", "tenant.manage:cluster:*"] as const;
 const VIEWER = ["ops", "node.view:cluster:*"] as const;

@@ -61,7 +61,6 @@ code, pre { font: 13px/1.5 ui-monospace, monospace; overflow-wrap: anywhere }
 pre { white-space: pre-wrap; margin: 0 } b { display: inline-block; min-width: 4.2rem }
 small { color: var(--dim); display: block; margin-left: 5.4rem } p { color: var(--dim) }`;
 
-/** The page. */
 export function docsPage({ info, paths = {}, components = {} }: ApiDocument): Html {
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ path, method, operation }))

@@ -31,7 +31,6 @@ export interface Description {
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
 }
 
-/** A request. */
 export interface MadeUpRequest {
   readonly method: string;
   readonly path: string;

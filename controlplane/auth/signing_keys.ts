@@ -6,7 +6,6 @@ import { Buffer } from "node:buffer";
 import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes } from "node:crypto";
 import type { SigningKey } from "../model/records.ts";
 
-/** A tenant's keys. */
 export interface TenantKeys {
   /** Signs. */
   readonly current: SigningKey;

@@ -17,7 +17,6 @@ export const USAGE = `usage: deno task controlplane [--state DIR] [--memory]
 Every setting: controlplane/README.md
 `;
 
-/** A command. */
 export type Command =
   | { readonly kind: "help" }
   /** One member of a group that its flags and variables name. */

@@ -31,7 +31,6 @@ export const TenantId = Name.refine(
 /** Tells a stream or cache from others that had its name; those of earlier releases have none. */
 const Incarnation = z.number().int().min(1).optional();
 
-/** A tenant. */
 export const TenantBody = z.object({
   tenant_id: TenantId,
   display_name: z.string().max(1024),
@@ -40,10 +39,8 @@ export const TenantBody = z.object({
 /** A namespace to be made. */
 export const NewNamespace = z.object({ namespace: Name, display_name: z.string().max(1024) });
 
-/** A namespace. */
 export const NamespaceBody = NewNamespace.extend({ tenant_id: Name }).openapi("Namespace");
 
-/** A stream. */
 export const StreamBody = z.object({
   tenant_id: Name,
   namespace: Name,
@@ -79,7 +76,6 @@ export const StreamPatch = StreamBody.pick({
   replication_factor: true,
 }).partial();
 
-/** A cache. */
 export const CacheBody = z.object({
   tenant_id: Name,
   namespace: Name,

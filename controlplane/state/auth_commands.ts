@@ -20,7 +20,6 @@ export function policyKey(tenant: string, { subject, object, action }: Policy): 
   return keyOf(tenant, subject, object, action);
 }
 
-/** Key of a grouping. */
 export function groupingKey(tenant: string, { user, role }: Grouping): string {
   return keyOf(tenant, user, role);
 }

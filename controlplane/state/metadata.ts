@@ -20,28 +20,24 @@ import { Feed } from "./feed.ts";
 import type { FeedItem } from "./feed.ts";
 import { keyOf, Table } from "./table.ts";
 
-/** A change of a tenant. */
 export interface TenantChange extends FeedItem {
   readonly op: "created" | "deleted";
   readonly tenant_id: string;
   readonly tenant: Tenant | null;
 }
 
-/** A change of a namespace. */
 export interface NamespaceChange extends FeedItem {
   readonly op: "created" | "deleted";
   readonly key: { readonly tenant_id: string; readonly namespace: string };
   readonly namespace: Namespace | null;
 }
 
-/** A change of a stream. */
 export interface StreamChange extends FeedItem {
   readonly op: "created" | "updated" | "deleted";
   readonly key: Pick<Stream, "tenant_id" | "namespace" | "stream">;
   readonly stream: Stream | null;
 }
 
-/** A change of a cache. */
 export interface CacheChange extends FeedItem {
   readonly op: "created" | "updated" | "deleted";
   readonly key: Pick<Cache, "tenant_id" | "namespace" | "cache">;

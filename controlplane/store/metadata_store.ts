@@ -6,7 +6,6 @@ import type { CertifiedListener } from "@felix/service";
 import type { Command } from "../state/command.ts";
 import type { Metadata } from "../state/metadata.ts";
 
-/** A store of metadata. */
 export interface MetadataStore {
   /** What has been applied here; may lag behind other members. Another object after a restore. */
   readonly state: Metadata;

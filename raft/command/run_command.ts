@@ -26,7 +26,7 @@ export interface RaftCommandHost {
 }
 
 /** How the command is used. */
-export const RAFT_USAGE = `usage: felix raft COMMAND
+const RAFT_USAGE = `usage: felix raft COMMAND
   status                     every member: role, term, log
   members                    who belongs to the group
   add ID=HOST:PORT           a new member follows, without a vote

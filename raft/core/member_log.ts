@@ -22,7 +22,6 @@ export interface BatchLimits {
   readonly bytes: number;
 }
 
-/** The log of one member. */
 export class MemberLog {
   /** The entry before the first one that is held. */
   before: Position;

@@ -79,7 +79,6 @@ export interface Rejoin {
   target: number | null;
 }
 
-/** One member. */
 export interface MemberState {
   readonly id: MemberId;
   readonly timing: Timing;

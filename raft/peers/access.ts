@@ -16,7 +16,7 @@ export const PeerHeader = {
 } as const;
 
 /** The version of what members say to each other. */
-export const PEER_PROTOCOL = "1";
+const PEER_PROTOCOL = "1";
 
 /** What the members of a group share, and which one this is. */
 export interface PeerIdentity {

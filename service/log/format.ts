@@ -4,7 +4,6 @@
 import type { LogFields, LogLevel } from "./logger.ts";
 import { reasonOf } from "./reason.ts";
 
-/** One event. */
 export interface LogEvent {
   /** Milliseconds since the epoch. */
   readonly wallMs: number;
@@ -57,7 +56,7 @@ function visible(text: string): string {
 }
 
 /** Fields as a line may hold them. */
-export function cleanFields(fields: LogFields): Record<string, unknown> {
+function cleanFields(fields: LogFields): Record<string, unknown> {
   const clean: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {
     if (value === undefined) continue;

@@ -48,7 +48,6 @@ export interface OpenBatch {
   readonly digest: bigint | null;
 }
 
-/** One producer. */
 export interface ProducerState {
   /** u64. */
   readonly producerId: bigint;

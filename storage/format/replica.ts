@@ -9,7 +9,7 @@ import { getU64, setU64 } from "./integers.ts";
 const MAGIC = 0x464C_5253;
 const VERSION = 1;
 /** Bytes of the file. */
-export const REPLICA_BYTES = 28;
+const REPLICA_BYTES = 28;
 
 /** What a replica has promised. A shard without the file is at `{ generation: 0, commit: 0 }`. */
 export interface Replica {

@@ -5,7 +5,6 @@ import type { FormatKind } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** Bytes of a segment header. */
 export const SEGMENT_HEADER_BYTES = 32;
 /** `FLSG`. */
 const MAGIC = 0x464C_5347;
@@ -15,8 +14,6 @@ const OLDEST_VERSION = 2;
 export const NEWEST_VERSION = 7;
 /** Another implementation's, whose layout is not known. */
 const FOREIGN_VERSION = 6;
-/** Version of a new segment that holds nothing but plain and producer records. */
-export const BASE_VERSION = 3;
 
 /** What a segment header says. */
 export interface SegmentHeader {

@@ -7,9 +7,8 @@ import { getU64, setU64 } from "./integers.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
 
 /** Bytes of an index file's header. */
-export const INDEX_HEADER_BYTES = 24;
-/** Bytes of an entry. */
-export const INDEX_ENTRY_BYTES = 16;
+const INDEX_HEADER_BYTES = 24;
+const INDEX_ENTRY_BYTES = 16;
 /** `FLSI`. */
 const MAGIC = 0x464C_5349;
 const VERSION = 3;

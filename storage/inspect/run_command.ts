@@ -40,7 +40,6 @@ export interface CommandHost {
 
 type Verb<Name> = Extract<Command, { verb: Name }>;
 
-/** An exit code. */
 export type ExitCode = 0 | 1 | 2;
 
 const SETTINGS: LogSettings = DEFAULT_LOG_SETTINGS;

@@ -6,7 +6,7 @@ import { SMALL_BYTES } from "../disk/whole_file.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** Usual size of a scan's window. */
-export const SCAN_WINDOW_BYTES = 1024 * 1024;
+const SCAN_WINDOW_BYTES = 1024 * 1024;
 
 /** Bytes `[start, end)` of a file. */
 export class FileWindow {

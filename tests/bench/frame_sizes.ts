@@ -6,9 +6,6 @@ import { type CacheCell, STAMP_BYTES } from "./cell.ts";
 /** Names that every benchmark uses: what the development broker has by default. */
 export const NAMES = { tenant: "t1", namespace: "default", stream: "events", cache: "sessions" };
 
-/** Length of the keys `key-0000` … that cache cells spread over. */
-export const KEY_BYTES = 8;
-
 /** Keys written before a cache cell starts. */
 export const KEY_COUNT = 1024;
 

@@ -92,7 +92,7 @@ function assemble(row: Row, figures: (contender: Contender) => Figures): RowResu
 }
 
 /** Which load generator drives `cell` against `contender`. */
-export function loadFor(contender: Contender, cell: Cell): LoadKind {
+function loadFor(contender: Contender, cell: Cell): LoadKind {
   if (cell.kind === "python" || cell.kind === "idle") return cell.kind;
   switch (contender) {
     case "felix":

@@ -45,7 +45,6 @@ export function isPeer(contender: Contender): boolean {
 /** What a row's `rate` counts. */
 export type Unit = "records/s" | "deliveries/s" | "requests/s" | "bytes" | "bytes/s";
 
-/** One row. */
 export interface Row {
   readonly name: string;
   readonly unit: Unit;

@@ -8,7 +8,6 @@ export type Expected =
   | { readonly json: Readonly<Record<string, unknown>> }
   | { readonly ack: Readonly<Record<string, unknown>> };
 
-/** One row. */
 export interface BadInputRow {
   readonly name: string;
   /** Offer of the `auth` before it; `null` sends none. */

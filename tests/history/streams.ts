@@ -36,7 +36,6 @@ export class ShardLog {
   }
 }
 
-/** One stream. */
 export interface Stream {
   readonly object: string;
   /** False: acknowledged records may be lost with a leader. */

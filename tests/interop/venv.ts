@@ -5,7 +5,7 @@
 // `deno run -A tests/interop/venv.ts` makes it and prints the path of its Python.
 
 /** The published client that the specification was measured with. */
-export const CLIENT_VERSION = "0.6.2";
+const CLIENT_VERSION = "0.6.2";
 
 /** The environment could not be made; `message` carries what the tool said. */
 export class VirtualEnvironmentError extends Error {
@@ -14,7 +14,7 @@ export class VirtualEnvironmentError extends Error {
 }
 
 /** The environment's folder, made or not. */
-export function environmentFolder(): string {
+function environmentFolder(): string {
   const overridden = Deno.env.get("FELIX_INTEROP_VENV");
   return overridden ?? new URL("../../.venv", import.meta.url).pathname;
 }

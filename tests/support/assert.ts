@@ -62,11 +62,6 @@ export function assertGreater<T>(actual: T, expected: T, message?: string): void
   assertStrict.ok(actual > expected, message ?? `${actual} is not greater than ${expected}`);
 }
 
-/** Fails unless `actual >= expected`. */
-export function assertGreaterOrEqual<T>(actual: T, expected: T, message?: string): void {
-  assertStrict.ok(actual >= expected, message ?? `${actual} is less than ${expected}`);
-}
-
 /** Fails unless `actual < expected`. */
 export function assertLess<T>(actual: T, expected: T, message?: string): void {
   assertStrict.ok(actual < expected, message ?? `${actual} is not less than ${expected}`);

@@ -57,7 +57,7 @@ const JOINT = /^[\s`,;/*#(]*(?:and|to|or|[-–])?[\s`/*#(]*$/;
 const FOREIGN = /(?:Raft|dissertation|RFC \d+),?\s$/;
 
 /** Every citation of `file`, in order. */
-export function citationsIn({ path, text }: RepositoryFile): Citation[] {
+function citationsIn({ path, text }: RepositoryFile): Citation[] {
   const own = path.startsWith("spec/") ? path.slice("spec/".length) : undefined;
   const end = path.endsWith(".md") ? END.markdown : END.source;
   const named = own === undefined ? PAGE.outside : PAGE.inside;

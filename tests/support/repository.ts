@@ -1,11 +1,9 @@
 // The files of this repository as the checks see them: path and text of everything a person wrote.
 // Generated, vendored and version-control folders are left out. Paths are relative, with `/`.
 
-/** One file. */
 export interface RepositoryFile {
   /** Path from the root of the repository, with `/`. */
   readonly path: string;
-  /** Its text. */
   readonly text: string;
 }
 

@@ -9,7 +9,7 @@ import { scanSource } from "./source_text.ts";
  * Scenarios of a kind: `ST` streams, `ID` producers and commits, `CA` caches and counters, `QU`
  * queues.
  */
-export const SCENARIO_COUNTS: Readonly<Record<string, number>> = {
+const SCENARIO_COUNTS: Readonly<Record<string, number>> = {
   ST: 36,
   ID: 14,
   CA: 32,

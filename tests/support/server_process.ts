@@ -32,7 +32,7 @@ export interface ServerPlan {
 const MAX_OUTPUT = 256 * 1024;
 
 /** What a server process is allowed to do. */
-export const SERVER_PERMISSIONS: readonly string[] = [
+const SERVER_PERMISSIONS: readonly string[] = [
   "--unstable-net",
   "--allow-net",
   "--allow-read",

@@ -156,7 +156,6 @@ export class DevBroker implements AsyncDisposable {
     return this.#dev.tenant;
   }
 
-  /** Its namespace. */
   get namespace(): string {
     return this.#dev.namespace;
   }

@@ -1,7 +1,6 @@
 // A folder of its own for one test, removed with everything in it when the test is done.
 // Use it with `await using`, so that a failing test cleans up as well.
 
-/** A temporary folder. */
 export interface TemporaryFolder extends AsyncDisposable {
   /** Its absolute path, without a slash at the end. */
   readonly path: string;

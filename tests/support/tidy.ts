@@ -6,16 +6,15 @@ import { isForTests, type RepositoryFile } from "./repository.ts";
 import { lineOf, scanSource } from "./source_text.ts";
 
 /** Most lines of a source file. */
-export const MAX_FILE_LINES = 400;
+const MAX_FILE_LINES = 400;
 /** Most lines of a function or method. */
-export const MAX_FUNCTION_LINES = 70;
+const MAX_FUNCTION_LINES = 70;
 /** Most columns of a line. */
-export const MAX_COLUMNS = 100;
+const MAX_COLUMNS = 100;
 
 /** Most lines of a file's opening comment. */
-export const MAX_OPENING_LINES = 6;
+const MAX_OPENING_LINES = 6;
 
-/** One rule. */
 export type TidyRule = (file: RepositoryFile) => string[];
 
 const isSource = ({ path }: RepositoryFile): boolean => path.endsWith(".ts");

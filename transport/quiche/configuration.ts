@@ -16,10 +16,10 @@ import type { Quiche, QuicheConfig } from "./binding.ts";
  * The id that stands for "no ALPN". BoringSSL refuses a QUIC handshake without the extension on
  * either side, so an empty list offers and requires this one (`spec/wire.md §1.2`).
  */
-export const DEFAULT_ALPN = "felix/1";
+const DEFAULT_ALPN = "felix/1";
 
 /** Receive window of a connection and of a stream (`spec/wire.md §1.3`, client listeners). */
-export const DEFAULT_WINDOW_BYTES = 16 * 1024 * 1024;
+const DEFAULT_WINDOW_BYTES = 16 * 1024 * 1024;
 
 /** Datagrams sent: fits an Ethernet path with IPv6 and a tunnel header. */
 export const MAX_SEND_BYTES = 1350;

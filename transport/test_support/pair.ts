@@ -15,7 +15,7 @@ import type {
 import { certificates } from "./certificates.ts";
 
 /** Both engines; the contract holds for each. */
-export const ENGINES: readonly Transport[] = [nativeTransport, quicheTransport];
+const ENGINES: readonly Transport[] = [nativeTransport, quicheTransport];
 
 /** Registers one test per engine, with the leak sanitizers on. */
 export function eachEngine(name: string, fn: (transport: Transport) => Promise<void>): void {

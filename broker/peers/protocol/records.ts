@@ -16,7 +16,7 @@ import { beginPayloads, MAX_PAYLOADS } from "./payloads.ts";
 import { malformed, ProtocolError } from "./protocol_error.ts";
 
 /** Most generations that a batch names; the newest are sent. */
-export const MAX_LABELS = 512;
+const MAX_LABELS = 512;
 
 const NOTHING = new Uint8Array(0);
 

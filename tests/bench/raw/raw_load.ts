@@ -28,7 +28,7 @@ import { connect, readAll } from "./quic.ts";
 const READ_BYTES = 16 * 1024;
 
 /** The closed loop that stands for a request-and-answer cell. */
-export function loopPlan(cell: IngestCell | AckedCell | CacheCell): LoopPlan {
+function loopPlan(cell: IngestCell | AckedCell | CacheCell): LoopPlan {
   if (cell.kind === "ingest") {
     return {
       requestBytes: publishFrameBytes(cell.payloadBytes, cell.batch),
@@ -51,7 +51,7 @@ export function loopPlan(cell: IngestCell | AckedCell | CacheCell): LoopPlan {
 }
 
 /** Connects, opens the cell's streams and warms them up. */
-export async function prepareRaw(cell: Cell, target: Target): Promise<PreparedLoad> {
+async function prepareRaw(cell: Cell, target: Target): Promise<PreparedLoad> {
   if (cell.kind === "python" || cell.kind === "idle" || cell.kind === "recovery") {
     throw new TypeError(`no raw load for ${cell.kind}`);
   }

@@ -32,7 +32,6 @@ export interface BrokerPlan {
   readonly dialsFrom: string;
 }
 
-/** A broker. */
 export class ClusterBroker implements AsyncDisposable {
   readonly #plan: BrokerPlan;
   /** To each member of the control plane. */

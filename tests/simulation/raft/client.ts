@@ -21,7 +21,6 @@ interface Operation {
   ticket: number;
 }
 
-/** One client. */
 export class Client {
   /** No new operation begins. */
   stopped = false;

@@ -8,7 +8,6 @@ import type { Random } from "../random.ts";
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** A plain record. */
 export function plainRecord(text: string): NewRecord {
   return { payload: encoder.encode(text) };
 }
