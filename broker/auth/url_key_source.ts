@@ -2,7 +2,7 @@
 // share a fetch, at most eight run at once, a failure is remembered for five seconds, and keys past
 // their hour serve on while no newer ones can be fetched. Every table here has a bound.
 
-import { reasonOf } from "@felix/service";
+import { boundedText, reasonOf } from "@felix/service";
 import type { Logger } from "@felix/service";
 import { AuthRefused } from "./grants.ts";
 import type { AuthRefusal } from "./grants.ts";
@@ -150,7 +150,7 @@ export class UrlKeySource implements KeySource {
       if (response.status === 404) throw new AuthRefused("unknown_tenant", "no such tenant");
       throw new AuthRefused("keys_unavailable", `the key server answered ${response.status}`);
     }
-    const keys = await parseKeySet(await boundedText(response));
+    const keys = await parseKeySet(await keySetText(response));
     if (keys.keys.length === 0) {
       this.#options.metrics.malformedKeys += keys.malformed;
       throw new AuthRefused("no_usable_keys", "the tenant has no usable key");
@@ -209,16 +209,8 @@ function remember<V>(table: Map<string, V>, key: string, value: V): void {
   }
 }
 
-async function boundedText(response: Response): Promise<string> {
-  const decoder = new TextDecoder();
-  let text = "";
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > MAX_BODY_BYTES) {
-      throw new AuthRefused("keys_unavailable", "the key set is larger than 1 MiB");
-    }
-    text += decoder.decode(chunk, { stream: true });
-  }
-  return text + decoder.decode();
+async function keySetText(response: Response): Promise<string> {
+  const text = await boundedText(response, MAX_BODY_BYTES);
+  if (text === null) throw new AuthRefused("keys_unavailable", "the key set is larger than 1 MiB");
+  return text;
 }

@@ -2,7 +2,7 @@
 // one request per address at a time, a document holds for an hour, and nobody makes us ask again
 // within 30 seconds, however many tokens with unknown keys he sends.
 
-import { isRecord } from "@felix/service";
+import { boundedText, isRecord } from "@felix/service";
 import { faultOfAddresses, faultOfUrl, hostOf } from "./address_policy.ts";
 import type { AddressPolicy } from "./address_policy.ts";
 
@@ -149,15 +149,9 @@ async function readDocument(response: Response): Promise<ProviderDocument> {
     await response.body?.cancel();
     throw new ProviderDocumentError(`the identity provider answered ${response.status}`);
   }
-  const decoder = new TextDecoder();
-  let text = "";
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > MAX_BYTES) throw new ProviderDocumentError("the document is larger than 1 MiB");
-    text += decoder.decode(chunk, { stream: true });
-  }
-  const document = parse(text + decoder.decode());
+  const text = await boundedText(response, MAX_BYTES);
+  if (text === null) throw new ProviderDocumentError("the document is larger than 1 MiB");
+  const document = parse(text);
   if (!isRecord(document)) throw new ProviderDocumentError("the document is no JSON object");
   return document;
 }

@@ -2,18 +2,13 @@
 // when every row of ours has figures, 1 when one lost something or failed, 2 for a bad command
 // line. Time never decides: ratios are printed and read by people.
 
+import { print } from "../support/print.ts";
 import { ChildFailed } from "./child.ts";
 import { describeMachine } from "./machine.ts";
 import { measureRow, type RowResult, type WithSession } from "./measure.ts";
 import { type Options, parseOptions, UsageError } from "./options.ts";
 import { jsonLine, markdownPage, tableHead, tableRow } from "./report.ts";
 import { type Certificates, makeCertificates, Session } from "./session.ts";
-
-function print(text: string): void {
-  const bytes = new TextEncoder().encode(text + "\n");
-  let written = 0;
-  while (written < bytes.length) written += Deno.stdout.writeSync(bytes.subarray(written));
-}
 
 /** One session for everything in a smoke run, one for each measurement otherwise. */
 class Sessions implements AsyncDisposable {

@@ -2,6 +2,7 @@
 // Rule: one answer per command, in order, and the process ends when stdin does, so that no child
 // outlives the harness.
 
+import { print } from "../support/print.ts";
 import type { Cell, LoadCommand, LoadResult, Target } from "./cell.ts";
 
 /** A prepared measurement: connected, warmed up, ready to be timed. */
@@ -14,9 +15,7 @@ export interface PreparedLoad {
 
 /** Writes one JSON line. */
 export function sendLine(value: unknown): void {
-  const bytes = new TextEncoder().encode(JSON.stringify(value) + "\n");
-  let written = 0;
-  while (written < bytes.length) written += Deno.stdout.writeSync(bytes.subarray(written));
+  print(JSON.stringify(value));
 }
 
 /** The lines of a byte stream, without their ends. */

@@ -2,13 +2,10 @@
 // promise was broken, and with 2 if a file could not be read.
 
 import process from "node:process";
+import { print } from "../support/print.ts";
 import { violationsOf } from "./checker.ts";
 import { describeHistory, describeViolations } from "./report.ts";
 import { HistoryFormatError, parseHistory } from "./text.ts";
-
-const print = (line: string): void => {
-  process.stdout.write(`${line}\n`);
-};
 
 /** Checks one file; the exit code that it asks for. */
 async function check(path: string): Promise<number> {

@@ -1,6 +1,7 @@
 // Every promise is kept while brokers fail: the campaigns of spec/cluster-tests.md §4.9 that run
 // with every change, with a seed that is always the same.
 
+import { print } from "../../support/print.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { type CampaignOptions, runCampaign } from "./campaign.ts";
 import { describeCampaign, isGood } from "./report.ts";
@@ -11,7 +12,7 @@ const SEED = 1;
 async function hold(options: Omit<CampaignOptions, "seed">): Promise<void> {
   const campaign = await runCampaign({ ...options, seed: SEED });
   const report = describeCampaign(campaign);
-  if (isGood(campaign)) Deno.stdout.writeSync(new TextEncoder().encode(`${report}\n`));
+  if (isGood(campaign)) print(report);
   else throw new ServerFailed(`${report}\nthe history is in ${await saveHistory(campaign)}`);
 }
 

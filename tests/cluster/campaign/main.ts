@@ -5,14 +5,11 @@
 
 import process from "node:process";
 import { parseArgs } from "node:util";
+import { print } from "../../support/print.ts";
 import { type CampaignOptions, runCampaign } from "./campaign.ts";
 import { NEMESES, type NemesisName } from "./nemesis.ts";
 import { describeCampaign, describeStrike, isGood } from "./report.ts";
 import { saveHistory } from "./saved.ts";
-
-const print = (line: string): void => {
-  process.stdout.write(`${line}\n`);
-};
 
 /** Reads the command line, and the variables behind it; `null`: it is wrong. */
 function readOptions(): CampaignOptions | null {

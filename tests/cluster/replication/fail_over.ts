@@ -5,6 +5,7 @@
 import { connect } from "@felix/client";
 import type { FelixClient } from "@felix/client";
 import { parseArgs } from "node:util";
+import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
@@ -83,6 +84,6 @@ if (import.meta.main) {
   const { values } = parseArgs({ options: { rounds: { type: "string", default: "10" } } });
   for (const how of ["kill", "terminate"] as const) {
     const line = await measure(how, Number(values.rounds));
-    Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
+    print(line);
   }
 }

@@ -4,6 +4,7 @@
 // as `kills.ts` does many of: FELIX_TEST_KILLS says how many, FELIX_TEST_SEED repeats the choices.
 
 import { assert, assertEquals } from "@std/assert";
+import { print } from "../../support/print.ts";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { Load } from "./load.ts";
@@ -264,7 +265,7 @@ Deno.test("a replicated stream stands slow links between its brokers", async (co
 Deno.test("brokers killed at random: every acknowledged record stays, once", async () => {
   const options = { kills: KILLS, seed: SEED, python: null };
   const report = await killAtRandom(options);
-  Deno.stdout.writeSync(new TextEncoder().encode(`${describeKills(options, report)}\n`));
+  print(describeKills(options, report));
   assertEquals(report.violations, []);
   assert(report.acknowledged > 0);
 });

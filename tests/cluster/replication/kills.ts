@@ -5,12 +5,9 @@
 
 import process from "node:process";
 import { parseArgs } from "node:util";
+import { print } from "../../support/print.ts";
 import { ensurePython, VirtualEnvironmentError } from "../../interop/venv.ts";
 import { describeKills, killAtRandom } from "./random_kills.ts";
-
-const print = (line: string): void => {
-  Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
-};
 
 /** The Python with the published client, or `null` and a word about it. */
 async function findPython(): Promise<string | null> {

@@ -3,6 +3,7 @@
 // until the shards of a broker that is killed have other leaders. Settings are the defaults.
 
 import { parseArgs } from "node:util";
+import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
@@ -11,10 +12,6 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 const WIDTH = 250;
 const RECORDS = 2000;
 const IDLE_MS = 10_000;
-
-function say(line: string): void {
-  Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
-}
 
 /** Seconds of processor time that a process has taken. */
 function cpuSeconds(pid: number): number {
@@ -55,8 +52,8 @@ const { values } = parseArgs({ options: { shards: { type: "string", default: "10
 const shards = Number(values.shards);
 await using cluster = await ReplicatedCluster.start({ settings: DEFAULT_TIMING });
 await cluster.createStream("one");
-say(`1 shard: idle ${await idle(cluster)}`);
-say(`1 shard: a record ${await costOfRecord(cluster, "one")}`);
+print(`1 shard: idle ${await idle(cluster)}`);
+print(`1 shard: a record ${await costOfRecord(cluster, "one")}`);
 let startMs = performance.now();
 const seconds = () => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
 const names = Array.from({ length: Math.ceil(shards / WIDTH) }, (_, at) => `wide-${at}`);
@@ -74,9 +71,9 @@ await poll(async () => await led() >= total, {
   everyMs: 250,
   what: "leaders of all shards",
 });
-say(`${total} shards: served after ${seconds()}`);
-say(`${total} shards: idle ${await idle(cluster)}`);
-say(`${total} shards: a record ${await costOfRecord(cluster, "one")}`);
+print(`${total} shards: served after ${seconds()}`);
+print(`${total} shards: idle ${await idle(cluster)}`);
+print(`${total} shards: a record ${await costOfRecord(cluster, "one")}`);
 const victim = cluster.brokers[0]!;
 const lost = await victim.metric("felix_broker_shard_phase", "active");
 await victim.kill();
@@ -89,7 +86,7 @@ await poll(async () => await led() >= total, {
   what: "other leaders",
 });
 const took = others.map((pid, at) => `${(cpuSeconds(pid) - before[at]!).toFixed(1)} s`);
-say(
+print(
   `${lost} shards of a killed broker: served again after ${seconds()}, which took the others ` +
     `${took.join(" and ")} of processor time`,
 );
