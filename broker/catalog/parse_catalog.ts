@@ -75,8 +75,9 @@ function refusalOf({ issues }: z.ZodError): CatalogError {
   // A key that is misspelt says more than the one that is missing for it.
   const unknown = issues.find((issue) => issue.code === "unrecognized_keys");
   const { path, message } = unknown ?? issues[0]!;
-  const steps = [z.core.toDotPath(path), unknown?.keys[0]].filter(Boolean);
-  return new CatalogError(`${steps.join(".") || "the catalog"}: ${message}`);
+  const steps = unknown === undefined ? path : [...path, unknown.keys[0]];
+  const place = steps.map((step) => typeof step === "number" ? `[${step}]` : `.${String(step)}`);
+  return new CatalogError(`${place.join("").slice(1) || "the catalog"}: ${message}`);
 }
 
 function mapOf<Shape extends z.ZodRawShape>(shape: Shape) {
