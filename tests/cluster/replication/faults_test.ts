@@ -3,6 +3,7 @@
 // repeats the choices.
 
 import { assert, assertEquals } from "@std/assert";
+import { print } from "../../support/print.ts";
 import { poll } from "../../support/poll.ts";
 import type { Load } from "./load.ts";
 import { describeKills, killAtRandom } from "./random_kills.ts";
@@ -191,7 +192,7 @@ Deno.test("a replicated stream stands slow links between its brokers", async (co
 Deno.test("brokers killed at random: every acknowledged record stays, once", async () => {
   const options = { kills: KILLS, seed: SEED, python: null };
   const report = await killAtRandom(options);
-  Deno.stdout.writeSync(new TextEncoder().encode(`${describeKills(options, report)}\n`));
+  print(describeKills(options, report));
   assertEquals(report.violations, []);
   assert(report.acknowledged > 0);
 });
