@@ -3,8 +3,9 @@
 
 import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
-import type { CatalogFile, ListedStream } from "../catalog/catalog_file.ts";
+import { type CatalogFile, type ListedStream, retentionPolicy } from "../catalog/catalog_file.ts";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import { cacheName, type Refusal, streamName } from "../catalog/list_change.ts";
 import type { CacheDefinition } from "../core/mod.ts";
 import { assignedShard } from "../replication/mod.ts";
 import type { AssignedShard, CopyStanding } from "../replication/mod.ts";
@@ -184,7 +185,7 @@ export class ClusterMap implements ClusterView {
   /** What is kept of a stream, where it says so itself. */
   retentionOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): RetentionPolicy {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
-    return listed === undefined ? {} : listedStream(listed).retention ?? {};
+    return listed === undefined ? {} : retentionPolicy(listed.retention);
   }
 
   get nodeId(): string {
@@ -229,17 +230,36 @@ export class ClusterMap implements ClusterView {
     return { node_id: leader, addr: broker.addr, generation };
   }
 
-  /** What there is, as the catalog takes it, and what was deleted since the last call. */
+  /** What changed since the last call, as the catalog takes it. */
   takeCatalog(): CatalogFile {
+    const streams = this.streams.takeChanged();
+    const caches = this.caches.takeChanged();
+    // Tenants are names alone, and are listed in full.
+    this.tenants.takeChanged();
     return {
+      replaces: {
+        streams: streams.before.map(listedStream),
+        caches: caches.before.map(cacheDefinition),
+      },
       deleted: [
         ...this.streams.takeDeleted().map(listedStream),
         ...this.caches.takeDeleted().map(cacheDefinition),
       ],
       tenants: [...this.tenants.values()].map(({ tenant_id }) => tenant_id),
-      streams: [...this.streams.values()].map(listedStream),
-      caches: [...this.caches.values()].map(cacheDefinition),
+      streams: streams.now.map(listedStream),
+      caches: caches.now.map(cacheDefinition),
     };
+  }
+
+  /** What the catalog refused of `taken` comes again with the next change. */
+  putBack(taken: CatalogFile, refused: readonly Refusal[]): void {
+    const names = new Set(refused.map(({ name }) => name));
+    for (const each of taken.streams) {
+      if (names.has(streamName(each))) this.streams.touch({ ...each, tenant_id: each.tenant });
+    }
+    for (const each of taken.caches) {
+      if (names.has(cacheName(each))) this.caches.touch({ ...each, tenant_id: each.tenant });
+    }
   }
 
   /** Everything, for `restore`. */
@@ -271,7 +291,6 @@ function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): ShardKey {
 }
 
 function listedStream(stream: ListedByControlPlane): ListedStream {
-  const { max_age_seconds, max_size_bytes } = stream.retention;
   return {
     tenant: stream.tenant_id,
     namespace: stream.namespace,
@@ -280,10 +299,7 @@ function listedStream(stream: ListedByControlPlane): ListedStream {
     routing: stream.routing ?? "modulo",
     durable: stream.durable,
     ...incarnationOf(stream),
-    retention: {
-      ...(max_age_seconds === null ? {} : { maxAgeMicros: max_age_seconds * 1_000_000 }),
-      ...(max_size_bytes === null ? {} : { maxBytes: max_size_bytes }),
-    },
+    retention: retentionPolicy(stream.retention),
   };
 }
 
