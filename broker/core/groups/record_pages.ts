@@ -11,6 +11,8 @@ import type { StreamShard } from "../stream_shard.ts";
 const PAGE_BYTES = 64 * 1024;
 /** Pages that are kept, for groups that stand at different places. */
 const MAX_PAGES = 4;
+/** A read that runs is waited for by who wants a record this near behind its first. */
+const NEAR_RECORDS = 1024;
 /** A larger page is not kept. */
 const MAX_KEPT_BYTES = 512 * 1024;
 
@@ -27,6 +29,8 @@ export class RecordPages {
   readonly #log: SegmentLog;
   /** The one that was used last comes first. */
   #pages: RecordPage[] = [];
+  /** The read that began last, while it runs. */
+  #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
   /** `log` is the one under `shard`. */
   constructor(shard: StreamShard, log: SegmentLog) {
@@ -36,19 +40,32 @@ export class RecordPages {
 
   /** A page that holds `offset`, which readers may see. @throws {StorageError} */
   at(offset: number): RecordPage | Promise<RecordPage> {
-    const known = this.#pages.findIndex(({ first, payloads }) =>
-      offset >= first && offset < first + payloads.length
-    );
+    const known = this.#pages.findIndex((page) => holds(page, offset));
     if (known === 0) return this.#pages[0]!;
     if (known > 0) return this.#keep(this.#pages.splice(known, 1)[0]!);
     const recent = this.#shard.recent(offset);
-    return recent === null ? this.#read(offset) : this.#keep(recent);
+    return recent === null ? this.#readOnce(offset) : this.#keep(recent);
   }
 
   /** Where the record at `offset`, which readers may see, came from. @throws {StorageError} */
   async originOf(offset: number): Promise<RecordOrigin> {
     const page = await this.at(offset);
     return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
+  }
+
+  /** Polls of one turn come to the end of a page together: one read serves them all. */
+  async #readOnce(first: number): Promise<RecordPage> {
+    const running = this.#reading;
+    if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
+      // Its failure may be about records that are not asked for here.
+      const page = await running.page.catch(() => null);
+      return page !== null && holds(page, first) ? page : await this.at(first);
+    }
+    const page: Promise<RecordPage> = this.#read(first).finally(() => {
+      if (this.#reading?.page === page) this.#reading = null;
+    });
+    this.#reading = { first, page };
+    return await page;
   }
 
   async #read(first: number): Promise<RecordPage> {
@@ -70,4 +87,8 @@ export class RecordPages {
     if (this.#pages.length > MAX_PAGES) this.#pages.pop();
     return page;
   }
+}
+
+function holds({ first, payloads }: RecordPage, offset: number): boolean {
+  return offset >= first && offset < first + payloads.length;
 }
