@@ -5,7 +5,7 @@
 /** A flush in the same turn is expected to take less. */
 const QUICK_MICROS = 2000;
 /** Quick flushes in a row that show that the device is; the more, the more often it was not. */
-const QUICK_FLUSHES = { least: 4, most: 1024 };
+const QUICK_FLUSHES = { least: 4, most: 128 };
 
 /** What the logs of one disk know of its pace. */
 export class SyncPace {

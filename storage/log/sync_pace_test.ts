@@ -75,6 +75,19 @@ Deno.test("a disk that takes 10 ms every 20th time holds up the process twice in
   await world.store.close();
 });
 
+Deno.test("a quick disk that is slow once in a long while is still taken for quick", async () => {
+  const world = await World.open();
+  let quick = 0;
+  for (let round = 0; round < 8; round++) {
+    world.syncMicros = 10_000;
+    await world.append(1);
+    world.syncMicros = 300;
+    quick = await world.append(628);
+  }
+  assertEquals(quick, 500);
+  await world.store.close();
+});
+
 Deno.test("what several wait for, or nobody, holds up nothing", async () => {
   const world = await World.open();
   await world.append(4);
