@@ -99,7 +99,8 @@ export class FelixGroup implements GroupHandle {
       const message = "reclaim needs a group with a consumer";
       throw new InvalidArgumentError({ message, operation });
     }
-    const shards = await this.#allShards(options);
+    // Without a pause, so that it leaves together with the acks of this turn.
+    const shards = this.#knownShards() ?? await this.#allShards(options);
     if (shards.length === 1) {
       return await this.#poll({ ...wanted, shard: shards[0]!, waitMs }, options);
     }
@@ -271,14 +272,18 @@ export class FelixGroup implements GroupHandle {
     return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs));
   }
 
-  async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {
+  #knownShards(): number[] | null {
     if (this.#shards !== "all") return [this.#shards];
-    const { context, queries } = this.#groups;
-    const { route } = this.#scope;
-    if (route.width === null) {
-      await askRouting({ core: context.core, queries }, route, options);
+    const { width } = this.#scope.route;
+    return width === null ? null : Array.from({ length: width }, (_, shard) => shard);
+  }
+
+  async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {
+    const { context: { core }, queries } = this.#groups;
+    if (this.#knownShards() === null) {
+      await askRouting({ core, queries }, this.#scope.route, options);
     }
-    return Array.from({ length: route.width ?? 1 }, (_, shard) => shard);
+    return this.#knownShards() ?? [0];
   }
 
   async #askAll<T extends Message["type"]>(

@@ -14,7 +14,7 @@ import type { Channel } from "../link/channel.ts";
 import { exchange } from "../link/one_shot.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
-import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
@@ -62,6 +62,8 @@ export class Polls {
   readonly #shared: GroupStreams;
   /** Whether the last poll of a shard brought records; shards that were never answered lack. */
   readonly #brought = new WeakMap<GroupScope, Map<number, boolean>>();
+  /** Polls whose answer is not overdue yet. A timer for each would cost a tenth of a poll. */
+  readonly #awaited = new Set<{ readonly dueMs: number; late(): void }>();
   /** Grows while brokers answer late and recovers while they do not: slow is not dead. */
   #toleranceMs = OVERDUE_MS.least;
 
@@ -72,8 +74,11 @@ export class Polls {
     this.#shared = new GroupStreams(context);
   }
 
-  /** Ends streams that are no longer of use. */
+  /** Notices what is overdue, and ends streams that are no longer of use. */
   sweep(nowMs: number): void {
+    for (const awaited of this.#awaited) {
+      if (awaited.dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
+    }
     this.#streams.sweep();
     this.#shared.sweep(nowMs);
   }
@@ -210,11 +215,16 @@ export class Polls {
     waitMs: number,
   ): { stop(): void; answered(): void } {
     let late = false;
-    const stop = backgroundTimeout(() => {
-      late = true;
-      channel.distrust();
-      overdue?.();
-    }, waitMs + this.#toleranceMs);
+    const awaited = {
+      dueMs: this.#context.core.clock.now() + waitMs + this.#toleranceMs,
+      late(): void {
+        late = true;
+        channel.distrust();
+        overdue?.();
+      },
+    };
+    this.#awaited.add(awaited);
+    const stop = (): void => void this.#awaited.delete(awaited);
     const answered = (): void => {
       const { least, most } = OVERDUE_MS;
       const factor = late ? 2 : 0.9;
