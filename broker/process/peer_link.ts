@@ -109,12 +109,18 @@ export class PeerLink {
 
   /** What became of its copies; `null`: it keeps none. */
   get copies(): CopyReadings | null {
-    if (this.#copies === null) return null;
-    const { counters: { shipped, replicated }, failed, opened } = this.#copies;
+    const copies = this.#copies;
+    if (copies === null) return null;
+    const { counters: { shipped, replicated }, failed, opened } = copies;
     return {
-      followers: this.#copies.standing(),
-      phases: this.#copies.phases(),
-      rebuilding: this.#copies.pace.rebuilding,
+      // These two look at every shard, and most who ask want something else.
+      get followers() {
+        return copies.standing();
+      },
+      get phases() {
+        return copies.phases();
+      },
+      rebuilding: copies.pace.rebuilding,
       shipped,
       replicated,
       failed: { ...failed },

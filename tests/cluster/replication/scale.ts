@@ -1,6 +1,7 @@
 // `deno run -A tests/cluster/replication/scale.ts [--shards N]`: what many replicated shards cost
 // three brokers that have nothing to do, what a record costs among them, and how long it takes
 // until the shards of a broker that is killed have other leaders. Settings are the defaults.
+// With `--keys N` the same of one cache with many keys.
 
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
@@ -10,7 +11,9 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 /** Shards of one stream. */
 const WIDTH = 250;
-const RECORDS = 2000;
+const RECORDS = 64_000;
+/** A page of metrics looks at every shard: asked for more often, it is what is measured. */
+const LOOK_MS = 1000;
 const IDLE_MS = 10_000;
 
 /** Seconds of processor time that a process has taken. */
@@ -48,45 +51,68 @@ async function costOfRecord(cluster: ReplicatedCluster, stream: string): Promise
   return `${Math.round((cpu() - before) / RECORDS * 1_000_000)} us of processor time`;
 }
 
-const { values } = parseArgs({ options: { shards: { type: "string", default: "10000" } } });
-const shards = Number(values.shards);
+async function manyShards(cluster: ReplicatedCluster, shards: number): Promise<void> {
+  await cluster.createStream("one");
+  print(`1 shard: idle ${await idle(cluster)}`);
+  print(`1 shard: a record ${await costOfRecord(cluster, "one")}`);
+  let startMs = performance.now();
+  const seconds = () => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
+  const names = Array.from({ length: Math.ceil(shards / WIDTH) }, (_, at) => `wide-${at}`);
+  for (const name of names) await cluster.requestStream(name, WIDTH);
+  const led = async (): Promise<number> => {
+    let sum = 0;
+    for (const broker of cluster.brokers) {
+      if (broker.isRunning) sum += await broker.metric("felix_broker_shard_phase", "active");
+    }
+    return sum;
+  };
+  const total = names.length * WIDTH + 1;
+  await poll(async () => await led() >= total, {
+    deadlineMs: 900_000,
+    everyMs: LOOK_MS,
+    what: "leaders of all shards",
+  });
+  print(`${total} shards: served after ${seconds()}`);
+  print(`${total} shards: idle ${await idle(cluster)}`);
+  print(`${total} shards: a record ${await costOfRecord(cluster, "one")}`);
+  const victim = cluster.brokers[0]!;
+  const lost = await victim.metric("felix_broker_shard_phase", "active");
+  await victim.kill();
+  startMs = performance.now();
+  const others = cluster.brokers.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
+  const before = others.map(cpuSeconds);
+  await poll(async () => await led() >= total, {
+    deadlineMs: 900_000,
+    everyMs: LOOK_MS,
+    what: "other leaders",
+  });
+  const took = others.map((pid, at) => `${(cpuSeconds(pid) - before[at]!).toFixed(1)} s`);
+  print(
+    `${lost} shards of a killed broker: served again after ${seconds()}, which took the others ` +
+      `${took.join(" and ")} of processor time`,
+  );
+}
+
+async function manyKeys(cluster: ReplicatedCluster, keys: number): Promise<void> {
+  await cluster.createCache("many");
+  await using client = await cluster.connect();
+  const cache = client.cache("many");
+  const value = new Uint8Array(64);
+  let next = 0;
+  await Promise.all(Array.from({ length: 512 }, async () => {
+    while (next < keys) await cache.put(`key-${next++}`, value);
+  }));
+  print(`${keys} keys: idle ${await idle(cluster)}`);
+  await (await cluster.leaderOf("many")).kill();
+  const startMs = performance.now();
+  const read = () => cache.get(`key-${keys - 1}`).catch(() => null);
+  await poll(read, { deadlineMs: 900_000, what: "the last key" });
+  print(`their leader killed: read again after ${Math.round(performance.now() - startMs)} ms`);
+}
+
+const { values } = parseArgs({
+  options: { shards: { type: "string", default: "10000" }, keys: { type: "string" } },
+});
 await using cluster = await ReplicatedCluster.start({ settings: DEFAULT_TIMING });
-await cluster.createStream("one");
-print(`1 shard: idle ${await idle(cluster)}`);
-print(`1 shard: a record ${await costOfRecord(cluster, "one")}`);
-let startMs = performance.now();
-const seconds = () => `${((performance.now() - startMs) / 1000).toFixed(1)} s`;
-const names = Array.from({ length: Math.ceil(shards / WIDTH) }, (_, at) => `wide-${at}`);
-for (const name of names) await cluster.requestStream(name, WIDTH);
-const led = async (): Promise<number> => {
-  let sum = 0;
-  for (const broker of cluster.brokers) {
-    if (broker.isRunning) sum += await broker.metric("felix_broker_shard_phase", "active");
-  }
-  return sum;
-};
-const total = names.length * WIDTH + 1;
-await poll(async () => await led() >= total, {
-  deadlineMs: 900_000,
-  everyMs: 250,
-  what: "leaders of all shards",
-});
-print(`${total} shards: served after ${seconds()}`);
-print(`${total} shards: idle ${await idle(cluster)}`);
-print(`${total} shards: a record ${await costOfRecord(cluster, "one")}`);
-const victim = cluster.brokers[0]!;
-const lost = await victim.metric("felix_broker_shard_phase", "active");
-await victim.kill();
-startMs = performance.now();
-const others = cluster.brokers.filter(({ isRunning }) => isRunning).map(({ pid }) => pid);
-const before = others.map(cpuSeconds);
-await poll(async () => await led() >= total, {
-  deadlineMs: 900_000,
-  everyMs: 50,
-  what: "other leaders",
-});
-const took = others.map((pid, at) => `${(cpuSeconds(pid) - before[at]!).toFixed(1)} s`);
-print(
-  `${lost} shards of a killed broker: served again after ${seconds()}, which took the others ` +
-    `${took.join(" and ")} of processor time`,
-);
+if (values.keys === undefined) await manyShards(cluster, Number(values.shards));
+else await manyKeys(cluster, Number(values.keys));
