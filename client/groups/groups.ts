@@ -5,6 +5,7 @@ import { ClosedError } from "../failure/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
+import { GroupStreams } from "./group_streams.ts";
 import { Polls } from "./polls.ts";
 import { Settles } from "./settles.ts";
 import type { ClaimWorker } from "./worker.ts";
@@ -19,14 +20,17 @@ export class Groups {
   readonly queries: Queries;
   readonly settles: Settles;
   readonly polls: Polls;
+  /** For settles and for polls that need not wait: an ack and the next poll are one write. */
+  readonly #streams: GroupStreams;
   readonly #workers = new Set<ClaimWorker>();
 
   /** No group yet. */
   constructor(context: LeaderContext, queries: Queries) {
     this.context = context;
     this.queries = queries;
-    this.settles = new Settles(context);
-    this.polls = new Polls(context, this.settles);
+    this.#streams = new GroupStreams(context);
+    this.settles = new Settles(context, this.#streams);
+    this.polls = new Polls(context, this.settles, this.#streams);
   }
 
   /** Refuses a call on a closed client. @throws {ClosedError} */
@@ -47,7 +51,7 @@ export class Groups {
 
   /** Ends what is stuck or no longer of use. */
   sweep(nowMs: number): void {
-    this.settles.sweep(nowMs);
+    this.#streams.sweep(nowMs);
     this.polls.sweep(nowMs);
   }
 

@@ -20,7 +20,7 @@ import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
 import { groupFields, groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
-import { GroupStreams } from "./group_streams.ts";
+import type { GroupStreams } from "./group_streams.ts";
 import { PollStreams } from "./poll_streams.ts";
 import { nackRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
@@ -68,10 +68,10 @@ export class Polls {
   #toleranceMs = OVERDUE_MS.least;
 
   /** Polls; what comes too late goes back through `settles`. */
-  constructor(context: LeaderContext, settles: Settles) {
+  constructor(context: LeaderContext, settles: Settles, shared: GroupStreams) {
     this.#context = context;
     this.#settles = settles;
-    this.#shared = new GroupStreams(context);
+    this.#shared = shared;
   }
 
   /** Notices what is overdue, and ends streams that are no longer of use. */
@@ -80,7 +80,6 @@ export class Polls {
       if (awaited.dueMs <= nowMs && this.#awaited.delete(awaited)) awaited.late();
     }
     this.#streams.sweep();
-    this.#shared.sweep(nowMs);
   }
 
   /**

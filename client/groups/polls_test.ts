@@ -35,3 +35,24 @@ networkTest("polls where there is something share a stream, others wait on their
   broker.memory.fill("orders", ["late"]);
   assertEquals(await take(), ["late"]);
 });
+
+networkTest("an ack and the next poll leave on one stream, as they were asked for", async () => {
+  const asked: [string, BrokerStream][] = [];
+  const memory = new MemoryBroker();
+  memory.fill("orders", ["a", "b", "c"]);
+  await using broker = await ScriptedBroker.start({
+    message(stream: BrokerStream, { type }: Message): boolean {
+      if (type.startsWith("group_")) asked.push([type, stream]);
+      return false;
+    },
+  }, { memory });
+  await using client = await connectTo(broker);
+  const group = client.group("orders", "g");
+  let jobs = await group.poll({ maxRecords: 1 });
+  for (const text of ["b", "c"]) {
+    [jobs] = await Promise.all([group.poll({ maxRecords: 1 }), group.ackAll(jobs)]);
+    assertEquals(jobs[0]?.text(), text);
+  }
+  assertEquals(asked.slice(-2).map(([type]) => type), ["group_poll", "group_ack"]);
+  assert(asked.at(-1)![1] === asked.at(-2)![1]);
+});

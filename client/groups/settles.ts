@@ -12,7 +12,7 @@ import type { CallOptions } from "../types.ts";
 import { groupResource } from "./group_scope.ts";
 import type { SettleRequest } from "./settle_request.ts";
 import type { GroupAnswer } from "./group_stream.ts";
-import { GroupStreams } from "./group_streams.ts";
+import type { GroupStreams } from "./group_streams.ts";
 
 /** Milliseconds that a claim holds from now on after `extend`; 0 for everything else. */
 export type SettleAnswer = number;
@@ -32,9 +32,9 @@ export class Settles {
   #idle: (() => void)[] = [];
 
   /** Nothing to settle yet. */
-  constructor(context: LeaderContext) {
+  constructor(context: LeaderContext, streams: GroupStreams) {
     this.#context = context;
-    this.#streams = new GroupStreams(context);
+    this.#streams = streams;
   }
 
   /**
@@ -77,11 +77,6 @@ export class Settles {
    */
   close(): void {
     this.#closed = true;
-  }
-
-  /** Ends streams that are stuck or no longer of use. */
-  sweep(nowMs: number): void {
-    this.#streams.sweep(nowMs);
   }
 
   async #retrying(
