@@ -98,26 +98,27 @@ second of who takes many at a time, in one run:
 | felix, polls of 32 with an ack each | 14 500 | 31 800 | 31 200 |
 | pg-boss on PostgreSQL, fetches of 32 | 3 100 | 5 300 | 5 400 |
 
-Of who takes one job, does it and waits for its ack, on a machine that was busy with other things,
-each line with what is on the device at the ack
-(\`deno task bench-queue work --trials 3 --queue "polls of 1 ,BullMQ"\`, medians; 5 runs for 64):
+Of who takes one job at a time, each line with what is on the device at the ack
+(\`deno task bench-queue work --trials 3 --queue "polls of 1 ,BullMQ"\`, medians):
 
 | | 1 consumer | 8 | 64 |
 | --- | ---: | ---: | ---: |
-| felix (fsync) | 570 | 1 500 | 6 400 |
-| BullMQ (fsync) | 1 100 | 1 330 | 8 000 |
-| felix (fsync 250 ms), \`FELIX_GROUP_ACK_FSYNC=periodic\` | 1 270 | 2 250 | 7 600 |
-| BullMQ (fsync 1 s) | 2 140 | 1 860 | 9 700 |
+| felix (fsync) | 1 150 | 6 900 | 15 100 |
+| the same, the next poll sent with the ack | 1 530 | 7 200 | 18 000 |
+| BullMQ (fsync) | 1 810 | 5 600 | 7 500 |
+| felix (fsync 250 ms), \`FELIX_GROUP_ACK_FSYNC=periodic\` | 2 140 | 10 200 | 17 000 |
+| the same, the next poll sent with the ack | 3 020 | 10 400 | 17 000 |
+| BullMQ (fsync 1 s) | 4 080 | 10 300 | 9 100 |
 
-One consumer that polls gets half as many as with BullMQ, whose answer to an ack brings the next
-job: one round trip a job where ours takes two. The client's worker fetches ahead: with one handler
-at a time it does thirteen times as many jobs as BullMQ's (first table). A job that is asked for
-ahead would have to be taken back from its consumer as soon as another one waits, without counting
-as an attempt, which the protocol has no words for.
+One consumer is behind BullMQ, whose answer to an ack brings the next job. A loop that waits for
+its ack before it polls takes two round trips a job. One that sends both together takes one, over
+QUIC where Redis has plain TCP: six tenths of the time of both processes are then the runtime's and
+the kernel's, and no function of ours takes a fiftieth. \`poll\` asks for nothing ahead by itself:
+such a job would have to be taken back as soon as another consumer waits, without counting as an
+attempt, which the protocol has no words for.
 
-From publish to a waiting worker p50 was 2.4 ms and p99 15 ms in the same hour, to a waiting poll
-1.3 and 7.3 ms (BullMQ 4.1 and 19 ms); without a sync before the publish is acknowledged 1.5 and
-5.2 ms, and 0.8 and 5.4 ms (BullMQ 1.0 and 11 ms).
+From publish to a waiting worker p50 is 1.7 ms and p99 3.3 ms (BullMQ 1.8 and 4.3 ms); without a
+sync before the publish is acknowledged 1.3 and 2.6 ms (BullMQ 1.3 and 4.1 ms).
 
 A group that nobody uses costs 275 bytes of memory, a hundred thousand of them on one stream 28 MB.
 A poll with an ack takes 0.67 ms alone and 0.78 ms beside them. A million consumers that came and
@@ -152,6 +153,18 @@ the time after which QUIC gives up a silent peer. When the broker is stopped in 
 
 Three brokers with 10,000 replicated shards and nothing to do take 4 % of a core and 280 MiB each;
 with one shard it is 2 % and 95 MiB. A record costs no more among 10,000 shards than beside none.
-When a broker that leads 3,300 of them is killed, the last of these is served again after 64 s: each
-costs the other two 22 ms of core time, and here they share two cores
-(\`deno run -A tests/cluster/replication/scale.ts --shards 10000\`).`;
+When a broker that leads 3,300 of them is killed, the last of these is served again after 15 s: each
+costs the other two 4 ms of core time, and here they share two cores
+(\`deno run -A tests/cluster/replication/scale.ts --shards 10000\`). A cache of a million keys is
+read again 3.2 s after its leader was killed. Just filled, it takes two brokers 500 MiB each and one
+1.3 GiB, nearly half of it garbage (\`--keys 1000000\`).
+
+Half an hour of each kind of faults under load, on a machine that was busy with other things
+(\`deno task history --nemesis NAME --seconds 1800 --seed N\`):
+
+| nemesis | seed | operations | faults | longest outage | violations |
+| --- | ---: | ---: | ---: | ---: | ---: |
+| \`process\` | 1 | 197 168 | 178 | 7.6 s | 0 |
+| \`all\` | 2 | 170 712 | 192 | 8.0 s | 0 |
+| \`adversarial\` | 3 | 129 088 | 160 | 16.7 s | 0 |
+| \`control\` | 4 | 269 064 | 167 | 2.9 s | 0 |`;

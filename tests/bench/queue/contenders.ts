@@ -74,9 +74,13 @@ function felix(
     synced,
     use: { queue: "felix", batch, notify: true },
     kinds,
-    backlog: batch === 1 ? 5000 : 100_000,
+    backlog: batch === 1 ? 15_000 : 100_000,
     start: () => startFelix(env),
   };
+}
+
+function overlapping({ name, use, ...plain }: Contender): Contender {
+  return { ...plain, name: name.replace(" (", " with the ack ("), use: { ...use, overlaps: true } };
 }
 
 /** Ours, once for each promise; without a sync of its own a publish is like one to Redis. */
@@ -89,6 +93,8 @@ function felixes(): Contender[] {
     felix(0, "later", ["latency"], allLater),
     felix(1, "before", ["work", "latency"]),
     felix(1, "later", ["work"], acksLater),
+    overlapping(felix(1, "before", ["work"])),
+    overlapping(felix(1, "later", ["work"], acksLater)),
     felix(0, "later", ["work"], acksLater),
     felix(1, "later", ["latency"], allLater),
   ];
@@ -100,7 +106,7 @@ function bullmq(fsync: "always" | "everysec"): Contender {
     synced: fsync === "always" ? "before" : "later",
     use: { queue: "bullmq", batch: 1, notify: true },
     kinds: ["add", "work", "latency"],
-    backlog: 5000,
+    backlog: 15_000,
     start: () => startBullmq(fsync),
   };
 }

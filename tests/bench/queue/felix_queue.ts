@@ -8,6 +8,7 @@ import type { Samples } from "../statistics.ts";
 import { connectFelix } from "../load/felix_load.ts";
 import { bulks, type Job, type Tally } from "./job.ts";
 import { Arrivals, type QueueLoad } from "./queue_load.ts";
+import type { QueueUse } from "./task.ts";
 
 const GROUP = "workers";
 /** How long a consumer waits for jobs, and so how long it may go on after the last one. */
@@ -25,31 +26,35 @@ async function timeWorker(
   return samples;
 }
 
+/** Takes jobs until `enough` says so; `take` gets each after its ack, `see` before. */
+function consumerOf(group: GroupHandle, maxRecords: number, overlaps = false) {
+  const poll = () => group.poll({ maxRecords, waitMs: WAIT_MS });
+  return async (enough: () => boolean, see: (job: Job) => void, take: (job: Job) => void) => {
+    for (let claims = await poll(); claims.length > 0 || !enough();) {
+      const jobs = claims.map((claim) => claim.json<Job>());
+      jobs.forEach(see);
+      const acked = group.ackAll(claims).then(() => jobs.forEach(take));
+      if (!overlaps) await acked;
+      [claims] = await Promise.all([poll(), acked]);
+    }
+  };
+}
+
 /**
  * Connects to the broker of `target`; consumers ask for `batch` jobs at once, or with 0 are the
  * client's own worker with as many handlers.
  */
-export async function connectFelixQueue(target: Target, batch: number): Promise<QueueLoad> {
+export async function connectFelixQueue(
+  target: Target,
+  { batch, overlaps }: QueueUse,
+): Promise<QueueLoad> {
   const client: FelixClient = await connectFelix(target);
   const stream = client.stream(target.stream!);
   const group = client.group(target.stream!, GROUP);
   const encoder = new TextEncoder();
   const encode = (job: Job): Uint8Array => encoder.encode(JSON.stringify(job));
 
-  /** Takes jobs until `enough` says so; `take` gets each after its ack, `see` before. */
-  async function consume(
-    enough: () => boolean,
-    see: (job: Job) => void,
-    take: (job: Job) => void,
-  ): Promise<void> {
-    while (!enough()) {
-      const claims = await group.poll({ maxRecords: batch, waitMs: WAIT_MS });
-      const jobs = claims.map((claim) => claim.json<Job>());
-      jobs.forEach(see);
-      await group.ackAll(claims);
-      jobs.forEach(take);
-    }
-  }
+  const consume = consumerOf(group, batch, overlaps);
 
   /** What the worker acknowledged is known when it has stopped: only then do its jobs count. */
   async function work(concurrency: number, tally: Tally): Promise<void> {

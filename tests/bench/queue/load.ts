@@ -20,7 +20,7 @@ const NONE: QueueFigures = { rate: null, p50Ms: null, p99Ms: null, repeated: 0 }
 function connect({ use, target }: QueueTask): Promise<QueueLoad> {
   switch (use.queue) {
     case "felix":
-      return connectFelixQueue(target, use.batch);
+      return connectFelixQueue(target, use);
     case "bullmq":
       return connectBullmq(target);
     case "pg-boss":

@@ -4,7 +4,7 @@
 import { formatMs, formatRate } from "../report.ts";
 import type { QueueResult } from "./measure.ts";
 
-const WIDTHS = [9, 34, 7, 9, 9, 9, 9, 9];
+const WIDTHS = [9, 46, 7, 9, 9, 9, 9, 9];
 
 function line(cells: readonly string[]): string {
   return cells.map((cell, index) => {

@@ -9,6 +9,8 @@ export interface QueueUse {
   readonly batch: number;
   /** The server tells waiting consumers of new jobs; without, they ask at intervals. */
   readonly notify: boolean;
+  /** Ours: the next poll leaves with the ack, as in BullMQ, not after its answer. */
+  readonly overlaps?: boolean;
 }
 
 /** What is measured. */
