@@ -160,3 +160,16 @@ Deno.test("driver: a shard is drained once its successor has all of it", async (
   const [report] = a!.driver.reports();
   assertEquals([report?.isDrained, report?.caughtUp], [true, ["b", "c"]]);
 });
+
+Deno.test("driver: a copy that stores nothing is not reported as nearly level", async () => {
+  const [brokers, a, , c] = await three();
+  await brokers.assign({});
+  await a!.driver.write(SHARD, [record("x")]);
+  await brokers.elapse();
+  c!.disk.fail({ operation: "write", code: "full" });
+  await a!.driver.write(SHARD, [record("y")]);
+  await brokers.assign({});
+  assertEquals(a!.driver.reports()[0]?.offsets, { a: 2, b: 2 });
+  await brokers.elapse();
+  assertEquals(a!.driver.reports()[0]?.offsets, { a: 2, b: 2, c: 2 });
+});

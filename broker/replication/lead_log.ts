@@ -59,7 +59,7 @@ export interface LeadSetup {
 interface Follower extends FollowerName {
   cursor: Cursor;
   isShipping: boolean;
-  /** Whether its last exchange succeeded. */
+  /** It stored what it was sent last: a shard is not stopped for a move to one that refuses. */
   isReached: boolean;
   /** Where it has been told that the log begins. */
   base: number;
@@ -220,7 +220,7 @@ export class LeadLog {
   /** Goes by an answer; whether to go on at once. */
   #take(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
-    follower.isReached = answer !== null;
+    follower.isReached = answer?.kind === "stored";
     if (answer?.kind === "stored") {
       follower.failures = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
