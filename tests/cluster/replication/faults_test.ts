@@ -42,7 +42,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const sinceMs = performance.now();
     await follower!.kill();
     await load.flows(200);
-    assertEquals(load.failedSince(sinceMs), 0, "failed for a follower's sake");
+    assertEquals(load.failedSince(sinceMs), []);
   },
   "F3 both followers are killed": async (scene) => {
     const followers = await scene.cluster.followersOf(scene.stream);
@@ -71,7 +71,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const sinceMs = performance.now();
     await follower!.suspend();
     await load.flows(200);
-    assertEquals(load.failedSince(sinceMs), 0, "failed for a follower's sake");
+    assertEquals(load.failedSince(sinceMs), []);
   },
   "F8 both followers stand still": async (scene) => {
     const followers = await scene.cluster.followersOf(scene.stream);
@@ -85,7 +85,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const sinceMs = performance.now();
     await leader.cutOffFrom(...followers.map(({ id }) => id));
     const isFelt = async () =>
-      load.failedSince(sinceMs) > 0 || await cluster.leaderOf(stream) !== leader;
+      load.failedSince(sinceMs).length > 0 || await cluster.leaderOf(stream) !== leader;
     await poll(isFelt, { what: "a leader without followers" });
   },
   "F10 the leader is cut off from the control plane": async (scene) => {
@@ -101,7 +101,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const sinceMs = performance.now();
     let generation = 0;
     const isFelt = async () => {
-      if (load.failedSince(sinceMs) > 0) return true;
+      if (load.failedSince(sinceMs).length > 0) return true;
       // The logs of the stream's groups are synced as well: one of them may have met the last one.
       await leader.failOnDisk("fsync=fail_once", `generation=${++generation}`);
       return false;
@@ -116,7 +116,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
       broker.start();
       await cluster.settled();
     }
-    assertEquals(load.failedSince(sinceMs), 0, "failed though brokers hand over their shards");
+    assertEquals(load.failedSince(sinceMs), []);
   },
   "F39 the next leader is killed as soon as it is named": async ({ cluster, stream }) => {
     const leader = await cluster.leaderOf(stream);
@@ -156,7 +156,7 @@ const WIPES: Readonly<Record<string, Fault>> = {
     await leader.kill();
     const sinceMs = performance.now();
     await follower!.cutOffFrom();
-    await poll(() => scene.load.failedSince(sinceMs) > 0, { what: "a write that fails" });
+    await poll(() => scene.load.failedSince(sinceMs).length > 0, { what: "a write that fails" });
     assertEquals(scene.load.ackedSince(sinceMs), 0, "acknowledged by one of three");
   },
 };
@@ -173,7 +173,7 @@ const SLOW_LINKS: Readonly<Record<string, Fault>> = {
     assert(bothMs >= SLOW_MS, `${bothMs} ms, and no follower can have answered`);
     // A record may have to wait until the one before it is answered.
     assert(bothMs < 3 * SLOW_MS, `${bothMs} ms`);
-    assertEquals(load.failedSince(sinceMs), 0, "failed for a slow link");
+    assertEquals(load.failedSince(sinceMs), []);
   },
 };
 

@@ -67,8 +67,8 @@ export class Load implements AsyncDisposable {
   /** For each shard a key that leads to it. */
   readonly #keys = new Map<number, string>();
   readonly #plain: Publish;
-  /** When each publish began that was not acknowledged. */
-  readonly #failedMs: number[] = [];
+  /** Publishes that were not acknowledged. */
+  readonly #failed: { readonly invokedMs: number; readonly why: string }[] = [];
   readonly #acked: string[] = [];
   readonly #worked = new Set<string>();
   readonly #startMs = performance.now();
@@ -141,9 +141,9 @@ export class Load implements AsyncDisposable {
     return this.acks.filter(({ invokedMs }) => invokedMs >= sinceMs).length;
   }
 
-  /** Records that were published from `sinceMs` on and not acknowledged when the call ended. */
-  failedSince(sinceMs: number): number {
-    return this.#failedMs.filter((invokedMs) => invokedMs >= sinceMs).length;
+  /** Why records that were published from `sinceMs` on were not acknowledged, for each. */
+  failedSince(sinceMs: number): string[] {
+    return this.#failed.filter(({ invokedMs }) => invokedMs >= sinceMs).map(({ why }) => why);
   }
 
   /** When the first record was acknowledged that was published from `sinceMs` on to `shard`. */
@@ -242,16 +242,18 @@ export class Load implements AsyncDisposable {
     const invokedMs = performance.now();
     let outcome: Outcome = "unknown";
     let first: Place | null = null;
+    let why = "";
     try {
       first = await publish(values, key);
       outcome = "ok";
     } catch (error) {
       if (!this.#stopReading.signal.aborted) outcome = whatOf(error);
+      why = `${object}, ${client}, after ${Math.round(performance.now() - invokedMs)} ms: ${error}`;
     }
     const atMs = performance.now();
     calls.forEach((call, at) => {
       call.end(outcome, first === null ? {} : { ...first, offset: first.offset + at });
-      if (outcome !== "ok") return void this.#failedMs.push(invokedMs);
+      if (outcome !== "ok") return void this.#failed.push({ invokedMs, why });
       this.#acked.push(values[at]!);
       this.acks.push({ client, shard: first?.shard ?? null, invokedMs, atMs });
     });

@@ -77,7 +77,7 @@ Deno.test("shards move under load, and no call fails for it", async (test) => {
       await using load = await Load.start(cluster, stream);
       const sinceMs = performance.now();
       await goRound(cluster, stream, () => load.flows());
-      assertEquals(load.failedSince(sinceMs), 0, "failed for a move");
+      assertEquals(load.failedSince(sinceMs), []);
       assertEquals((await load.finish()).slice(0, 10), []);
     });
     await test.step(`a cache with ${copies} copies`, async () => {

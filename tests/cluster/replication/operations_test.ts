@@ -23,7 +23,7 @@ Deno.test("a broker that is drained leads nothing, and nobody notices when it go
   await load.flows();
   assertEquals(await leader.terminate(), 0);
   await load.flows();
-  assertEquals(load.failedSince(sinceMs), 0, "failed though the broker was empty");
+  assertEquals(load.failedSince(sinceMs), []);
   assertEquals((await load.finish()).slice(0, 10), []);
 });
 

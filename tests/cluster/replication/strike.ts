@@ -35,7 +35,7 @@ export async function isLedByAnother(
 
 /** With two of three copies away a write may fail, and none is acknowledged. */
 export async function isWithoutMajority({ load }: Scene, sinceMs: number): Promise<void> {
-  await poll(() => load.failedSince(sinceMs) > 0, { what: "a write without a majority" });
+  await poll(() => load.failedSince(sinceMs).length > 0, { what: "a write without a majority" });
   assertEquals(load.ackedSince(sinceMs), 0, "acknowledged by one of three");
 }
 

@@ -66,7 +66,7 @@ async function setCopies(
   await cluster.settled();
   for (const load of loads) {
     await load.flows();
-    assertEquals(load.failedSince(sinceMs), 0, `writes that failed for ${copies} copies`);
+    assertEquals(load.failedSince(sinceMs), []);
   }
 }
 
