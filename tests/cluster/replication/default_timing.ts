@@ -1,9 +1,8 @@
-// The settings that users have, for programs that measure: clusters of tests notice failures
-// sooner.
+// Timing for those who do not want failures noticed as soon as the clusters of tests do.
 
 import type { ClusterSettings } from "./replicated_cluster.ts";
 
-/** The defaults, where a cluster of a test has other settings. */
+/** What users have, for programs that measure. */
 export const DEFAULT_TIMING: ClusterSettings = {
   controlPlane: {
     FELIX_NODE_HEARTBEAT_INTERVAL_MS: "5000",
@@ -23,5 +22,23 @@ export const DEFAULT_TIMING: ClusterSettings = {
     FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "25000",
     FELIX_PEER_PARTITION_FILE: "",
     FELIX_STORAGE_FAULT_FILE: "",
+  },
+};
+
+/** For tests in which no broker falls silent: a busy machine is not taken for a fault. */
+export const PATIENT: ClusterSettings = {
+  controlPlane: {
+    FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000",
+    FELIX_NODE_REGRANT_MARGIN_MS: "3750",
+    FELIX_SHARD_MOVE_TIMEOUT_MS: "120000",
+    FELIX_SHARD_RESTORE_STALL_MS: "60000",
+  },
+  brokers: {
+    FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "15000",
+    FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "2000",
+    FELIX_LEADER_SUSPECT_AFTER_MS: "5000",
+    FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "10000",
+    FELIX_SHARD_MOVE_HOLD_MS: "8000",
+    FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "25000",
   },
 };

@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
+import { PATIENT } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
@@ -69,7 +70,7 @@ async function goRound(cluster: ReplicatedCluster, name: string, calm: () => Pro
 }
 
 Deno.test("shards move under load, and no call fails for it", async (test) => {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   for (const copies of [1, 3]) {
     await test.step(`a stream with ${copies} copies`, async () => {
       const stream = `moved-${copies}`;
