@@ -1,6 +1,6 @@
 // Whether a replica listens to a broker at all (spec/replication.md §7). Pure. Rule: the newest
-// assignment that this broker knows says who leads; only a promise may be asked for ahead of it,
-// because the feed of assignments may be later than the new leader.
+// assignment that this broker knows says who leads; another one may only ask for a promise ahead of
+// it, because the feed of assignments may be later than the new leader.
 
 import { refusal } from "../messages.ts";
 import type { Leadership, Refusal } from "../messages.ts";
@@ -26,6 +26,10 @@ export function judgeSender(
   { node, generation }: Leadership,
   isPromise: boolean,
 ): Refusal | null {
+  // The two hear of a changed set at different times, and writes do not wait for that. Not so with
+  // a learner: at another generation it may be counted for a copy that it has lost, or gives up.
+  const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
+  if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {
     return isPromise ? null : refusal("stale_route", "this broker has not heard of it yet");
   }

@@ -1,0 +1,26 @@
+// A leader and its followers hear of a changed set at different times.
+
+import { assertEquals } from "@std/assert";
+import { assignedShard } from "./assigned_shard.ts";
+import { assignmentOf, SHARD, TestDrivers } from "./driver_fixture.ts";
+
+/** How much is kept of one record, when only `told` has heard who is `joining`. */
+async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
+  const brokers = new TestDrivers();
+  const started = { a: await brokers.start("a"), b: await brokers.start("b") };
+  await brokers.assign({ replicas: ["b"] });
+  const next = assignmentOf({ generation: 2, joining, joining_is_learner: true });
+  started[told].driver.assign(assignedShard(SHARD, next, true));
+  await brokers.elapse();
+  void started.a.driver.write(SHARD, [{ payload: new Uint8Array(1) }]);
+  await brokers.elapse();
+  return started.a.driver.replicaOf(SHARD)!.kept;
+}
+
+Deno.test("a changed set: writes go on, whether leader or follower hears of it first", async () => {
+  assertEquals([await keptWhenOnly("a"), await keptWhenOnly("b")], [1, 1]);
+});
+
+Deno.test("a changed set: who begins anew does not count for a leader that is late", async () => {
+  assertEquals(await keptWhenOnly("b", "b"), 0);
+});
