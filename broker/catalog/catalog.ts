@@ -191,6 +191,7 @@ export class ListedCatalog implements Catalog {
   lead(copied: ShardKey, log: SegmentLog, keeper: Keeper): void {
     const shard = this.#find(copied);
     if (shard === undefined) return;
+    this.groups?.release(shard);
     if (shard.served && shard.log?.isOn(log)) return shard.log.keepBy(keeper);
     void this.leave({ kind: "stream", ...copied });
     this.streams.take(shard, log, keeper);

@@ -17,6 +17,12 @@ export interface DurableGroupsOptions {
   readonly isCopied: (shard: ShardKey) => boolean;
 }
 
+/** Requests wait while their shard is handed over. */
+interface Hold {
+  readonly waited: Promise<void>;
+  end(): void;
+}
+
 /** The groups of every shard of one broker. */
 export class DurableGroups {
   /** Told of a shard whose groups have just been opened: their logs are there now. */
@@ -25,6 +31,7 @@ export class DurableGroups {
   readonly #shards = new Map<StreamShard, ShardGroups | Promise<ShardGroups>>();
   /** What is being closed: its logs may be another life's of the same shard soon. */
   readonly #closing = new Set<Promise<void>>();
+  readonly #holds = new Map<StreamShard, Hold>();
   #draining = false;
 
   constructor(options: DurableGroupsOptions) {
@@ -59,6 +66,29 @@ export class DurableGroups {
     return known ? this.of(shard) : null;
   }
 
+  /** A shard is handed over: its next leader would not know what its groups did from now on. */
+  hold(shard: StreamShard, mostMs: number): void {
+    this.release(shard);
+    const { promise: waited, resolve } = Promise.withResolvers<void>();
+    const callOff = this.#options.groups.after(mostMs, resolve);
+    const end = (): void => {
+      callOff();
+      resolve();
+    };
+    this.#holds.set(shard, { waited, end });
+  }
+
+  /** Resolves when that is over or has lasted too long to wait; `null`: the shard is not held. */
+  holdOf(shard: StreamShard): Promise<void> | null {
+    return this.#holds.get(shard)?.waited ?? null;
+  }
+
+  /** The shard stays after all, or is gone. */
+  release(shard: StreamShard): void {
+    this.#holds.get(shard)?.end();
+    this.#holds.delete(shard);
+  }
+
   /** Answers every poll that waits with nothing, now and from now on. */
   drain(): void {
     this.#draining = true;
@@ -69,6 +99,7 @@ export class DurableGroups {
 
   /** Closes the groups of a shard and their logs; what they hold stays on disk. */
   async close(shard: StreamShard): Promise<void> {
+    this.release(shard);
     const opening = this.#shards.get(shard);
     if (opening === undefined) return;
     this.#shards.delete(shard);
@@ -88,7 +119,7 @@ export class DurableGroups {
 
   /** Closes all of them. */
   async stop(): Promise<void> {
-    for (const shard of [...this.#shards.keys()]) await this.close(shard);
+    for (const shard of [...this.#shards.keys(), ...this.#holds.keys()]) await this.close(shard);
   }
 
   async #open(shard: StreamShard): Promise<ShardGroups> {

@@ -306,11 +306,17 @@ export class Copies implements LocalCopies {
       shard: textOf(shard),
       ...(replica.serves === null ? {} : { generation: replica.serves }),
     });
-    if (isHeld(shard, replica)) return;
+    if (isHeld(shard, replica)) return this.#holdGroups(shard);
     if (!replica.isServing) return void this.#leave(shard);
     if (shard.kind === "cache") return this.#serveCache(shard);
     this.opened++;
     catalog.lead(shard, log, this.#keeperOf(replica));
+  }
+
+  #holdGroups({ tenant, namespace, name, shard }: CatalogShard): void {
+    const { catalog, settings } = this.#options;
+    const held = catalog.streams.find(tenant, namespace, name)?.shards[shard];
+    if (held !== undefined) catalog.groups?.hold(held, settings.internal.moveHoldMs);
   }
 
   /** What a cache was asked for before is done first; then it may be drained. */

@@ -1,7 +1,7 @@
 // The logs of a shard's consumer groups beside the shard's own (spec/replication.md §14): records
 // that were set aside, and how far each group is. Rules: a follower has what was set aside before a
-// cursor that has passed it; nobody waits for any of this, so what is not shipped in time is handed
-// out again by the next leader.
+// cursor that has passed it; only a move waits for this, so after a fail-over what was not shipped
+// in time is handed out again.
 
 import { StorageError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -33,6 +33,8 @@ export interface GroupLogsSetup {
   /** Removes one that is damaged. @throws {StorageError} */
   readonly discard: (name: GroupLogName) => Promise<void>;
   readonly askAs: (leader: Leadership, name: GroupLogName) => AskReplica;
+  /** A follower of a shard that is draining may be level now. */
+  readonly onChange?: () => void;
 }
 
 /** The logs of the groups of one shard. */
@@ -62,11 +64,12 @@ export class GroupLogs {
   }
 
   /** Ships them to `followers` until another call; `null`: this broker does not lead. */
-  lead(leader: Leadership | null, followers: readonly string[]): void {
+  lead(leader: Leadership | null, followers: readonly string[], isDraining = false): void {
     this.#shipping?.end();
     this.#shipping = leader === null || followers.length === 0 ? null : new Shipping({
       ...this.#setup,
       leader,
+      isDraining,
       followers: followers.map((node) => ({ node, isVoter: false })),
       copyOf: (name) => this.#copyOf(name),
     });
@@ -76,6 +79,11 @@ export class GroupLogs {
   /** There may be logs that were not there before. */
   appeared(): void {
     for (const name of GROUP_LOGS) if (this.#setup.has(name)) this.#shipping?.begin(name);
+  }
+
+  /** Whether a follower holds all that they say. */
+  isLevel(node: string): boolean {
+    return this.#shipping?.isLevel(node) === true;
   }
 
   /** Ships nothing any more. */
@@ -105,6 +113,7 @@ export class GroupLogs {
 
 interface ShippingSetup extends GroupLogsSetup {
   readonly leader: Leadership;
+  readonly isDraining: boolean;
   readonly followers: readonly FollowerName[];
   readonly copyOf: (name: GroupLogName) => Promise<CopiedLog>;
 }
@@ -113,6 +122,8 @@ interface ShippingSetup extends GroupLogsSetup {
 class Shipping {
   readonly #setup: ShippingSetup;
   readonly #leads = new Map<GroupLogName, LeadLog | null>();
+  /** One cannot be read: the copies of others are the best there is. */
+  #isDamaged = false;
   #isOver = false;
 
   constructor(setup: ShippingSetup) {
@@ -126,7 +137,12 @@ class Shipping {
     this.#ship(name).catch((error) => {
       // The next leadership tries again; until then its groups do not work either.
       if (!(error instanceof StorageError)) throw error;
+      this.#isDamaged ||= error.code === "corruption";
     });
+  }
+
+  isLevel(node: string): boolean {
+    return this.#isDamaged || GROUP_LOGS.every((name) => this.#holds(name, node));
   }
 
   end(): void {
@@ -136,10 +152,15 @@ class Shipping {
 
   async #ship(name: GroupLogName): Promise<void> {
     const { leader, isSynced, later, pace, copyOf, askAs, followers } = this.#setup;
+    const { isDraining, onChange } = this.#setup;
     const copy = await copyOf(name);
     const { log } = copy;
     await log.generations.accept(leader.generation, leader.node);
     const start = await beginSilently(log, leader.generation);
+    const goOn = (): void => {
+      if (name === "group_dead_letters") this.#leads.get("group_cursors")?.wake();
+      if (isDraining) onChange?.();
+    };
     const lead = new LeadLog({
       copy,
       start,
@@ -148,16 +169,16 @@ class Shipping {
       later,
       kept: () => isSynced ? log.durable : log.tail,
       sendable: () => isSynced ? log.durable : log.tail,
-      mayShip: (node) => name !== "group_cursors" || this.#hasDeadLetters(node),
+      mayShip: (node) => name !== "group_cursors" || this.#holds("group_dead_letters", node),
       onMark: null,
       isCompacted: true,
       pace,
-      onAnswer: () => {
-        if (name === "group_dead_letters") this.#leads.get("group_cursors")?.wake();
-      },
+      isUrgent: isDraining,
+      onAnswer: goOn,
       onFenced: () => this.end(),
     });
     this.#leads.set(name, lead);
+    goOn();
     while (!this.#isOver) {
       const change = log.nextChange();
       // Cursors may be acknowledged before they are on the device, and are shipped after.
@@ -169,12 +190,9 @@ class Shipping {
     lead.end();
   }
 
-  /** Whether a follower holds all that has been set aside so far. */
-  #hasDeadLetters(node: string): boolean {
-    const lead = this.#leads.get("group_dead_letters");
-    return lead === undefined
-      ? !this.#setup.has("group_dead_letters")
-      : lead?.isLevel(node) === true;
+  #holds(name: GroupLogName, node: string): boolean {
+    const lead = this.#leads.get(name);
+    return lead === undefined ? !this.#setup.has(name) : lead?.isLevel(node) === true;
   }
 }
 

@@ -66,6 +66,19 @@ Deno.test("group logs: a cursor waits for what was set aside before it", async (
   assertEquals(held.map(({ tail }) => tail), [1, 1]);
 });
 
+Deno.test("group logs: cursors do not wait for dead letters that are compacted away", async () => {
+  const follower = await start();
+  const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));
+  const letters = await leader.open("group_dead_letters");
+  await letters.append(record("set aside, and discarded"));
+  await letters.trimBefore(await letters.roll());
+  await (await leader.open("group_cursors")).append(record("past it"));
+  leader.logs.lead(LEADER, ["b"]);
+  assertEquals(leader.logs.isLevel("b"), false);
+  await leader.pass();
+  assertEquals([(await follower.open("group_cursors")).tail, leader.logs.isLevel("b")], [1, true]);
+});
+
 Deno.test("group logs: what the leader has compacted goes at its followers too", async () => {
   const follower = await start();
   const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));

@@ -116,10 +116,12 @@ export class LeadLog {
     return this.#followers;
   }
 
-  /** Whether a follower holds all that is kept here. */
+  /** Whether a follower holds all that is written here. */
   isLevel(node: string): boolean {
     const cursor = this.#followers.find((each) => each.node === node)?.cursor;
-    return cursor?.halted === null && cursor.confirmed >= this.#setup.kept();
+    const { base, tail } = this.#setup.copy.log;
+    // Where compaction has left no record, none can be confirmed.
+    return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= tail;
   }
 
   /** Records were kept, or this replica has a new promise: counts again and ships what is new. */

@@ -148,7 +148,7 @@ export class ShardCopy {
     const { leader } = this.#assigned.set;
     if (leader !== this.#setup.self || !this.#isWanted) return null;
     const lead = this.#held?.replica.lead ?? null;
-    if (lead !== null) return reportOf(this.#assigned, lead);
+    if (lead !== null) return reportOf(this.#assigned, lead, this.#held!.groups);
     const isLost = this.#failure !== null || this.#held?.replica.isLost === true;
     return isLost ? reportOfLost(this.#assigned) : null;
   }
@@ -296,6 +296,7 @@ export class ShardCopy {
       close: (name) => close(shard, name),
       discard: (name) => discard(shard, name),
       askAs: (leader, name) => askAbout(shard, leader, name),
+      onChange: this.#onChange,
     });
   }
 
@@ -307,7 +308,7 @@ export class ShardCopy {
     held.shippedAt = generation;
     const followers = held.replica.lead?.followers.map(({ node }) => node) ?? [];
     const leader = generation === null ? null : { node: this.#setup.self, generation };
-    held.groups.lead(leader, followers);
+    held.groups.lead(leader, followers, held.replica.lead?.isDraining);
   }
 
   async #leave({ log, replica, groups }: HeldCopy): Promise<void> {

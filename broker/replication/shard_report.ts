@@ -25,8 +25,12 @@ export interface ShardReport {
   readonly halted: readonly HaltedReplica[];
 }
 
-/** The report of a leader. */
-export function reportOf({ shard, set, successor }: AssignedShard, lead: LeadState): ShardReport {
+/** The report of a leader. Who takes a shard over needs the logs of its `groups` as well. */
+export function reportOf(
+  { shard, set, successor }: AssignedShard,
+  lead: LeadState,
+  groups: { isLevel(node: string): boolean },
+): ShardReport {
   const { generation, isDraining, kept, mark, isQuiesced, followers } = lead;
   const needed = set.isQuorum && !isDraining ? mark : kept;
   // Before its first mark a leader cannot tell what was acknowledged; an empty log lacks nothing.
@@ -34,7 +38,8 @@ export function reportOf({ shard, set, successor }: AssignedShard, lead: LeadSta
   const reached = followers
     .filter(({ isReached, cursor }) => cursor.halted === null && (isReached || kept === 0))
     .map(({ node, cursor }) => [node, cursor.confirmed] as const);
-  const caughtUp = reached.filter(([, held]) => isKnown && held >= needed).map(([node]) => node);
+  const caughtUp = reached.filter(([, held]) => isKnown && held >= needed).map(([node]) => node)
+    .filter((node) => !isDraining || groups.isLevel(node));
   return {
     shard,
     generation,

@@ -70,6 +70,11 @@ const ANSWER_BYTES = 256;
 const MAX_CONSUMER_BYTES = 128;
 
 const DONE = Promise.resolve();
+const MOVING: Refusal = {
+  code: "shard_unavailable",
+  reason: "moving",
+  message: "the shard is on its way to another broker",
+};
 
 type Refuse = (error: unknown) => void;
 
@@ -161,14 +166,25 @@ export class GroupRequests {
     const shard = isLate ? REFUSAL.draining : target.shard;
     if ("code" in shard) {
       this.#answers.add(ANSWER_BYTES, DONE, () => this.#refuse(request, shard), refuse);
-    } else if (groups === null || request.type !== "group_ack") {
-      const answer = (message: Message): void => this.#send(message);
-      const work = this.#run(request, target, shard);
-      // A poll has asked for itself, before it gave anything out.
-      const done = request.type === "group_poll" ? work : confirmed(shard, work);
-      this.#answers.add(ANSWER_BYTES, done, answer, refuse);
+    } else if (groups === null || request.type !== "group_ack" || this.#holdOf(shard) !== null) {
+      const answer = (outcome: Message | Refusal): void =>
+        "type" in outcome ? this.#send(outcome) : this.#refuse(request, outcome);
+      const begin = () => this.#begin(request, target, shard);
+      this.#answers.add(ANSWER_BYTES, this.#holdOf(shard)?.then(begin) ?? begin(), answer, refuse);
     } else this.#ack(request, shard, groups.group(request.group), refuse);
     return true;
+  }
+
+  #holdOf(shard: StreamShard): Promise<void> | null {
+    return this.#context.catalog.groups!.holdOf(shard);
+  }
+
+  #begin(request: GroupRequest, target: Target, shard: StreamShard): Promise<Message | Refusal> {
+    if (!shard.active) return Promise.resolve(notServed(this.#context, namesOf(shard)));
+    if (this.#holdOf(shard) !== null) return Promise.resolve(MOVING);
+    const work = this.#run(request, target, shard);
+    // A poll has asked for itself, before it gave anything out.
+    return request.type === "group_poll" ? work : confirmed(shard, work);
   }
 
   /** Most requests are acks, many in a turn: each costs one promise. */
