@@ -27,6 +27,7 @@ export class LeaderLoops {
   readonly #options: LeaderLoopOptions;
   readonly #loops: readonly Periodic[];
   readonly #unwatch: () => void;
+  #sweptMs = Infinity;
 
   /** Begins. */
   constructor(options: LeaderLoopOptions) {
@@ -58,8 +59,13 @@ export class LeaderLoops {
   }
 
   async #sweep(): Promise<void> {
-    const { store, heartbeats, nowMs } = this.#options;
+    const { store, heartbeats, nowMs, sweepIntervalMs } = this.#options;
+    const lateMs = nowMs() - this.#sweptMs - sweepIntervalMs;
+    this.#sweptMs = nowMs();
     if (!store.leads) return;
+    if (lateMs > heartbeats.terms.heartbeat_interval_ms) {
+      heartbeats.liveness.excuse(lateMs, nowMs());
+    }
     const nodes = heartbeats.liveness.expired(store.state.nodes.values(), nowMs());
     if (nodes.length === 0) return;
     // Only who still leads may judge: another leader may have heard what this one did not.

@@ -13,8 +13,8 @@ import { ShardPlacement } from "./shard_placement.ts";
 /** No run comes by itself while a test lasts. */
 const NEVER_MS = 1_000_000;
 
-async function open() {
-  const clocks = { nowMs: () => performance.now(), wallMs: () => Date.now() };
+async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS) {
+  const clocks = { nowMs, wallMs: () => Date.now() };
   const store = new MemoryStore(clocks.wallMs);
   const heartbeats = new Heartbeats(store, new LeaderDesk(store), DEFAULT_PLACEMENT_POLICY, clocks);
   const placement = new ShardPlacement({
@@ -49,7 +49,7 @@ async function open() {
     store,
     heartbeats,
     placement,
-    sweepIntervalMs: NEVER_MS,
+    sweepIntervalMs,
     reconcileIntervalMs: NEVER_MS,
     failed: (task, error) => {
       throw new Error(task, { cause: error });
@@ -86,5 +86,18 @@ Deno.test("when a move is over the next one begins at once", async () => {
   assertEquals(news(), before);
   await put(generation + 1, { state: "assigning" });
   assertEquals(news(), before + 1);
+  await loops.stop();
+});
+
+Deno.test("the time that the control plane stood still is no broker's silence", async () => {
+  let [nowMs, looks] = [0, 0];
+  const { store, loops } = await open(() => (looks++, nowMs), 1);
+  const liveAfter = async (ms: number) => {
+    [nowMs, looks] = [nowMs + ms, 0];
+    await poll(() => looks > 20, { what: "some sweeps" });
+    return [...store.state.nodes.values()].filter(({ status }) => status.lifecycle === "live");
+  };
+  for (const ms of [0, 60_000, 5000, 5000, 5000]) assertEquals((await liveAfter(ms)).length, 3);
+  assertEquals(await liveAfter(5000), []);
   await loops.stop();
 });

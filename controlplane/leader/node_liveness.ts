@@ -47,6 +47,14 @@ export class NodeLiveness {
     return 0;
   }
 
+  /** This instance stood still for `deafMs` up to `nowMs`: that is nobody's silence. */
+  excuse(deafMs: number, nowMs: number): void {
+    for (const heard of this.#heard.values()) {
+      heard.atMs = Math.min(nowMs, heard.atMs + deafMs);
+      heard.suspects = [];
+    }
+  }
+
   /** Whom each broker cannot reach; its word counts for two heartbeats. */
   suspects(nodes: Iterable<Node>, nowMs: number): Record<string, readonly string[]> {
     const fresh = [...nodes].filter((node) =>

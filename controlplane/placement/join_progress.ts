@@ -1,6 +1,6 @@
-// Remembers since when a joining copy stands where it is, from one pass to the next: a report says
-// where a copy is, not since when. Rule: soft state of whoever runs the passes; a new one starts
-// the wait anew, which only makes it longer.
+// Remembers since when a joining copy, or one that a stopped shard waits for, stands where it is: a
+// report says where a copy is, not since when. Rule: soft state of whoever runs the passes; a new
+// one starts the wait anew, which only makes it longer.
 
 import { lastOffset } from "./evidence.ts";
 import type { JoinPosition, PlacementInput } from "./input.ts";
@@ -13,10 +13,14 @@ export function trackJoins(
 ): Map<string, JoinPosition> {
   const reports = new Map(input.reports.map((report) => [keyText(report.key), report]));
   const positions = new Map<string, JoinPosition>();
-  for (const { joining, generation, ...key } of input.assignments) {
-    if (joining === undefined) continue;
+  for (const { joining, successor, state, generation, ...key } of input.assignments) {
+    const copy = state === "draining" ? successor : joining;
+    if (copy === undefined) continue;
     const text = keyText(key);
-    const offset = lastOffset(reports.get(text), joining);
+    const report = reports.get(text);
+    // A leader that has not stopped yet waits for nobody.
+    if (state === "draining" && report?.generation !== generation) continue;
+    const offset = lastOffset(report, copy);
     const known = before.get(text);
     const isSame = known?.generation === generation && known.offset === offset;
     const since_millis = isSame ? known.since_millis : input.nowMillis;

@@ -3,7 +3,9 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
+import { trackJoins } from "./join_progress.ts";
 import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
+import { plan } from "./plan.ts";
 
 const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
 const copiesOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
@@ -194,6 +196,28 @@ Deno.test("moves: a fenced one never times out", () => {
   cluster.pass();
   cluster.wait(1e9);
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
+});
+
+Deno.test("moves: a stopped shard does not wait for a destination that stores nothing", () => {
+  const [cluster, old] = draining(2);
+  cluster.pass();
+  cluster.report("s");
+  cluster.pass();
+  let joinPositions = trackJoins(new Map(), cluster.input());
+  const after = (waitMs: number, offset?: number) => {
+    cluster.wait(waitMs);
+    const offsets = { [cluster.at("s").successor!]: offset! };
+    if (offset !== undefined) cluster.report("s", { drained: false, caught_up: [], offsets });
+    joinPositions = trackJoins(joinPositions, cluster.input());
+    const steps = plan({ ...cluster.input(), joinPositions });
+    cluster.apply(steps);
+    return steps[0]!.action;
+  };
+  assertEquals(after(20_000), "waiting", "the leader has not stopped");
+  assertEquals([after(0, 7), after(20_000, 8), after(15_000, 8)], Array(3).fill("waiting"));
+  assertEquals(after(1, 8), "stalled");
+  cluster.report("s");
+  assertEquals([cluster.pass(), cluster.at("s").leader], [{ "s/0": "cut_over" }, old]);
 });
 
 Deno.test("moves: the limits hold for starts, and so does a pause; what runs goes on", () => {

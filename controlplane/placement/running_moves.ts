@@ -1,6 +1,6 @@
 // Carries on with moves and changes of a set that have begun (spec/controlplane.md §9.6). Rule: one
 // write at a time, each on the strength of a report made at the generation of the write before; a
-// stopped shard is never given up, for nobody serves it until the move ends.
+// move whose shard is stopped always ends in a cut-over, if need be without its destination.
 
 import type { ShardAssignment } from "../model/records.ts";
 import { planCutOver } from "./cut_over.ts";
@@ -13,6 +13,12 @@ import { keyText, type Shard } from "./shard.ts";
 
 const hasExpired = ({ input }: Pass, since: number | undefined, limitMs: number): boolean =>
   limitMs > 0 && since !== undefined && input.nowMillis - since > limitMs;
+
+function standsStill(pass: Pass, { key, assignment }: Shard, limitMs: number): boolean {
+  const position = pass.input.joinPositions?.get(keyText(key));
+  return position?.generation === assignment?.generation &&
+    hasExpired(pass, position?.since_millis, limitMs);
+}
 
 /** Why a receiver cannot go on; `null` when it can. */
 function failureOf(pass: Pass, shard: Shard, receiver: string): "abandon" | "halted" | null {
@@ -51,7 +57,10 @@ function giveUpLate(
 /** The leader has been told to stop and has not yet: all that can happen is that a copy fails. */
 function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
   const { successor, move_started_at_millis, move_reason } = current;
-  const failure = successor === undefined ? null : failureOf(pass, shard, successor);
+  if (successor === undefined) return waiting(WAITING.leaderStopping);
+  // Nobody serves the shard meanwhile: who stores nothing has no more time than who says nothing.
+  const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs);
+  const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
   if (failure === null) return waiting(WAITING.leaderStopping);
   const replicas = without(current.replicas, learnerOf(current));
   const move = { move_started_at_millis, move_reason };
@@ -98,12 +107,6 @@ function advance(current: ShardAssignment): Decision {
   return { action: "seat", assignment: revise(current, without(replicas, replacing), state) };
 }
 
-function standsStill(pass: Pass, shard: Shard, { generation }: ShardAssignment): boolean {
-  const position = pass.input.joinPositions?.get(keyText(shard.key));
-  return position?.generation === generation &&
-    hasExpired(pass, position.since_millis, pass.input.policy.restoreStallMs);
-}
-
 /** A new follower copies, then counts; then the one it replaces goes. */
 function planJoining(
   pass: Pass,
@@ -127,7 +130,7 @@ function planJoining(
   }
   if (failure === null && canAdvance(pass, shard, joining)) return advance(current);
   if (!mayGo) return waiting(WAITING.catchingUp);
-  if (isRestore && standsStill(pass, shard, current)) {
+  if (isRestore && standsStill(pass, shard, pass.input.policy.restoreStallMs)) {
     return giveUpLate("stalled", shard, current, joining);
   }
   if (hasExpired(pass, move_started_at_millis, pass.input.policy.moveTimeoutMs)) {
