@@ -20,16 +20,17 @@ export const DEFAULT_TIMING: ClusterSettings = {
     FELIX_MAX_IDLE_TIMEOUT_MS: "6000",
     FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "5000",
     FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: "25000",
+    FELIX_CLOCK_FAULT_FILE: "",
     FELIX_PEER_PARTITION_FILE: "",
     FELIX_STORAGE_FAULT_FILE: "",
   },
 };
 
-/** For tests in which no broker falls silent: a busy machine is not taken for a fault. */
+/** For tests in which no call may fail: a busy machine is not taken for a fault. */
 export const PATIENT: ClusterSettings = {
   controlPlane: {
-    FELIX_NODE_EXPIRY_TIMEOUT_MS: "15000",
-    FELIX_NODE_REGRANT_MARGIN_MS: "3750",
+    FELIX_NODE_EXPIRY_TIMEOUT_MS: "8000",
+    FELIX_NODE_REGRANT_MARGIN_MS: "2000",
     FELIX_SHARD_MOVE_TIMEOUT_MS: "120000",
     FELIX_SHARD_RESTORE_STALL_MS: "60000",
   },

@@ -12,7 +12,7 @@ import { poll, sleep } from "../../support/poll.ts";
 import { judge, noteFinalLog, seenIn } from "./noted_calls.ts";
 import type { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Pause between two publishes of one client: much falls into a fault, and a machine has air. */
+/** Pause between a client's publishes, for each shard: much meets a fault, a machine has air. */
 const THINK_MS = 10;
 /** Longer than a fail-over: a plain publish that takes longer has failed. */
 const CALL_MS = 8000;
@@ -223,7 +223,7 @@ export class Load implements AsyncDisposable {
     for (let next = 0; !this.#isOver; next += count) {
       const values = Array.from({ length: count }, (_, at) => `${name}/${next + at}`);
       await this.#publishOnce(name, values, publish, whatOf, key ?? values[0]!);
-      await sleep(THINK_MS);
+      await sleep(THINK_MS * this.#keys.size);
     }
   }
 

@@ -3,11 +3,12 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
+import { PATIENT } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 Deno.test("a broker that is drained leads nothing, and nobody notices when it goes", async () => {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   const names = ["one", "two", "three"];
   for (const name of names) await cluster.createStream(name, 1, 1);
   await cluster.createCache("kept", 1);
@@ -28,7 +29,7 @@ Deno.test("a broker that is drained leads nothing, and nobody notices when it go
 });
 
 Deno.test("a broker that leads a cache stops in order, and no call fails for it", async () => {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   await cluster.createCache("kept");
   await using client = await cluster.connect();
   const [cache, sums] = [client.cache("kept"), client.counters("kept")];

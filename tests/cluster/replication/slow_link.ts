@@ -11,6 +11,8 @@ export class SlowLink implements Disposable {
   delayMs = 0;
   /** The same for what comes from these addresses; `Infinity`: it is lost. */
   readonly delaysMs = new Map<string, number>();
+  /** Share of the datagrams that are lost, in both directions. */
+  lostShare = 0;
   /** Datagrams that were late or lost. */
   disturbed = 0;
   readonly #target: Deno.NetAddr;
@@ -31,7 +33,14 @@ export class SlowLink implements Disposable {
     return portOf(this.#front);
   }
 
+  #isLost(): boolean {
+    const isLost = Math.random() < this.lostShare;
+    if (isLost) this.disturbed++;
+    return isLost;
+  }
+
   #forward(bytes: Uint8Array, sender: Deno.NetAddr): void {
+    if (this.#isLost()) return;
     const way = this.#ways.get(addressOf(sender)) ?? this.#open(sender);
     const delayMs = Math.max(this.delayMs, this.delaysMs.get(sender.hostname) ?? 0);
     if (delayMs === 0) return send(way, bytes, this.#target);
@@ -47,7 +56,7 @@ export class SlowLink implements Disposable {
   #open(sender: Deno.NetAddr): Deno.DatagramConn {
     const way = listen();
     this.#ways.set(addressOf(sender), way);
-    void receive(way, (bytes) => send(this.#front, bytes, sender));
+    void receive(way, (bytes) => this.#isLost() || send(this.#front, bytes, sender));
     return way;
   }
 

@@ -5,21 +5,11 @@ import { assertEquals } from "@std/assert";
 import { done, felixIn } from "../../support/felix_command.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
-import { isLedByAnother, isWithoutMajority, strikeAll } from "./strike.ts";
+import { fill, isLedByAnother, isWithoutMajority, strikeAll } from "./strike.ts";
 import type { Fault, Scene } from "./strike.ts";
 
 /** Three times as long as the control plane waits for a heartbeat. */
 const AWAY_MS = 6000;
-
-/** Fills the disks of brokers, and waits until each has met that. */
-async function fill(...brokers: ClusterBroker[]): Promise<void> {
-  for (const broker of brokers) {
-    const failures = () => broker.metric("felix_storage_full_total");
-    const before = await failures();
-    await broker.failOnDisk("write=enospc");
-    await poll(async () => await failures() > before, { what: `a full disk on ${broker.id}` });
-  }
-}
 
 /** Begins a move to the broker without a copy, which cannot be sent one. */
 async function beginStalledMove({ cluster, stream, load }: Scene): Promise<ClusterBroker> {
@@ -43,26 +33,38 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     await fill(other!);
     await isWithoutMajority(scene, performance.now());
   },
-  "F34 the control plane is away, and then the leader is killed": async (scene) => {
+  "F34 the control plane is away, and then the leader is killed [CP1]": async (scene) => {
     const { cluster, stream, load } = scene;
+    await cluster.createCache("kept");
+    await cluster.createStream("other", 3);
     const leader = await cluster.leaderOf(stream);
+    const other = (await cluster.assignments("other")).find((each) => each.leader !== leader.id)!;
     await cluster.controlPlane.suspend();
     await sleep(AWAY_MS);
     await load.flows();
+    await using client = await cluster.connect();
+    await client.cache("kept").put("key", "value");
+    assertEquals(await client.cache("kept").getText("key"), "value");
+    const [claim] = await client.stream(stream).group("late").poll({ maxRecords: 1 });
+    await claim!.ack();
     await leader.kill();
+    const { address } = cluster.brokers.find(({ id }) => id === other.leader)!;
+    await using unharmed = await cluster.connect({ addresses: [address] });
+    await unharmed.stream("other").publish("goes on", { shard: other.shard });
     cluster.controlPlane.resume();
     await isLedByAnother(scene, leader.id);
+    assertEquals((await cluster.leaderOf("other", other.shard)).id, other.leader);
   },
 };
 
 const WITH_A_SPARE: Readonly<Record<string, Fault>> = {
-  "F42 a move whose destination is stalled is cancelled": async (scene) => {
+  "F42 a move whose destination is stalled is cancelled [MO7 MO10]": async (scene) => {
     const { cluster, stream } = scene;
     await beginStalledMove(scene);
     await done(felixIn(cluster.directory), `shard cancel ${stream}/0 -n ns`);
     assertEquals((await cluster.assignments(stream))[0]!.successor, undefined);
   },
-  "F41 the destination of a move is killed": async (scene) => {
+  "F41 the destination of a move is killed [MO8]": async (scene) => {
     const spare = await beginStalledMove(scene);
     await spare.kill();
     const isOver = async () =>
@@ -70,7 +72,7 @@ const WITH_A_SPARE: Readonly<Record<string, Fault>> = {
     await poll(isOver, { deadlineMs: 60_000, what: "the end of the move" });
     await scene.load.flows();
   },
-  "F40 the source of a move is killed": async (scene) => {
+  "F40 the source of a move is killed [MO9]": async (scene) => {
     await beginStalledMove(scene);
     const leader = await scene.cluster.leaderOf(scene.stream);
     await leader.kill();
