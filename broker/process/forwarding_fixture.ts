@@ -19,6 +19,12 @@ import { startBroker } from "../server/server.ts";
 import { makeParts } from "./assemble.ts";
 import { PeerLink } from "./peer_link.ts";
 
+const FIRST = { tenant: "t1", namespace: "ns", shard: 0 };
+/** The shard of the stream. */
+export const ORDERS = { ...FIRST, kind: "stream", name: "orders" } as const;
+/** The shard of the cache. */
+export const KV = { ...FIRST, kind: "cache", name: "kv" } as const;
+
 const CACHE = { tenant_id: "t1", namespace: "ns", cache: "kv", shards: 1, incarnation: 5 };
 const authority = await createCertificateAuthority("test");
 const directory = Deno.makeTempDirSync();
@@ -48,8 +54,17 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
 /** A running broker. */
 export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
 
-/** Starts a broker; `memory`: without storage. */
-async function startLinked(node: string, { memory = false } = {}) {
+/** How brokers differ from those of other tests. */
+interface LinkedOptions {
+  /** Without storage. */
+  readonly memory?: boolean;
+  /** Each has a copy of both shards, whose writes are acknowledged so. */
+  readonly copies?: "Leader" | "Quorum";
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** What a broker shows the others, and its settings. */
+async function configure(node: string, { memory, env }: LinkedOptions) {
   const { cert, key } = await issueCertificate(authority, { names: [node] });
   const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
   Deno.writeTextFileSync(files.cert, cert);
@@ -62,21 +77,29 @@ async function startLinked(node: string, { memory = false } = {}) {
       FELIX_INTERNAL_TLS_KEY: files.key,
       FELIX_INTERNAL_TLS_CA: "ca.pem",
       FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "10000",
-      // A request without an answer is given up somewhat later.
-      FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1",
+      FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "30000",
+      FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "20000",
       ...(memory ? {} : { FELIX_DURABLE_STORAGE_DIR: "/data" }),
+      ...env,
     },
   });
+  return { settings, identity: { cert, key, ca: authority.cert } };
+}
+
+async function startLinked(node: string, options: LinkedOptions) {
+  const { settings, identity } = await configure(node, options);
   const disk = new SimulatedDisk();
-  const store = memory
+  const store = options.memory
     ? null
     : await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
-  const map = new ClusterMap({ node_id: node, addr: `${node}:1` });
-  const parts = makeParts(settings, store, map, silentLog);
+  const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, node);
+  const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.copies?.has(shard));
   const link = await PeerLink.open({
     settings,
-    identity: { cert, key, ca: authority.cert },
-    storage: null,
+    identity,
+    storage: options.copies && store
+      ? { store, storeId: node, mayLack: false, retention: {} }
+      : null,
     map,
     catalog: parts.catalog,
     controlPlane: new ControlPlane({ urls: ["http://127.0.0.1"], token: () => "t", fetch }),
@@ -110,15 +133,17 @@ async function startLinked(node: string, { memory = false } = {}) {
 /** Brokers that know each other. */
 export class LinkedBrokers implements AsyncDisposable {
   readonly #brokers: readonly LinkedBroker[];
+  readonly #options: LinkedOptions;
 
-  private constructor(brokers: readonly LinkedBroker[]) {
+  private constructor(brokers: readonly LinkedBroker[], options: LinkedOptions) {
+    this.#options = options;
     this.#brokers = brokers;
   }
 
   /** Starts them. */
   static async start(
     nodes: readonly string[],
-    options?: { readonly memory: boolean },
+    options: LinkedOptions = {},
   ): Promise<{ all: LinkedBrokers; brokers: LinkedBroker[] }> {
     const brokers = await Promise.all(nodes.map((node) => startLinked(node, options)));
     const known = brokers.map(({ node, link: { port } }) => {
@@ -126,25 +151,31 @@ export class LinkedBrokers implements AsyncDisposable {
       return { node_id: node, addr, peer_addr: addr, isRoutable: true };
     });
     for (const { map } of brokers) map.setBrokers(known);
-    return { all: new LinkedBrokers(brokers), brokers };
+    return { all: new LinkedBrokers(brokers, options), brokers };
   }
 
   /** Tells each broker who leads both shards, as `b`, or `b 2` for another generation than 1. */
   async tell(leaders: Readonly<Record<string, string>>): Promise<void> {
-    for (const { node, map, store, catalog } of this.#brokers) {
+    const { copies } = this.#options;
+    const consistency = copies ?? "Leader";
+    const holders = copies ? this.#brokers.map(({ node }) => node) : [];
+    const stores = Object.fromEntries(this.#brokers.map(({ node }) => [node, node]));
+    for (const { node, map, store, catalog, link } of this.#brokers) {
       const [leader, generation = "1"] = leaders[node]!.split(" ");
-      const led = { leader: leader!, generation: Number(generation) };
+      const replicas = holders.filter((holder) => holder !== leader);
+      const led = { leader: leader!, generation: Number(generation), replicas, stores };
       const durable = store !== null;
-      map.streams.restore([{ ...QUORUM_STREAM, consistency: "Leader", durable }]);
-      map.caches.restore([CACHE]);
+      map.streams.restore([{ ...QUORUM_STREAM, consistency, durable }]);
+      map.caches.restore([{ ...CACHE, consistency }]);
       map.assignments.restore([
         assignmentOf("orders", led),
         assignmentOf("kv", { ...led, kind: "cache" }),
       ]);
       await catalog.apply(map.takeCatalog());
-      const shard = { tenant: "t1", namespace: "ns", shard: 0 };
-      await catalog.place({ ...shard, kind: "stream", name: "orders" });
-      await catalog.place({ ...shard, kind: "cache", name: "kv" });
+      for (const shard of [ORDERS, KV]) {
+        await link.follow(shard);
+        await catalog.place(shard);
+      }
     }
   }
 
@@ -162,6 +193,7 @@ export class LinkedBrokers implements AsyncDisposable {
 export function clientOf(
   { broker: { port }, ca }: LinkedBroker,
   token = "all",
+  alpn: readonly string[] = [],
 ): Promise<RawConnection<RawTarget>> {
-  return RawConnection.connect({ port, ca, token, tenant: "t1", namespace: "ns" });
+  return RawConnection.connect({ port, ca, token, tenant: "t1", namespace: "ns" }, alpn);
 }

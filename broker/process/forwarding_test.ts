@@ -1,12 +1,16 @@
 // Clients that speak to one broker and are served by another: `a` is asked, `b` has the shards.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
+import { TransportError } from "@felix/transport";
+import { ByteWriter, FEATURE_REDIRECT } from "@felix/wire";
 import { json, publish, readAck } from "../../tests/conformance/frames.ts";
-import { NO_OFFER } from "../../tests/conformance/raw_client.ts";
+import { FULL_OFFER, NO_OFFER } from "../../tests/conformance/raw_client.ts";
 import type { RawStream } from "../../tests/conformance/raw_client.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { drain, subscribed } from "../core/core_fixture.ts";
-import { clientOf, LinkedBrokers } from "./forwarding_fixture.ts";
+import { encodeFrame, Kind } from "../peers/protocol/mod.ts";
+import { ALPN } from "../peers/setup.ts";
+import { clientOf, LinkedBrokers, ORDERS } from "./forwarding_fixture.ts";
 import type { LinkedBroker } from "./forwarding_fixture.ts";
 
 const SCOPE = { tenant_id: "t1", namespace: "ns" };
@@ -101,7 +105,7 @@ Deno.test("forwarding: brokers without storage serve each other's caches, too", 
   assertEquals([ok, offset], [true, undefined]);
 });
 
-Deno.test("forwarding: the shard's broker decides what a token allows", async () => {
+Deno.test("forwarding: the shard's broker decides what a token allows [RO6]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
@@ -133,8 +137,10 @@ Deno.test("forwarding: the shard's broker goes by rights over keys", async () =>
   }
 });
 
-Deno.test("forwarding: of a write without an answer nobody says that it failed", async () => {
-  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
+Deno.test("forwarding: of a write without an answer nobody says that it failed [RO5]", async () => {
+  // A request without an answer is given up somewhat later.
+  const env = { FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1" };
+  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
   b!.link.forwarding.serveWith(async (...request) => {
@@ -152,7 +158,7 @@ Deno.test("forwarding: of a write without an answer nobody says that it failed",
   assertEquals([forwards.indeterminate, forwardRetries], [1, 0]);
 });
 
-Deno.test("forwarding: brokers that disagree send nobody round in a circle", async () => {
+Deno.test("forwarding: brokers that disagree send nobody round in a circle [RO4]", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b", "c"]);
   await using _ = all;
   await all.tell({ a: "b", b: "c", c: "b" });
@@ -170,3 +176,49 @@ Deno.test("forwarding: brokers that disagree send nobody round in a circle", asy
   await all.tell({ a: "c 3", b: "c 2", c: "c 3" });
   assertEquals((await waiting)["type"], "cache_value");
 });
+
+Deno.test("forwarding: nothing is written under an older or a newer generation [RO3]", async () => {
+  const env = { FELIX_SHARD_MOVE_HOLD_MS: "1" };
+  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"], { env });
+  await using _ = all;
+  await all.tell({ a: "b 2", b: "b 2" });
+  const bodies = [Uint8Array.of(0, 0, 0, 1, 7)];
+  const request = { kind: "publish", isAcked: true, count: 1, bodies } as const;
+  const ask = (generation: number) =>
+    a!.link.forwarding.ask({ node: "b", generation }, ORDERS, "all", request, 30_000);
+  assertEquals(await ask(1), { kind: "not_leader", leader: { node: "b", generation: 2 } });
+  const detail = "not known here yet";
+  assertEquals(await ask(3), { kind: "refused", code: "stale_route", detail });
+  assertEquals(await ask(2), { kind: "published", first: 0 });
+});
+
+Deno.test("forwarding: readers are sent to the owner, in words they know [RO9 RO10]", async () => {
+  const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
+  await using _ = all;
+  await all.tell({ a: "b", b: "b" });
+  await using client = await clientOf(a!);
+  const owner = { node_id: "b", addr: `127.0.0.1:${b!.link.port}`, generation: 1 };
+  const client_features = (FULL_OFFER.client_features! & ~FEATURE_REDIRECT) >>> 0;
+  const subscribe = { type: "subscribe", ...SCOPE, stream: "orders", start: { offset: 7 } };
+  for (const request of [subscribe, { type: "cache_watch", ...KEY, from_offset: 7 }]) {
+    assertEquals(await (await client.stream()).ask(request), { type: "not_leader", ...owner });
+    const plain = await client.stream({ ...FULL_OFFER, client_features });
+    const { type, code, retry } = await plain.ask(request);
+    assertEquals([type, code, retry], ["error", "not_leader", "redirect"]);
+  }
+});
+
+for (const isRequired of [false, true]) {
+  Deno.test(`a broker gets nowhere on a port for clients, ALPN ${isRequired} [PT1]`, async () => {
+    const env = { FELIX_TLS_REQUIRE_ALPN: `${isRequired}` };
+    const { all, brokers: [a] } = await LinkedBrokers.start(["a"], { env });
+    await using _ = all;
+    await assertRejects(() => clientOf(a!, "all", ALPN), TransportError);
+    await using client = await clientOf(a!, "all", isRequired ? ["felix/1"] : []);
+    const stream = await client.open();
+    const out = new ByteWriter();
+    encodeFrame(out, 1, { kind: Kind.hello, node: "b" });
+    await stream.send(out.take());
+    assertEquals(await stream.rest(), [], "the stream ends without an answer");
+  });
+}

@@ -9,6 +9,7 @@ import type { CopyReadings } from "../metrics/peer_families.ts";
 import { LeaderWatch, partitionFile, Peers } from "../peers/mod.ts";
 import type { AnswerReplica, PeerCounters } from "../peers/mod.ts";
 import { refusal } from "../replication/mod.ts";
+import type { ShardReplica } from "../replication/mod.ts";
 import type { ClusterMap } from "../routing/cluster_map.ts";
 import type { ControlPlane } from "../routing/control_plane.ts";
 import { ReplicaReporter } from "../routing/replica_reporter.ts";
@@ -174,18 +175,18 @@ export class PeerLink {
     await this.#reporter?.run(signal);
   }
 
-  /** Takes no more writes to shards with copies, and sees that what it took is kept. */
-  async rest(): Promise<void> {
-    await this.#copies?.rest(REST_MS);
+  /** Takes no more writes to shards with copies, and sees that the next leader has them all. */
+  async rest(mostMs = REST_MS): Promise<void> {
+    const copies = this.#copies;
+    if (copies === null) return;
+    const endMs = performance.now() + mostMs;
+    await copies.rest(mostMs);
+    await waitWhile(() => copies.replicas().some(owesFollower), endMs);
   }
 
   /** Resolves when other brokers have taken over what they can, or after a while. */
   async handOver(): Promise<void> {
-    const { signal } = new AbortController();
-    const endMs = performance.now() + HAND_OVER_MS;
-    while (this.#copies?.isNeeded && performance.now() < endMs) {
-      await interruptibleSleep(20, signal);
-    }
+    await waitWhile(() => this.#copies?.isNeeded === true, performance.now() + HAND_OVER_MS);
   }
 
   /** Ends everything between this broker and the others. The logs stay open. */
@@ -247,6 +248,19 @@ export class PeerLink {
     if (this.#copies !== null) return await this.#copies.answer(from, shard, request, log);
     return refusal("unavailable", "this broker keeps no copies");
   };
+}
+
+/** Whether a follower that may lead next lacks what this broker has acknowledged alone. */
+function owesFollower({ lead, isQuorum }: ShardReplica): boolean {
+  if (lead === null || isQuorum) return false;
+  return lead.followers.some(({ isVoter, cursor }) =>
+    isVoter && cursor.halted === null && cursor.confirmed < lead.kept
+  );
+}
+
+async function waitWhile(holds: () => boolean, endMs: number): Promise<void> {
+  const { signal } = new AbortController();
+  while (holds() && performance.now() < endMs) await interruptibleSleep(20, signal);
 }
 
 function later(delayMs: number, run: () => void): () => void {
