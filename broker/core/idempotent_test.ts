@@ -109,7 +109,7 @@ Deno.test("ID7: across many segments, from the saved state and without it", asyn
   }
 });
 
-Deno.test("ID8: retention that removes all batches of a producer forgets it", async () => {
+Deno.test("ID8: retention that removes all batches of a producer forgets it [IP3]", async () => {
   const world = await durable(new SimulatedDisk(), 300);
   await world.send(7, 0, "a");
   await world.send(8, 0, "b");

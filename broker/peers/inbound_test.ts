@@ -12,7 +12,7 @@ const { tenant, namespace, name, shard } = SHARD;
 const ref = { tenant, namespace, name, shard, generation: 1 };
 const fence: PeerMessage = { kind: Kind.fence, shard: ref, log: "stream" };
 
-clusterTest("who proved who it is may ask, and is answered frame by frame", async (cluster) => {
+clusterTest("who proved who it is gets an answer frame by frame [PT3]", async (cluster) => {
   const b = await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   assertEquals(await raw.prove("broker-r", "broker-b"), { kind: Kind.proven });
@@ -100,7 +100,7 @@ clusterTest("a ticket that nobody issued is refused, and tells nothing else", as
   assertEquals(answer, { kind: 3, code: "unauthorized", detail: "no such ticket" });
 });
 
-clusterTest("who names no protocol, or another one, gets no connection", async (cluster) => {
+clusterTest("who names no protocol, or another one, gets no connection [PT1]", async (cluster) => {
   const b = await cluster.start("broker-b");
   const port = Number(b.peers.address.split(":")[1]);
   for (const alpn of [[], ["felix/1"]]) {

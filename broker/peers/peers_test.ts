@@ -66,7 +66,7 @@ clusterTest(
 );
 
 clusterTest(
-  "a broker of another name, or of another authority, is not spoken to",
+  "a broker of another name, or of another authority, is not spoken to [PT2]",
   async (cluster) => {
     const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
     const other = await createCertificateAuthority("Other CA");
@@ -86,6 +86,17 @@ clusterTest(
   },
 );
 
+clusterTest("a broker whose certificate has expired is not spoken with [PT2]", async (cluster) => {
+  const past = { validFrom: new Date("2020-01-01"), validUntil: new Date("2020-02-01") };
+  const expired = await issueCertificate(authority, { names: ["broker-b"], ...past });
+  const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b", expired)];
+  assertEquals([await fence(b, "broker-a"), await fence(a, "broker-b")], [null, null]);
+  assertNoneAsked(a, b);
+  const { cert, key } = await issueCertificate(authority, { names: ["broker-b"] });
+  b.peers.renewCertificate(cert, key);
+  assert(await poll(() => fence(b, "broker-a")));
+});
+
 clusterTest("a broker that takes the name of another one is turned away", async (cluster) => {
   const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
   const { address } = a.peers;
@@ -96,13 +107,13 @@ clusterTest("a broker that takes the name of another one is turned away", async 
   assertEquals(await fence(a, "broker-b"), { kind: "stored", durable: 7 });
 });
 
-clusterTest("who waits for a broker that goes away is told at once", async (cluster) => {
+clusterTest("who waits for a broker that goes away is told at once [PT4]", async (cluster) => {
   const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
   b.answer = () => new Promise(() => {});
   const waiting = Array.from({ length: 100 }, () => fence(a, "broker-b"));
   await poll(() => b.asked.length === 100);
   await b.peers.close();
-  assertEquals(new Set(await within(Promise.all(waiting), "the answers", 2000)), new Set([null]));
+  assertEquals(new Set(await within(Promise.all(waiting), "the answers")), new Set([null]));
   assertEquals(a.peers.counters.requests.disconnected, 100);
 
   await cluster.start("broker-b");
@@ -167,7 +178,7 @@ clusterTest(
   },
 );
 
-clusterTest("requests above the cap are shed", async (cluster) => {
+clusterTest("requests above the cap are shed [PT5]", async (cluster) => {
   const a = await cluster.start("broker-a", { settings: { maxInFlight: 2 } });
   const b = await cluster.start("broker-b");
   b.answer = () => new Promise(() => {});
@@ -180,7 +191,7 @@ clusterTest("requests above the cap are shed", async (cluster) => {
 });
 
 for (const [setting, cap] of [["maxInbound", "total"], ["maxInboundPerSource", "per_source"]]) {
-  clusterTest(`connections above ${setting} are closed, and make room again`, async (cluster) => {
+  clusterTest(`connections above ${setting} are closed until one goes [PT6]`, async (cluster) => {
     const [a, c] = [await cluster.start("broker-a"), await cluster.start("broker-c")];
     const b = await cluster.start("broker-b", { settings: { [setting!]: 1 } });
     assert(await fence(a, "broker-b") !== null);
@@ -209,19 +220,22 @@ clusterTest("the partition file cuts both ways, and heals when it is emptied", a
   assert(await poll(() => fence(b, "broker-a")));
 });
 
-clusterTest("another certificate is for new connections, open ones go on", async (cluster) => {
-  const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
-  assert(await fence(a, "broker-b") !== null);
-  const wrong = await issueCertificate(authority, { names: ["broker-x"] });
-  b.peers.renewCertificate(wrong.cert, wrong.key);
-  assert(await fence(a, "broker-b") !== null);
-  const c = await cluster.start("broker-c");
-  assertEquals(await fence(c, "broker-b"), null);
-  const right = await issueCertificate(authority, { names: ["broker-b"] });
-  b.peers.renewCertificate(right.cert, right.key);
-  assert(await poll(() => fence(c, "broker-b")));
-  assertEquals(a.peers.counters.attempts.connected, 1);
-});
+clusterTest(
+  "another certificate is for new connections, open ones go on [PT2]",
+  async (cluster) => {
+    const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
+    assert(await fence(a, "broker-b") !== null);
+    const wrong = await issueCertificate(authority, { names: ["broker-x"] });
+    b.peers.renewCertificate(wrong.cert, wrong.key);
+    assert(await fence(a, "broker-b") !== null);
+    const c = await cluster.start("broker-c");
+    assertEquals(await fence(c, "broker-b"), null);
+    const right = await issueCertificate(authority, { names: ["broker-b"] });
+    b.peers.renewCertificate(right.cert, right.key);
+    assert(await poll(() => fence(c, "broker-b")));
+    assertEquals(a.peers.counters.attempts.connected, 1);
+  },
+);
 
 clusterTest(
   "a connection that nobody uses is closed, and made again when it is needed",

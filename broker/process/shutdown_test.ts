@@ -122,7 +122,7 @@ Deno.test("a drain that never ends is given up; one that fails is not fatal", as
   assertEquals(fails.steps.at(-1), "close");
 });
 
-Deno.test("a second request cuts a running drain", async () => {
+Deno.test("a second request cuts a running drain [SD5]", async () => {
   const { begin, steps, metrics } = stage();
   let cut = (): void => {};
   const shutdown = begin({

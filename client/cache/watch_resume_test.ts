@@ -208,7 +208,7 @@ networkTest("a move that says no offset: on behind the last change", async () =>
   assertEquals(starts(asked), ["live", 7n]);
 });
 
-networkTest("redirects carry the start through every hop", async () => {
+networkTest("redirects carry the start through every hop [RO9]", async () => {
   const owner = await watchBroker(inTurn({ at: 8, play: (events) => events.change("a", "1", 3) }));
   await using _owner = owner.broker;
   const { broker, asked } = await watchBroker(inTurn());

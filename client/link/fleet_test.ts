@@ -172,7 +172,7 @@ networkTest("an ack that names the owner moves later publishes there", async () 
   assertEquals(memory.texts("orders"), ["a", "b"]);
 });
 
-networkTest("a redirect is followed with the same request [redirect.*]", async () => {
+networkTest("a redirect is followed with the same request [redirect.*] [RO9]", async () => {
   const memory = new MemoryBroker();
   memory.shard("orders").records.push(...["a", "b", "c"].map((t) => new TextEncoder().encode(t)));
   await using owner = await ScriptedBroker.start({}, { memory });

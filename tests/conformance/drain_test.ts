@@ -170,3 +170,13 @@ Deno.test({
     await stream.finish();
   },
 });
+
+Deno.test("a second SIGTERM ends a broker that would wait for an hour [SD5]", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_SHUTDOWN_PREDRAIN_MS: "3600000" } });
+  broker.signal("SIGTERM");
+  await poll(async () => (await broker.page("/ready")).status === 503, { what: "not ready" });
+  // Within a second it would be the same request.
+  await sleep(1100);
+  assert(broker.alive);
+  assertEquals(await broker.stop(60_000), 0);
+});

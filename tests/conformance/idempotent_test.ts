@@ -256,7 +256,7 @@ Deno.test("acknowledged is written, also where acks do not follow the write", as
   assertEquals(await world.send(7, 2, ["c"]), refused({ sequence_gap: { expected: 1 } }));
 });
 
-Deno.test("a restart and a kill keep what is known of a producer [ID7]", async () => {
+Deno.test("a restart and a kill keep what is known of a producer [ID7 IP1]", async () => {
   await using broker = await DevBroker.start({
     durable: true,
     env: { FELIX_DURABLE_SEGMENT_BYTES: "65536" },
