@@ -123,3 +123,18 @@ Deno.test("a batch that is sent again after a failover is stored once [IP1]", as
   assertEquals([await produce(b, 1n, ["q", "r"]), await produce(b, 2n, ["s"])], [1, 4]);
   assertEquals(await everything(shardOf(b)), ["0:p", "1:q", "2:r", "4:s"]);
 });
+
+Deno.test("a leader dies while it ships a large batch: each record once [IP2]", async () => {
+  const { all, a, b, c } = await three("Quorum");
+  await using _ = all;
+  for (const follower of [b, c]) holdUp(follower, 1);
+  const payloads = [..."pqrs"].map((letter) => letter.repeat(400_000));
+  const first = produce(a, 0n, payloads);
+  await poll(() => copiesOf(b).logOf(ORDERS)!.durable > 0, { what: "a first shipment" });
+  copiesOf(a).stop();
+  await lead(all, b, 2);
+  await first;
+  const offset = await produce(b, 0n, payloads);
+  const seen = (await everything(shardOf(b))).map((text) => text.slice(0, 3));
+  assertEquals([offset, seen], [0, ["0:p", "1:q", "2:r", "3:s"]]);
+});

@@ -11,6 +11,7 @@ import type { LogEnd } from "./rules/best_log.ts";
 import { judgeBatch, judgeDifference, judgeRebuild } from "./rules/judge_batch.ts";
 import type { HeldLog } from "./rules/judge_batch.ts";
 import { sameUntil } from "./rules/same_until.ts";
+import { readWholeBatches } from "./whole_batches.ts";
 
 /** Most payload bytes in an answer to a fetch, unless one record is larger. */
 const FETCH_BYTES = 4 * 1024 * 1024;
@@ -80,7 +81,7 @@ export class CopiedLog {
     { until = Infinity, isWhole = false } = {},
   ): Promise<CopiedBatch> {
     const { generations } = this.log;
-    const { records, next } = await this.log.readRun(from, { maxBytes, until });
+    const { records, next } = await readWholeBatches(this.log, from, maxBytes, until);
     const { history, commit } = generations;
     const covering = history.findLastIndex(({ start }) => start <= from);
     const epochs = isWhole
