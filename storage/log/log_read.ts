@@ -161,13 +161,17 @@ async function readOnce(
   take: Take,
 ): Promise<number> {
   state.checkHeld(start);
+  const { until = Infinity } = limits;
+  // Who asks for records that a failed log withholds would ask for ever after an empty page.
+  const isWithheld = start >= state.readable && start < until && until <= state.tail;
+  if (isWithheld) state.check();
   const { settings, counters } = state.environment;
   const bytes = limits.maxBytes ?? DEFAULT_PAGE_BYTES;
   const most = Math.min(limits.maxRecords ?? Infinity, settings.maxRecordsPerRead);
   const budget: Budget = {
     bytes,
     records: most,
-    until: Math.min(limits.until ?? Infinity, state.readable),
+    until: Math.min(until, state.readable),
     windowBytes: Math.min(
       Math.max(MIN_WINDOW_BYTES, bytes + 2 * settings.indexSpacingBytes),
       MAX_WINDOW_BYTES,

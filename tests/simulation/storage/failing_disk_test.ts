@@ -17,7 +17,7 @@ async function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
   return { store, log: await store.openLog("streams", KEY) };
 }
 
-Deno.test("a failed flush is final: nothing is taken, nothing undurable is read", async () => {
+Deno.test("a failed flush is final: nothing is taken, nothing undurable is read [CD4]", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);
@@ -31,12 +31,13 @@ Deno.test("a failed flush is final: nothing is taken, nothing undurable is read"
   await assertRejects(() => log.flush(), StorageError);
   assertEquals(log.durable, 1);
   assertEquals(await texts(log), ["kept"]);
+  await assertRejects(() => log.read(1, { until: 3 }), StorageError);
   assertEquals(store.counters.syncFailures, 1);
   const restarted = await open(disk.afterCrash({ names: "kept", data: "kept" }));
   assertEquals((await restarted.log.append([record("after")])).first, 3);
 });
 
-Deno.test("a full disk refuses appends, reads go on, and room lets appends go on", async () => {
+Deno.test("a full disk refuses appends, reads go on, and room lets appends go on [CD2]", async () => {
   const disk = new SimulatedDisk();
   const { log } = await open(disk);
   await log.append([record("kept")]);
