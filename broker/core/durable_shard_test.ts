@@ -3,7 +3,7 @@
 // ST29-ST32).
 
 import { assert, assertEquals } from "@std/assert";
-import { encodeCommitBody, RecordKind, SimulatedDisk } from "@felix/storage";
+import { encodeCommitBody, encodeTrimBody, RecordKind, SimulatedDisk } from "@felix/storage";
 import { drain, subscribed } from "./core_fixture.ts";
 import { durableWorld as world } from "./durable_fixture.ts";
 import type { PublishOutcome } from "./publish_job.ts";
@@ -61,6 +61,26 @@ Deno.test("a full disk: refused, then success at the same offset [ST30]", async 
   assert(outcome.kind === "failed" && outcome.code === "storage" && !outcome.unsure);
   disk.capacityBytes = Infinity;
   assertEquals(await publish("room"), written(1));
+});
+
+Deno.test("one write that fails costs one publish [CD3]", async () => {
+  const { disk, shard, publish } = await world();
+  await publish("kept");
+  disk.fail({ operation: "write", code: "io", afterBytes: 9 });
+  assertEquals([(await publish("half")).kind, await publish("next")], ["failed", written(1)]);
+  assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
+});
+
+Deno.test("history ends before a trim at the end of the log, also after a restart", async () => {
+  const { disk, shard, publish } = await world();
+  await publish("a", "b");
+  const trim = encodeTrimBody({ before: 1, headers: null });
+  await new Promise((resolve) => shard.log!.stageTrim(trim, resolve));
+  const again = await world(disk.afterCrash({ names: "kept", data: "kept" }));
+  for (const each of [shard, again.shard]) {
+    const result = each.subscribe("earliest", { policy: "drop_new", capacityEnvelopes: 8 });
+    assertEquals(result.kind === "subscribed" && [result.start, result.live], [1, 2]);
+  }
 });
 
 Deno.test("appends that wait for a roll keep their order [ST32]", async () => {

@@ -30,7 +30,7 @@ export type SubscribeResult =
     readonly subscriber: Subscriber;
     /** Sequence of the first record it gets. */
     readonly start: number;
-    /** The tail at registration: records from here on are live. */
+    /** Behind the newest event at registration: records from here on are live. */
     readonly live: number;
   }
   | {
@@ -72,6 +72,8 @@ export class StreamShard implements SubscribedShard {
   readonly #slab = new Slab();
   readonly #recent: RecentEnvelopes;
   #subscribers: Subscriber[] = [];
+  /** `tail` without the records at its end that no reader gets, and so must not wait for. */
+  #eventsEnd = 0;
   #nextSubscriberId = 0;
   /** `block` subscribers that are full. */
   #full = 0;
@@ -102,6 +104,7 @@ export class StreamShard implements SubscribedShard {
       return;
     }
     this.tail = log.tail;
+    this.#eventsEnd = eventsEndOf(log);
     this.log = new ShardLog(
       log,
       {
@@ -195,7 +198,7 @@ export class StreamShard implements SubscribedShard {
   #publish(envelope: Envelope): void {
     // Between two appends there may be records that are for no reader.
     invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
-    this.tail = envelope.base + envelope.count;
+    this.tail = this.#eventsEnd = envelope.base + envelope.count;
     this.#recent.keep(envelope, this.tail);
     this.#fanOut(envelope);
     if (this.onPublished !== null) this.onPublished();
@@ -226,7 +229,7 @@ export class StreamShard implements SubscribedShard {
     const subscriber = new Subscriber(id, this, options, this.#options.deliveryCounters);
     subscriber.historyFrom = first;
     if (first >= this.oldest) this.#join(subscriber);
-    return { kind: "subscribed", subscriber, start: first, live: Math.max(tail, first) };
+    return { kind: "subscribed", subscriber, start: first, live: Math.max(this.#eventsEnd, first) };
   }
 
   /**
@@ -358,4 +361,13 @@ export class StreamShard implements SubscribedShard {
     this.#subscribers = this.#subscribers.filter(live);
     this.#subscribers.forEach((subscriber, slot) => subscriber.slot = slot);
   }
+}
+
+/** Where a log ends without the generation starts and the newest trim at its end. */
+function eventsEndOf({ tail, generations, landmarks }: SegmentLog): number {
+  const starts = new Set(generations.history.map(({ start }) => start));
+  let last = tail - 1;
+  // The generation that begins an empty log has no record of its own.
+  while (last > 0 && starts.has(last) || last === landmarks.trim?.offset) last--;
+  return last + 1;
 }
