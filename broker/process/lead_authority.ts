@@ -36,7 +36,8 @@ export class LeadAuthority {
     if (lease.isValid && !this.#isInDoubt) return;
     this.#isInDoubt = !lease.isValid;
     for (const replica of replicas) {
-      if (replica.leads === null) continue;
+      // Who follows by now may lead again: the lease ends its doubt as well.
+      if (replica.leads === null && !lease.isValid) continue;
       if (lease.isValid) this.#hearings.delete(replica);
       else this.#ask(replica, nowMs);
       const { heardMs = nowMs } = this.#hearings.get(replica) ?? {};

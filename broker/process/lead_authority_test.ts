@@ -46,3 +46,19 @@ Deno.test("lead authority: strict, only the lease counts", () => {
   authority.look([replica], { isValid: false, usableMs: USABLE_MS }, 1);
   assertEquals(suspended, [true]);
 });
+
+Deno.test("lead authority: a lease ends the doubt also of who follows by then", () => {
+  for (const isValid of [true, false]) {
+    const { replica, suspended, cutOff } = leading();
+    const authority = new LeadAuthority(false);
+    const look = (nowMs: number, leads: number | null, isValid = false) =>
+      authority.look([Object.assign(replica, { leads })], { isValid, usableMs: USABLE_MS }, nowMs);
+    cutOff();
+    look(0, 1);
+    look(5000, 1);
+    assertEquals(suspended.at(-1), true);
+    look(6000, null, true);
+    look(60_000, 3, isValid);
+    assertEquals(suspended.at(-1), false);
+  }
+});
