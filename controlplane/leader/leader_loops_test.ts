@@ -58,7 +58,7 @@ async function open(nowMs = () => performance.now(), sweepIntervalMs = NEVER_MS)
   return { store, heartbeats, loops };
 }
 
-Deno.test("a leader that its followers cannot reach is replaced at once", async () => {
+Deno.test("a leader that its followers cannot reach is replaced at once [FO5]", async () => {
   const { store, heartbeats, loops } = await open();
   const assignment = () => [...store.state.assignments.values()][0]!;
   const { leader, replicas } = assignment();
@@ -67,6 +67,20 @@ Deno.test("a leader that its followers cannot reach is replaced at once", async 
   }
   await poll(() => assignment().leader !== leader);
   assertEquals([assignment().generation, assignment().replicas.includes(leader)], [2, true]);
+  await loops.stop();
+});
+
+Deno.test("a silent leader is replaced by the first sweep after its time [FO5]", async () => {
+  let nowMs = 0;
+  const { store, heartbeats, loops } = await open(() => nowMs, 1);
+  const assignment = () => [...store.state.assignments.values()][0]!;
+  const { leader, replicas } = assignment();
+  await heartbeats.take({ node_id: leader, incarnation: 1, suspects: [] });
+  // Expiry and margin.
+  nowMs = 18_750;
+  for (const node_id of replicas) await heartbeats.take({ node_id, incarnation: 1, suspects: [] });
+  nowMs++;
+  await poll(() => replicas.includes(assignment().leader));
   await loops.stop();
 });
 

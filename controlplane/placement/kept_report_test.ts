@@ -28,7 +28,7 @@ function reportOf(offset: number | null, changes: Partial<ReplicaReport> = {}): 
   };
 }
 
-Deno.test("kept report: a copy is halted since it was first said, until it goes on", () => {
+Deno.test("kept report: a copy is halted since it was first said, until it goes on [SH4]", () => {
   const halt = (since_millis: number) => ({
     halted: { [follower]: { reason: "diverged" as const, generation: 1, since_millis } },
   });

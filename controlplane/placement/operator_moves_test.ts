@@ -82,7 +82,7 @@ Deno.test("operator: a shard in memory is moved by one write", () => {
   assertEquals(cluster.pass(), {});
 });
 
-Deno.test("operator: why a move is refused", () => {
+Deno.test("operator: why a move is refused [MO12]", () => {
   const cluster = start();
   const refuse = (code: RefusalCode, destination: string, key = KEY) =>
     assertRefused(code, () => requestMove(cluster.input(), key, destination));
@@ -160,7 +160,7 @@ Deno.test("operator: copies that wait for a feature are not lacking, and say so"
   assertEquals(listed({ stream: "copies" }).slice(1), others);
 });
 
-Deno.test("operator: a copy counts when it is seated, sound and on a broker that serves", () => {
+Deno.test("operator: a copy counts when it is seated, sound and on a broker that serves [SH4]", () => {
   const cluster = start();
   const list = () => listReplication(cluster.input());
   const item = {

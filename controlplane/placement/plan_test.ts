@@ -121,7 +121,7 @@ Deno.test("plan: an in-memory shard stays on a draining broker when there is no 
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no live node" });
 });
 
-Deno.test("plan: the only copy of a durable shard waits for its broker", () => {
+Deno.test("plan: the only copy of a durable shard waits for its broker [FO8]", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.streams = [streamOf("s")];
   cluster.caches = [cacheOf("c")];
