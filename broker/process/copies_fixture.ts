@@ -6,7 +6,7 @@ import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { CatalogShard, ListedCatalog } from "../catalog/catalog.ts";
 import { load } from "../config/config_fixture.ts";
 import { ClusterMap } from "../routing/cluster_map.ts";
-import type { CacheOfControlPlane } from "../routing/cluster_map.ts";
+import type { CacheOfControlPlane, ListedByControlPlane } from "../routing/cluster_map.ts";
 import { assignmentOf, QUORUM_STREAM } from "../routing/routing_fixture.ts";
 import { makeParts } from "./assemble.ts";
 import { Copies } from "./copies.ts";
@@ -52,6 +52,8 @@ export class Brokers {
   caches: readonly CacheOfControlPlane[] = [];
   /** Nobody hears anybody. */
   isSilent = false;
+  /** Whether what a leader asks of `node` about a log is lost. */
+  isLost: (node: string, log: string) => boolean = () => false;
   readonly #all = new Map<string, Broker>();
 
   async start(node: string): Promise<Broker> {
@@ -70,7 +72,7 @@ export class Brokers {
       log: silentLog,
       askAbout: (shard, leader, log) => async (other, request) => {
         await null;
-        if (this.isSilent) return null;
+        if (this.isSilent || this.isLost(other, log)) return null;
         return this.#all.get(other)?.copies.answer(leader, shard, request, log) ?? null;
       },
       later: (delayMs, run) => {
@@ -88,7 +90,7 @@ export class Brokers {
   /** What the control plane says, on its way through a broker as `ClusterMember` takes it. */
   async tell(
     assigned: Assigned,
-    streams: readonly (typeof QUORUM_STREAM)[] = [QUORUM_STREAM],
+    streams: readonly ListedByControlPlane[] = [QUORUM_STREAM],
   ): Promise<void> {
     const stores = Object.fromEntries(NODES.map((node) => [node, `disk of ${node}`]));
     for (const { map, catalog, copies } of this.#all.values()) {

@@ -138,3 +138,21 @@ Deno.test("caches: what the leader has compacted goes everywhere, and no value",
   }
   await brokers.close();
 });
+
+Deno.test("caches: a new leader needs both logs, and takes the furthest [FE10]", async () => {
+  const { brokers, a, b } = await three();
+  brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  await shardOf(a).served!.put("oil", bytes("71"), null, 0);
+  await (await shardOf(a).counters()).add("visits", 5n);
+  brokers.isLost = (node, log) => node === "a" || log === "counters";
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => b.copies.replicaOf(CACHE_SHARD)!.isServing, { what: "a leader of values" });
+  assertEquals([shardOf(b).served, b.copies.logOf(CACHE_SHARD, "counters")!.tail], [null, 0]);
+  brokers.isLost = (node) => node === "a";
+  await leads(b);
+  assertEquals(await read(shardOf(b), "oil"), "71");
+  assertEquals(await (await shardOf(b).counters()).getInOrder("visits"), 5n);
+  await brokers.close();
+});

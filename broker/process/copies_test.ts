@@ -79,6 +79,29 @@ Deno.test("copies: the next leader serves all that was acknowledged, and nobody 
   await brokers.close();
 });
 
+Deno.test("copies: what a leader held back comes again, and holds up nothing [SH7]", async () => {
+  const { brokers, a, b } = await three();
+  await brokers.tell({ replicas: ["b", "c"] });
+  await poll(() => shardOf(a).active, { what: "a leader" });
+  const publish = publisher();
+  const subscriber = subscribed(shardOf(a));
+  brokers.isLost = (node) => node !== "a";
+  const held = publish(a);
+  await poll(() => a.copies.logOf(SHARD)!.durable === 1, { what: "a record of one copy" });
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => shardOf(b).active, { what: "a leader that has shipped it back" });
+  assertEquals([held.outcomes[0]?.kind, drain(subscriber)], ["unknown", []]);
+  brokers.isLost = () => false;
+  await brokers.tell({ generation: 3, replicas: ["b", "c"] });
+  await poll(() => shardOf(a).active, { what: "the first leader again" });
+  const next = publish(a);
+  await poll(() => next.outcomes.length > 0, { what: "an answer" });
+  const again = subscribed(shardOf(a), "earliest");
+  while (again.historyFrom !== null) await shardOf(a).replay(again);
+  assertEquals([next.result, drain(again)], ["written 3", ["0:0", "3:1"]]);
+  await brokers.close();
+});
+
 const { signal } = new AbortController();
 const POLL = {
   maxRecords: 10,

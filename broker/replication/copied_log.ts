@@ -125,6 +125,8 @@ export class CopiedLog {
       await log.truncate(differs);
     }
     if (end > log.tail) await this.#append(batch);
+    // What it wrote as a leader may still be on its way to the device.
+    else await log.commit({ next: end });
     if (!this.#obeys(from)) return this.#fenced();
     const compared = Math.max(end, held.verified);
     this.#compared = { generation: from.generation, end: compared };

@@ -17,12 +17,17 @@ export interface TestDriver {
   readonly driver: ReplicationDriver;
   readonly disk: SimulatedDisk;
   readonly store: LogStore;
+  readonly pace: CopyPace;
   /** What was done to the log: `open`, `close`. */
   readonly done: string[];
 }
 
 /** Brokers by their id, each with the data directory `disk of ID`. */
 export class TestDrivers {
+  /** Whether a majority acknowledges, from the next assignment on. */
+  isQuorum = true;
+  /** Brokers that hear no other broker, and that none hears. */
+  cutOff: readonly string[] = [];
   readonly #drivers = new Map<string, TestDriver>();
   #later: (() => void)[] = [];
 
@@ -30,13 +35,14 @@ export class TestDrivers {
   async start(self: string, disk = new SimulatedDisk()): Promise<TestDriver> {
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
     const done: string[] = [];
+    const pace = new CopyPace(DEFAULT_COPY_LIMITS);
     const driver = new ReplicationDriver({
       self,
       storeId: `disk of ${self}`,
       log: "stream",
       mayLack: false,
       counters: new CopyCounters(),
-      pace: new CopyPace(DEFAULT_COPY_LIMITS),
+      pace,
       isSynced: true,
       open: (shard) => {
         done.push("open");
@@ -51,15 +57,20 @@ export class TestDrivers {
         return store.removeLog("streams", shard);
       },
       askAbout: (shard, leader) => (node, request) =>
-        this.#drivers.get(node)?.driver.answer(leader, shard, request) ?? Promise.resolve(null),
+        this.#reach(self, node)?.answer(leader, shard, request) ?? Promise.resolve(null),
       later: (_, run) => {
         this.#later.push(run);
         return () => this.#later = this.#later.filter((other) => other !== run);
       },
     });
-    const started = { driver, disk, store, done };
+    const started = { driver, disk, store, pace, done };
     this.#drivers.set(self, started);
     return started;
+  }
+
+  #reach(from: string, to: string): ReplicationDriver | undefined {
+    const isCut = this.cutOff.includes(from) || this.cutOff.includes(to);
+    return isCut ? undefined : this.#drivers.get(to)?.driver;
   }
 
   /** Takes a broker away from the others. */
@@ -70,7 +81,7 @@ export class TestDrivers {
 
   /** Tells every broker who has the shard, and waits for what comes of it. */
   async assign(assignment: Partial<AssignedCopies>, shard = SHARD): Promise<void> {
-    const assigned = assignedShard(shard, assignmentOf(assignment), true);
+    const assigned = assignedShard(shard, assignmentOf(assignment), this.isQuorum);
     for (const { driver } of this.#drivers.values()) driver.assign(assigned);
     await settled();
   }

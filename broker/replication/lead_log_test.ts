@@ -56,7 +56,7 @@ async function leadDiverged(limits: CopyLimits) {
   return { lead, anew, rests, pace };
 }
 
-Deno.test("copies that cannot go on begin anew, as many at a time as may", async () => {
+Deno.test("copies that cannot go on begin anew, as many at a time as may [SH4]", async () => {
   const none = await leadDiverged({ ...DEFAULT_COPY_LIMITS, maxRebuilds: 0 });
   assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
   const one = await leadDiverged({ ...DEFAULT_COPY_LIMITS, rebuildBytesPerSecond: 500 });

@@ -6,6 +6,14 @@ import { assertEquals } from "@std/assert";
 import { Scenario } from "./scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
+/** What files show of spec/cluster-tests.md §5. */
+const SHOWN: Readonly<Record<string, string>> = {
+  "a_copy_that_is_too_old_begins_anew.txt": " [SH5]",
+  "a_promise_binds.txt": " [FE2]",
+  "an_inherited_record_keeps_its_writer.txt": " [FE5 FE6]",
+  "batches_are_compared_before_they_are_kept.txt": " [SH2]",
+  "nothing_committed_is_given_up.txt": " [SH3]",
+};
 
 /** The same file with what happens now: comments stay, answers are replaced. */
 async function play(text: string): Promise<string> {
@@ -23,7 +31,8 @@ async function play(text: string): Promise<string> {
 }
 
 for (const { name } of [...Deno.readDirSync(FOLDER)].sort((a, b) => a.name < b.name ? -1 : 1)) {
-  Deno.test(`replication scenario: ${name.replace(".txt", "").replaceAll("_", " ")}`, async () => {
+  const title = name.replace(".txt", "").replaceAll("_", " ") + (SHOWN[name] ?? "");
+  Deno.test(`replication scenario: ${title}`, async () => {
     const path = new URL(name, FOLDER);
     const written = Deno.readTextFileSync(path);
     const played = await play(written);

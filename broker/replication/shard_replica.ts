@@ -11,6 +11,7 @@ import { LeadershipRounds } from "./leadership_rounds.ts";
 import { MarkWaiters } from "./mark_waiters.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
+import { isNewer } from "./rules/is_newer.ts";
 import { judgeSender } from "./rules/judge_sender.ts";
 import type { ReplicaSet } from "./rules/judge_sender.ts";
 import { majorityOf } from "./rules/quorum_mark.ts";
@@ -32,7 +33,7 @@ interface Lead {
   readonly waiters: MarkWaiters;
   readonly isDraining: boolean;
   /** Whether a write is kept only when a majority holds it. */
-  readonly isQuorum: boolean;
+  isQuorum: boolean;
   /** One past what was there when it began to lead, which readers see once it is kept. */
   readonly inherited: number;
 }
@@ -112,7 +113,7 @@ export class ShardReplica {
 
   /** Goes by an assignment, unless a newer one is known. */
   assign(set: ReplicaSet): void {
-    if (this.#set !== null && set.generation <= this.#set.generation) return;
+    if (this.#set !== null && !isNewer(set, this.#set)) return;
     this.#set = set;
     this.#failures = 0;
     this.#isLost = false;
@@ -268,9 +269,13 @@ export class ShardReplica {
   }
 
   /** Keeps retention from what no majority holds; false: that could not be written down. */
-  async #hold({ isQuorum, followers }: ReplicaSet): Promise<boolean> {
+  async #hold({ isQuorum, leader, followers }: ReplicaSet): Promise<boolean> {
+    const { self, log } = this.#setup;
+    const isRaised = isQuorum && leader === self && log.generations.floor === Infinity;
     try {
-      await this.#setup.log.generations.hold(isQuorum && followers.length > 0);
+      // No majority can come to hold what retention took before it had to wait for one.
+      if (isRaised) await log.generations.advance(log.base);
+      await log.generations.hold(isQuorum && followers.length > 0);
       return true;
     } catch (error) {
       if (error instanceof StorageError) return false;
@@ -297,6 +302,11 @@ export class ShardReplica {
       return false;
     }
     const before = this.#lead;
+    if (before?.generation === generation) {
+      before.isQuorum = set.isQuorum;
+      this.#judgeServing();
+      return true;
+    }
     // Only the set has changed: nobody can have led in between.
     const goesOn = before !== null && generation === before.generation + 1 &&
       (isDraining || !before.isDraining);

@@ -62,7 +62,7 @@ Deno.test("a write is acknowledged by a majority, under a promise of one", async
   assertEquals([error.isWritten, alone.log.tail], [false, 0]);
 });
 
-Deno.test("who has promised to obey another leads no more, whatever it is assigned", async () => {
+Deno.test("who has promised to obey another leads no more, whatever it is assigned [FO11]", async () => {
   let isQuiet = false;
   const { log, replica } = await open((request) => isQuiet ? null : obedient(request));
   isQuiet = true;
@@ -107,4 +107,20 @@ Deno.test("a leader is told when others obey another one, and not before they an
   assertEquals([isAnswered, cutOff.replica.leads], [false, 1]);
   cutOff.replica.close();
   await assertRejects(() => waiting, NotLeadingError);
+});
+
+Deno.test("a leader waits for a majority as soon as its shard asks for one", async () => {
+  let isQuiet = false;
+  const { log, replica } = await open((request) => isQuiet ? null : obedient(request));
+  replica.assign({ ...SET, generation: 2, isQuorum: false });
+  await settled();
+  isQuiet = true;
+  await replica.write(RECORD);
+  replica.assign({ ...SET, generation: 2 });
+  await settled();
+  assertEquals([replica.isServing, log.generations.floor], [true, 0]);
+  const waiting = assertRejects(() => replica.write(RECORD), NotLeadingError);
+  await settled();
+  replica.close();
+  await waiting;
 });

@@ -10,6 +10,7 @@ import type { CacheDefinition } from "../core/mod.ts";
 import { assignedShard } from "../replication/mod.ts";
 import type { AssignedShard, CopyStanding } from "../replication/mod.ts";
 import type { ClusterView, NamedShard } from "../server/cluster_view.ts";
+import { shardText } from "./assignment.ts";
 import type { Assignment, ShardKey } from "./assignment.ts";
 import { AssignmentTable } from "./assignment_table.ts";
 import { CatalogTable } from "./catalog_table.ts";
@@ -234,6 +235,8 @@ export class ClusterMap implements ClusterView {
   takeCatalog(): CatalogFile {
     const streams = this.streams.takeChanged();
     const caches = this.caches.takeChanged();
+    for (const before of streams.before) this.#noteRaised("stream", before.stream, before);
+    for (const before of caches.before) this.#noteRaised("cache", before.cache, before);
     // Tenants are names alone, and are listed in full.
     this.tenants.takeChanged();
     return {
@@ -249,6 +252,21 @@ export class ClusterMap implements ClusterView {
       streams: streams.now.map(listedStream),
       caches: caches.now.map(cacheDefinition),
     };
+  }
+
+  /** Shards that wait for a majority from now on count as changed, though no assignment has. */
+  #noteRaised(
+    kind: ShardKey["kind"],
+    name: string,
+    { tenant_id, namespace, shards, consistency }: ListedByControlPlane | CacheOfControlPlane,
+  ): void {
+    const table = kind === "stream" ? this.streams : this.caches;
+    const now = table.get({ tenant_id, namespace, [kind]: name });
+    if (consistency === "Quorum" || now?.consistency !== "Quorum") return;
+    for (let shard = 0; shard < shards; shard++) {
+      const key = { kind, tenant_id, namespace, stream: name, shard };
+      this.assignments.changed.set(shardText(key), key);
+    }
   }
 
   /** What the catalog refused of `taken` comes again with the next change. */

@@ -217,3 +217,14 @@ Deno.test("member: what another data directory holds is refused until that is ba
   state.answers["streams"] = [{ ...STREAM, durable: false }];
   assertEquals(await refused("disk 2"), [true, 0, "served"], "there is nothing on disk of it");
 });
+
+Deno.test("member: the shards of a stream that is raised to Quorum are placed anew", async () => {
+  const { start, change } = world();
+  const { placed, follow } = await start();
+  for (const expected of [[shard(0), shard(1)], []]) {
+    placed.length = 0;
+    change("s", { ...STREAM, consistency: "Quorum" });
+    await follow();
+    assertEquals(placed, expected);
+  }
+});

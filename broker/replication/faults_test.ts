@@ -1,0 +1,234 @@
+// Three copies of a shard while links, disks and leaders fail, in an exact order
+// (spec/cluster-tests.md §5).
+
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { RecordKind, StorageError } from "@felix/storage";
+import { CopiedLog } from "./copied_log.ts";
+import { SHARD, TestDrivers } from "./driver_fixture.ts";
+import type { TestDriver } from "./driver_fixture.ts";
+
+const FENCE = { kind: "fence" } as const;
+const LED_BY_B = { leader: "b", replicas: ["a", "c"] };
+
+const recordOf = (text: string) => [{ payload: new TextEncoder().encode(text) }];
+const write = ({ driver }: TestDriver, text: string) => driver.write(SHARD, recordOf(text));
+const logOf = ({ driver }: TestDriver) => driver.logOf(SHARD)!;
+
+/** What a broker holds; `!` begins a generation. */
+async function held(broker: TestDriver): Promise<string> {
+  const { records } = await logOf(broker).read(logOf(broker).base);
+  return records.map(({ kind, payload }) =>
+    kind === RecordKind.generationStart ? "!" : new TextDecoder().decode(payload)
+  ).join("");
+}
+
+/** Retention takes all that it may. */
+async function expire(broker: TestDriver): Promise<void> {
+  await logOf(broker).roll();
+  await logOf(broker).retain({ maxBytes: 1 }, 1);
+}
+
+/** `a` leads, and all hold `x`. */
+async function three(isQuorum = true) {
+  const brokers = new TestDrivers();
+  brokers.isQuorum = isQuorum;
+  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
+  await brokers.assign({});
+  await write(a, "x");
+  /** Time passes while these are cut off. */
+  const pass = (...cutOff: string[]) => {
+    brokers.cutOff = cutOff;
+    return brokers.elapse();
+  };
+  await pass();
+  return { brokers, pass, a, b, c };
+}
+
+Deno.test("faults: who is behind leads with a majority only, and has all [FO14 FO16]", async () => {
+  const { brokers, pass, a, b } = await three();
+  await pass("b");
+  await write(a, "y");
+  await pass("a", "b", "c");
+  await brokers.assign({ generation: 2, ...LED_BY_B });
+  await pass("a", "c");
+  assertEquals([b.driver.inspect(SHARD)?.phase, await held(b)], ["fencing", "x"]);
+  await pass("a");
+  const { phase, ends } = b.driver.inspect(SHARD)!;
+  assertEquals([phase, ends?.committed, await held(b)], ["active", 3, "xy!"]);
+});
+
+Deno.test("faults: a leader that comes back gives up what it alone wrote [FO11 SH2]", async () => {
+  const { brokers, pass, a, b } = await three();
+  await pass("a");
+  const lost = Promise.all([..."uvw"].map((text) => assertRejects(() => write(a, text))));
+  await brokers.assign({ generation: 2, ...LED_BY_B });
+  await lost;
+  await write(b, "y");
+  assertEquals(await held(a), "xuvw");
+  await pass();
+  assertEquals(await held(a), "x!y");
+});
+
+Deno.test("faults: a promise outlives a crash between its two files [FE3]", async () => {
+  const { brokers, c } = await three();
+  const path = c.disk.paths().find((path) => path.endsWith("/replica"))!;
+  const before = c.disk.bytes(path).slice();
+  await c.driver.answer({ node: "b", generation: 2 }, SHARD, FENCE);
+  brokers.stop("c");
+  const disk = c.disk.afterCrash({ names: "lost", data: "lost" });
+  disk.setBytes(path, before);
+  const { driver } = await brokers.start("c", disk);
+  await brokers.assign({});
+  const ask = async (node: string, generation: number) =>
+    (await driver.answer({ node, generation }, SHARD, FENCE)).kind;
+  assertEquals([await ask("a", 1), await ask("a", 2)], ["refused", "refused"]);
+  assertEquals(await ask("b", 2), "fenced");
+});
+
+Deno.test("faults: however a leader comes, those before it are refused [FE4]", async () => {
+  const draining = { generation: 2, state: "draining", successor: "b" };
+  const cutOver = [draining, { generation: 3, ...LED_BY_B }];
+  for (const steps of [cutOver, [draining, { generation: 3 }], [{ generation: 3 }]]) {
+    const { brokers, pass, a, b, c } = await three();
+    await pass("a", "b");
+    for (const step of steps) await brokers.assign(step);
+    const replica = (steps === cutOver ? b : a).driver.replicaOf(SHARD)!;
+    assertEquals(replica.leads, null, "nobody has promised anything");
+    await pass();
+    assertEquals(replica.serves, 3);
+    for (const node of ["a", "b"]) {
+      // By the promise alone, whatever assignment is known.
+      const answer = await new CopiedLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
+      assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
+    }
+  }
+});
+
+Deno.test("faults: a batch that meets a fence is in its answer, or is refused [FE8]", async () => {
+  const seen = new Set<string>();
+  for (let turns = 0; !seen.has("stored 2"); turns++) {
+    assert(turns < 500);
+    const { a, c } = await three();
+    await logOf(a).append(recordOf("y"));
+    const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+    const storing = c.driver.answer({ node: "a", generation: 1 }, SHARD, request);
+    for (let turn = 0; turn < turns; turn++) await null;
+    const promise = await c.driver.answer({ node: "b", generation: 2 }, SHARD, FENCE);
+    seen.add(`${(await storing).kind} ${promise.kind === "fenced" && promise.end}`);
+  }
+  assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);
+});
+
+Deno.test("faults: a follower goes on where it is: restarted, empty or ahead [SH1]", async () => {
+  const { brokers, pass, a, c } = await three();
+  let expected = "x";
+  for (const disk of [c.disk.afterCrash({ names: "lost", data: "lost" }), undefined]) {
+    await write(a, "y");
+    await pass();
+    brokers.stop("c");
+    await write(a, "z");
+    const again = await brokers.start("c", disk);
+    await brokers.assign({});
+    await pass();
+    assertEquals(await held(again), expected += "yz");
+    // As if it had stored a batch whose answer was lost.
+    await logOf(again).append(recordOf("w"));
+    await write(a, "w");
+    await pass();
+    assertEquals([await held(again), a.driver.standing().lagRecords], [expected += "w", 0]);
+  }
+});
+
+Deno.test("faults: a copy that halted is shown, not as lag, and made anew [SH4 SH8]", async () => {
+  const { pass, a, c } = await three();
+  const shown = () => [a.driver.standing(), a.driver.reportOf(SHARD)?.halted];
+  await pass("c");
+  await write(a, "y");
+  await expire(a);
+  await write(a, "z");
+  assertEquals(shown(), [{ lagRecords: 2, halted: 0 }, []]);
+  const endOther = a.pace.begin()!;
+  await pass();
+  assertEquals(shown(), [{ lagRecords: 0, halted: 1 }, [{ node: "c", reason: "needs_bootstrap" }]]);
+  endOther();
+  await pass();
+  assertEquals([...shown(), await held(c)], [{ lagRecords: 0, halted: 0 }, [], "z"]);
+});
+
+Deno.test("faults: a copy that has committed something else stays halted [SH3]", async () => {
+  const { pass, a, c } = await three();
+  await logOf(c).append(recordOf("u"));
+  await logOf(c).generations.advance(2);
+  await write(a, "y");
+  for (let turn = 0; turn < 3; turn++) await pass();
+  assertEquals(a.driver.reportOf(SHARD)?.halted, [{ node: "c", reason: "diverged" }]);
+  assertEquals([await held(c), a.pace.rebuilding], ["xu", 0]);
+});
+
+Deno.test("faults: retention waits for a majority only where writes do [SH6]", async () => {
+  for (const isQuorum of [true, false]) {
+    const { pass, a } = await three(isQuorum);
+    await pass("a");
+    const written = write(a, "y");
+    await expire(a);
+    assertEquals(await held(a), isQuorum ? "xy" : "");
+    await pass("c");
+    await written;
+    await expire(a);
+    assertEquals(await held(a), "");
+  }
+});
+
+Deno.test("faults: a leader that cannot sync acknowledges nothing [CD5]", async () => {
+  const { pass, a, b, c } = await three();
+  const sync = Promise.withResolvers<void>();
+  a.disk.beforeSync = () => sync.promise;
+  const refused = assertRejects(() => write(a, "y"), StorageError);
+  await pass();
+  assertEquals([logOf(b).durable, logOf(c).durable], [2, 2]);
+  sync.reject(new StorageError("io", "the device is gone"));
+  await refused;
+});
+
+Deno.test("faults: a follower that cannot sync does not count [CD6]", async () => {
+  const { pass, a, b } = await three();
+  await pass("c");
+  b.disk.beforeSync = () => Promise.reject(new StorageError("io", "the device is gone"));
+  let isAcknowledged = false;
+  write(a, "y").then(() => isAcknowledged = true);
+  for (let turn = 0; turn < 5; turn++) await pass("c");
+  assertEquals(isAcknowledged, false);
+  await pass();
+  assertEquals(isAcknowledged, true);
+});
+
+Deno.test("faults: nor when it is asked again before its log is opened anew [CD6]", async () => {
+  const { a, c } = await three();
+  await logOf(a).append(recordOf("y"));
+  const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+  c.disk.fail({ operation: "sync", code: "io" });
+  const ask = async () =>
+    (await c.driver.answer({ node: "a", generation: 1 }, SHARD, request)).kind;
+  assertEquals([...await Promise.all([ask(), ask()]), await ask()], Array(3).fill("refused"));
+});
+
+Deno.test("faults: nor for what it holds already and has not synced [CD6]", async () => {
+  const { a, c } = await three();
+  // As a leader does that is replaced while its device is slow.
+  await logOf(c).stage(recordOf("y"));
+  await logOf(a).append(recordOf("y"));
+  const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+  const answer = await c.driver.answer({ node: "a", generation: 1 }, SHARD, request);
+  assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
+});
+
+Deno.test("faults: what expired before a majority was asked for holds up no write", async () => {
+  const { brokers, pass, a } = await three(false);
+  await pass("a");
+  await write(a, "y");
+  await expire(a);
+  brokers.isQuorum = true;
+  await brokers.assign({ generation: 2 });
+  await pass();
+  assertEquals(a.driver.replicaOf(SHARD)!.mark, 3);
+});
