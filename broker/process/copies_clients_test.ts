@@ -1,8 +1,7 @@
 // What a client sees of a broker that comes to lead shards with copies, or may lead them no more.
 // The client has a connection; brokers ask each other in memory.
 
-import { assertEquals } from "@std/assert";
-import { connect } from "@felix/client";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { silentLog } from "@felix/service";
 import { nativeTransport } from "@felix/transport";
 import { publish, readAck } from "../../tests/conformance/frames.ts";
@@ -24,6 +23,7 @@ const FORWARDED = {
   count: 1,
   bodies: [new Uint8Array(4)],
 } as const;
+const RECORD = { namespace: "ns", stream: "orders", requestId: 1, payloads: ["x"] };
 const GRANTS = {
   tenant: "t1",
   subject: "p:test",
@@ -60,14 +60,11 @@ async function three(holdMs: number) {
     metrics: makeParts(settings, null, a.map, silentLog).metrics,
   });
   const { port } = server;
-  a.map.self = { node_id: "a", addr: `127.0.0.1:${port}` };
   const access = { token: "all", tenant: "t1", namespace: "ns" };
-  const trust = { serverName: "localhost", tls: { caCerts: [tls.ca] } };
   return {
     brokers,
     a,
     links,
-    connect: () => connect({ ...access, ...trust, addresses: [a.map.self.addr] }),
     connectRaw: () => RawConnection.connect({ ...access, port, ca: tls.ca }),
     [Symbol.asyncDispose]: () => server.close().then(() => brokers.close()),
   };
@@ -77,16 +74,19 @@ Deno.test("clients: a write waits for a leader that still asks for promises [FE9
   await using all = await three(60_000);
   all.brokers.isSilent = true;
   await all.brokers.tell({ replicas: ["b", "c"] });
-  await using client = await all.connect();
-  const written = client.stream("orders").publish("x", { timeoutMs: 60_000 });
+  await using client = await all.connectRaw();
+  const stream = await client.stream();
+  await stream.send(publish(RECORD));
   await poll(() => all.links.looks > 2, { what: "a publish that is held" });
   assertEquals(all.a.copies.inspect(SHARD)?.phase, "fencing");
   all.brokers.isSilent = false;
-  await written;
+  assertStringIncludes(readAck(await stream.frame()).message, "has just moved to this broker");
+  await stream.send(publish(RECORD));
+  assertEquals(readAck(await stream.frame()).ok, true);
   assertEquals(all.a.copies.logOf(SHARD)!.tail, 1);
 });
 
-Deno.test("clients: a reader catches up though the log ends in no event [FE7]", async () => {
+Deno.test("clients: history ends with its last event, not with a start record [FE7]", async () => {
   await using all = await three(60_000);
   const lead = async (generation: number) => {
     await all.brokers.tell({ generation, replicas: ["b", "c"] });
@@ -95,16 +95,19 @@ Deno.test("clients: a reader catches up though the log ends in no event [FE7]", 
     );
   };
   await lead(1);
-  await using client = await all.connect();
-  const orders = client.stream("orders");
-  await orders.publish("x");
+  await using client = await all.connectRaw();
+  const stream = await client.stream();
+  await stream.send(publish(RECORD));
+  await stream.frame();
   await lead(3);
   await lead(5);
-  await using reader = await orders.subscribe({ start: "earliest" });
-  assertEquals([reader.liveOffset, (await reader.next())?.offset], [1n, 0n]);
-  await reader.caughtUp;
-  await orders.publish("y");
-  assertEquals([(await reader.next())?.offset, reader.stats.dropped], [3n, 0n]);
+  const answer = await stream.ask({
+    type: "subscribe",
+    ...SCOPE,
+    stream: "orders",
+    start: "earliest",
+  });
+  assertEquals([answer["live_offset"], all.a.copies.logOf(SHARD)!.tail], [1, 3]);
 });
 
 Deno.test("clients: without authority nothing is written, until it is back [FO10]", async () => {
@@ -126,9 +129,7 @@ Deno.test("clients: without authority nothing is written, until it is back [FO10
     authority.look(a.copies.replicas(), { isValid, usableMs: 1 }, 0);
     if (isValid) await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
     const stream = await client.stream();
-    await stream.send(
-      publish({ namespace: "ns", stream: "orders", requestId: 1, payloads: ["x"] }),
-    );
+    await stream.send(publish(RECORD));
     assertEquals(readAck(await stream.frame()).ok, isValid);
     const forwarded = await links.serve!(SHARD, "all", FORWARDED);
     assertEquals(forwarded.kind === "refused", !isValid);

@@ -53,7 +53,7 @@ Deno.test("copies: a stream gets some while it is written to, and nothing is ref
   await brokers.close();
 });
 
-Deno.test("copies: the next leader serves all that was acknowledged, and nobody else", async () => {
+Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]", async () => {
   const { brokers, a, b, c } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   assertEquals(a.map.ownerOf(SHARD).unavailable, "not_ready");

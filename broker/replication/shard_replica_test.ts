@@ -62,7 +62,7 @@ Deno.test("a write is acknowledged by a majority, under a promise of one", async
   assertEquals([error.isWritten, alone.log.tail], [false, 0]);
 });
 
-Deno.test("who has promised to obey another leads no more, whatever it is assigned [FO11]", async () => {
+Deno.test("who obeys another leads no more, whatever it is assigned [FO11]", async () => {
   let isQuiet = false;
   const { log, replica } = await open((request) => isQuiet ? null : obedient(request));
   isQuiet = true;

@@ -160,7 +160,7 @@ Deno.test("operator: copies that wait for a feature are not lacking, and say so"
   assertEquals(listed({ stream: "copies" }).slice(1), others);
 });
 
-Deno.test("operator: a copy counts when it is seated, sound and on a broker that serves [SH4]", () => {
+Deno.test("operator: a copy counts when seated, sound and on a broker that serves [SH4]", () => {
   const cluster = start();
   const list = () => listReplication(cluster.input());
   const item = {

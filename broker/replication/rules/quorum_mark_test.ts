@@ -15,7 +15,7 @@ Deno.test("the mark is what enough voters hold, those that said nothing counted"
   assertEquals(quorumMark({ confirmed: [9], voters: 1, start: 0 }), 9);
 });
 
-Deno.test("what others wrote counts with a record of the leader's own, as in figure 8 [FE6]", () => {
+Deno.test("what others wrote counts with a record of the leader, as in figure 8 [FE6]", () => {
   // The record at 5 came from an older generation: a later leader may still replace it.
   const held = { voters: 5, start: 6 };
   assertEquals(quorumMark({ ...held, confirmed: [6, 6, 6] }), 0);

@@ -17,7 +17,7 @@ async function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
   return { store, log: await store.openLog("streams", KEY) };
 }
 
-Deno.test("a failed flush is final: nothing is taken, nothing undurable is read [CD4]", async () => {
+Deno.test("a failed flush is final: nothing is taken, nothing undurable read [CD4]", async () => {
   const disk = new SimulatedDisk();
   const { store, log } = await open(disk);
   await log.append([record("kept")]);
@@ -37,7 +37,7 @@ Deno.test("a failed flush is final: nothing is taken, nothing undurable is read 
   assertEquals((await restarted.log.append([record("after")])).first, 3);
 });
 
-Deno.test("a full disk refuses appends, reads go on, and room lets appends go on [CD2]", async () => {
+Deno.test("a full disk refuses appends, reads go on, with room appends too [CD2]", async () => {
   const disk = new SimulatedDisk();
   const { log } = await open(disk);
   await log.append([record("kept")]);
