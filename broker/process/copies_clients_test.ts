@@ -140,3 +140,21 @@ Deno.test("clients: without authority nothing is written, until it is back [FO10
   }
   assertEquals(a.copies.logOf(SHARD)!.tail, 4);
 });
+
+Deno.test("clients: what is raised to Quorum waits for a majority at once [FO13]", async () => {
+  await using all = await three(0);
+  const { brokers, a } = all;
+  for (const consistency of ["Leader", "Quorum"] as const) {
+    brokers.caches = [{ ...QUORUM_CACHE, consistency }];
+    await brokers.tell({ replicas: ["b", "c"] }, [{ ...QUORUM_STREAM, consistency }]);
+    await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
+  }
+  await poll(() => a.copies.replicas().every(({ isQuorum }) => isQuorum));
+  brokers.isSilent = true;
+  await using client = await all.connectRaw();
+  const stream = await client.stream();
+  await stream.send(publish({ namespace: "ns", stream: "orders", requestId: 1, payloads: ["x"] }));
+  await poll(() => a.copies.logOf(SHARD)!.durable === 1);
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  assertEquals(readAck(await stream.frame()).ok, false);
+});

@@ -232,3 +232,22 @@ Deno.test("faults: what expired before a majority was asked for holds up no writ
   await pass();
   assertEquals(a.driver.replicaOf(SHARD)!.mark, 3);
 });
+
+Deno.test("faults: copies go on where retention did not wait for any of them", async () => {
+  const { pass, a, b, c } = await three(false);
+  await pass("a");
+  await write(a, "y");
+  await expire(a);
+  await write(a, "z");
+  for (let turn = 0; turn < 3; turn++) await pass();
+  assertEquals([await held(b), await held(c)], ["z", "z"]);
+});
+
+Deno.test("faults: a copy that is made anew of nothing leaves its place to the next", async () => {
+  const { pass, a, c } = await three();
+  await pass("c");
+  await write(a, "y");
+  await expire(a);
+  await pass();
+  assertEquals([logOf(c).base, a.pace.rebuilding], [2, 0]);
+});

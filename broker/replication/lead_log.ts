@@ -201,7 +201,7 @@ export class LeadLog {
     }
     if (halted !== null || next < base) {
       // What nobody is known to have committed must not become the begin of another's log.
-      if (onMark !== null && base > Math.max(this.#mark, generations.commit)) return null;
+      if (onMark !== null && base > Math.max(this.#mark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
     const [until, isWhole] = [sendable(), confirmed === 0];
@@ -227,7 +227,7 @@ export class LeadLog {
       follower.failures = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
-      if (follower.endRebuild !== null && follower.cursor.confirmed >= this.#setup.kept()) {
+      if (follower.endRebuild !== null && follower.cursor.next >= this.#setup.kept()) {
         follower.endRebuild();
         follower.endRebuild = null;
       }

@@ -18,6 +18,7 @@ import type {
   OwnLogName,
   ShardLogName,
 } from "./messages.ts";
+import { isNewer } from "./rules/is_newer.ts";
 import { judgeSender } from "./rules/judge_sender.ts";
 import { reportOf, reportOfLost } from "./shard_report.ts";
 import type { ShardReport } from "./shard_report.ts";
@@ -155,7 +156,7 @@ export class ShardCopy {
 
   /** Goes by an assignment, unless a newer one is known. */
   assign(assigned: AssignedShard): void {
-    if (assigned.set.generation <= this.#assigned.set.generation) return;
+    if (!isNewer(assigned.set, this.#assigned.set)) return;
     this.#assigned = assigned;
     if (this.#isWanted) this.#held?.replica.assign(assigned.set);
     void this.settle();
