@@ -1,4 +1,4 @@
-// Which scenarios of the specification (spec/semantics.md §12) are tested, and which are not built.
+// Which scenarios (spec/semantics.md §12, spec/cluster-tests.md §5) are tested, or are not built.
 // Rule: a scenario is tested when the name of a test carries its number, alone or in a range as
 // `CA1-CA3` or `ID1 to ID6`; every other one is in the list of those not built, with a reason.
 
@@ -7,13 +7,25 @@ import { scanSource } from "./source_text.ts";
 
 /**
  * Scenarios of a kind: `ST` streams, `ID` producers and commits, `CA` caches and counters, `QU`
- * queues.
+ * queues; the others are of clusters.
  */
 const SCENARIO_COUNTS: Readonly<Record<string, number>> = {
   ST: 36,
   ID: 14,
   CA: 32,
   QU: 69,
+  FO: 16,
+  FE: 10,
+  SH: 8,
+  ME: 6,
+  MO: 13,
+  SD: 5,
+  RO: 12,
+  IP: 3,
+  CD: 6,
+  CP: 1,
+  PT: 6,
+  EQ: 5,
 };
 
 /** Number of every scenario, as `ST1`. */
@@ -25,8 +37,9 @@ export function allScenarios(): string[] {
 
 /** Scenarios that a test's name carries. */
 export function scenariosIn(name: string): string[] {
-  const pattern = /\b(ST|ID|CA|QU)(\d+)(?:(?:-| to )\1(\d+))?\b/g;
-  return [...name.matchAll(pattern)].flatMap(([, kind, first, last = first]) =>
+  const pattern = /\b([A-Z]{2})(\d+)(?:(?:-| to )\1(\d+))?\b/g;
+  const found = [...name.matchAll(pattern)].filter(([, kind]) => kind! in SCENARIO_COUNTS);
+  return found.flatMap(([, kind, first, last = first]) =>
     Array.from(
       { length: Number(last) - Number(first) + 1 },
       (_, at) => `${kind}${Number(first) + at}`,
