@@ -54,7 +54,7 @@ async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[
 }
 
 for (const isOnCommit of [true, false]) {
-  Deno.test(`a forward waits for a majority, ack on commit ${isOnCommit} [FO12 RO1]`, async () => {
+  Deno.test("a forward waits for a majority [FO12 RO1], ack on commit " + isOnCommit, async () => {
     const { all, a, b, c } = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
     await using _ = all;
     holdUp(b);

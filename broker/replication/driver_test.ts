@@ -140,6 +140,9 @@ Deno.test("driver: a damaged copy stays as it is until it counts no more", async
   for (let pass = 0; pass < 3; pass++) await brokers.elapse();
   assertEquals(a!.driver.reports()[0]?.halted, [{ node: "b", reason: "diverged" }]);
   assertEquals(again.done, ["open"], "it is not read again and again");
+  const rebuild = { kind: "rebuild", base: 0 } as const;
+  const early = await again.driver.answer({ node: "a", generation: 2 }, SHARD, rebuild);
+  assertEquals(early.kind === "refused" && early.code, "unavailable", "it is not halted again");
   await brokers.assign({ generation: 2, joining: "b", joining_is_learner: true });
   for (let pass = 0; pass < 3; pass++) await brokers.elapse();
   assertEquals(again.done, ["open", "discard", "open"]);

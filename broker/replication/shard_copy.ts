@@ -187,9 +187,10 @@ export class ShardCopy {
     const refused = this.#isOwnStore
       ? judgeSender(set, this.#setup.self, sender, request.kind === "fence")
       : null;
-    // The leader then says that this copy cannot go on.
+    // The leader then says that this copy cannot go on; as a learner it is about to begin anew.
+    const counts = sender.generation === set.generation && !set.learners.includes(this.#setup.self);
     return refused ??
-      (this.#isDamaged && !isVote
+      (this.#isDamaged && counts && !isVote
         ? refusal("log_conflict", "this broker's copy is damaged")
         : refusal("unavailable", "this broker has no copy that counts"));
   }
