@@ -46,11 +46,18 @@ export class CopiedLog {
     return { lastGeneration: isLost ? null : history.at(-1)?.generation ?? 0, end: tail };
   }
 
+  /** Resolves when nothing is under way that was asked or written before. */
+  settled(): Promise<void> {
+    return this.#serially(() => Promise.resolve());
+  }
+
   /** Does what a leader asks, or says why not. */
   async answer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
     const { generations } = this.log;
     try {
       if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
+      // What this broker still wrote as a leader would be taken for the records of that one.
+      if (this.#obeys(from)) this.log.isFollowing = true;
       await generations.accept(from.generation, from.node);
       return await this.#serially(async () => {
         if (!this.#obeys(from)) return this.#fenced();
@@ -219,7 +226,7 @@ export class CopiedLog {
   }
 
   #serially<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.#working.then(work);
+    const result = this.#working.then(() => this.log.settled()).then(work);
     this.#working = result.catch(() => undefined);
     return result;
   }

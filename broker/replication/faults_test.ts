@@ -2,7 +2,7 @@
 // (spec/cluster-tests.md §5).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { RecordKind, StorageError } from "@felix/storage";
+import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import { CopiedLog } from "./copied_log.ts";
 import { SHARD, TestDrivers } from "./driver_fixture.ts";
 import type { TestDriver } from "./driver_fixture.ts";
@@ -132,7 +132,7 @@ Deno.test("faults: a follower goes on where it is: restarted, empty or ahead [SH
     await pass();
     assertEquals(await held(again), expected += "yz");
     // As if it had stored a batch whose answer was lost.
-    await logOf(again).append(recordOf("w"));
+    await logOf(again).append(RecordRun.of(recordOf("w")));
     await write(a, "w");
     await pass();
     assertEquals([await held(again), a.driver.standing().lagRecords], [expected += "w", 0]);
@@ -157,7 +157,7 @@ Deno.test("faults: a copy that halted is shown, not as lag, and made anew [SH4 S
 
 Deno.test("faults: a copy that has committed something else stays halted [SH3]", async () => {
   const { pass, a, c } = await three();
-  await logOf(c).append(recordOf("u"));
+  await logOf(c).append(RecordRun.of(recordOf("u")));
   await logOf(c).generations.advance(2);
   await write(a, "y");
   for (let turn = 0; turn < 3; turn++) await pass();
@@ -215,7 +215,7 @@ Deno.test("faults: nor when it is asked again before its log is opened anew [CD6
 Deno.test("faults: nor for what it holds already and has not synced [CD6]", async () => {
   const { a, c } = await three();
   // As a leader does that is replaced while its device is slow.
-  await logOf(c).stage(recordOf("y"));
+  await logOf(c).stage(RecordRun.of(recordOf("y")));
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
   const answer = await c.driver.answer({ node: "a", generation: 1 }, SHARD, request);

@@ -42,6 +42,7 @@ export class GroupLogs {
   readonly #setup: GroupLogsSetup;
   readonly #copies = new Map<GroupLogName, CopiedLog>();
   #shipping: Shipping | null = null;
+  #isLed = false;
 
   /** Opens nothing yet. */
   constructor(setup: GroupLogsSetup) {
@@ -54,7 +55,9 @@ export class GroupLogs {
       return refusal("malformed", "the logs of groups are not taken over");
     }
     try {
-      return await (await this.#copyOf(name)).answer(sender, request);
+      const copy = await this.#copyOf(name);
+      if (this.#isLed) return refusal("fenced_epoch", "this broker has begun to lead");
+      return await copy.answer(sender, request);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       // Nobody counts on it, and the leader sends it whole.
@@ -65,6 +68,8 @@ export class GroupLogs {
 
   /** Ships them to `followers` until another call; `null`: this broker does not lead. */
   lead(leader: Leadership | null, followers: readonly string[], isDraining = false): void {
+    this.#isLed = leader !== null;
+    if (this.#isLed) this.#copies.forEach(({ log }) => log.isFollowing = false);
     this.#shipping?.end();
     this.#shipping = leader === null || followers.length === 0 ? null : new Shipping({
       ...this.#setup,

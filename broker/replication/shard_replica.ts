@@ -353,6 +353,7 @@ export class ShardReplica {
     const isEarly = shipsEarly(set);
     const waiters = before?.waiters ?? new MarkWaiters();
     before?.log.end();
+    log.isFollowing = false;
     const lead = new LeadLog({
       copy: this.#copy,
       start,

@@ -34,6 +34,7 @@ export async function takeLead(
   const { log } = copy;
   try {
     await log.generations.accept(self.generation, self.node);
+    await copy.settled();
     const own = { node: self.node, ...copy.end };
     const logs = await fenceMajority(own, voters, neededOf(voters.length + 1), ask);
     if (logs === "superseded") return { kind: "superseded" };

@@ -4,6 +4,7 @@
 // says, by poisoning the log, that its outcome is known only after the next open.
 
 import type { LogEnvironment } from "./settings.ts";
+import { RecordRun } from "../format/record_run.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
 import { OffsetMismatchError, StorageError } from "../storage_error.ts";
 import { batchOfBody, batchOfRecords } from "./append_batch.ts";
@@ -48,6 +49,8 @@ export class SegmentLog {
   #change: PromiseWithResolvers<void> | null = null;
   /** A segment is left for a new one before it outgrows this. */
   segmentBytes: number;
+  /** Another log leads: nothing is staged but runs of that one (`stale_generation`). */
+  isFollowing = false;
   /** Time of the first record of the active segment, as far as it is known; 0: it is not. */
   #sinceMicros: number;
 
@@ -144,6 +147,7 @@ export class SegmentLog {
    * `invalid_range` (no records), `closed`, `sync_failed` (poisoned).
    */
   stage(records: NewRecords, at?: number): StagedAppend | Promise<StagedAppend> {
+    if (!(records instanceof RecordRun)) this.#checkLeading();
     const batch = batchOfRecords(records, this.label);
     return this.#operations.run(() => this.#stage(batch, at));
   }
@@ -155,6 +159,7 @@ export class SegmentLog {
    * `count` records and nothing else.
    */
   stageBody(body: Uint8Array, count: number, at?: number): StagedAppend | Promise<StagedAppend> {
+    this.#checkLeading();
     const batch = batchOfBody(body, count, this.label);
     return this.#operations.run(() => this.#stage(batch, at));
   }
@@ -164,6 +169,11 @@ export class SegmentLog {
     const { environment, commits, failure } = this.#state;
     if (environment.settings.fsync === "on_commit") return commits.wait(next, isAlone);
     return failure === null ? Promise.resolve() : Promise.reject(failure);
+  }
+
+  /** Resolves when all that was staged or cut before has taken its place. */
+  async settled(): Promise<void> {
+    await this.#operations.run(() => {});
   }
 
   /** Stages and commits. */
@@ -303,6 +313,10 @@ export class SegmentLog {
         await state.mark.close();
       }
     });
+  }
+
+  #checkLeading(): void {
+    if (this.isFollowing) throw new StorageError("stale_generation", `${this.label}: it follows`);
   }
 
   #stage(batch: AppendBatch, at: number | undefined): StagedAppend | Promise<StagedAppend> {
