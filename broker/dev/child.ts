@@ -67,7 +67,6 @@ export function brokerArguments(
     `--allow-read=${read.join(",")}`,
     `--allow-write=${write.join(",")}`,
     `--allow-env=FELIX_*,RUST_LOG,${LIBRARY_VARIABLES.join(",")}`,
-    "--allow-sys=osUptime",
     ...more,
     ...programArguments("broker"),
   ];

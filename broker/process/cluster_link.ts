@@ -127,7 +127,7 @@ export class ClusterLink {
     const controlPlane = this.#controlPlane;
     const storage = open === null || storeId === null
       ? null
-      : { store: open.store, storeId, mayLack: open.mayLack, retention: retentionOf(settings) };
+      : { store: open.store, storeId, retention: retentionOf(settings) };
     try {
       this.#peers = await PeerLink.open({
         settings,

@@ -47,8 +47,6 @@ export interface CopyStorage {
   readonly store: LogStore;
   /** Id of its directory. */
   readonly storeId: string;
-  /** Whether the machine lost power since it was written to. */
-  readonly mayLack: boolean;
   /** What is kept of streams that do not say it. */
   readonly retention: RetentionPolicy;
 }
@@ -264,13 +262,12 @@ export class Copies implements LocalCopies {
   #driverOf(log: OwnLogName): ReplicationDriver {
     const { settings, storage, map, catalog, askAbout, later, onChange, log: report } =
       this.#options;
-    const { store, storeId, mayLack, retention } = storage;
+    const { store, storeId, retention } = storage;
     const kind = log === "stream" ? "stream" : "cache";
     return new ReplicationDriver({
       self: map.self.node_id,
       storeId,
       log,
-      mayLack,
       counters: this.counters,
       pace: this.pace,
       isSynced: settings.fsyncMode === "on_commit",

@@ -66,7 +66,7 @@ export class Brokers {
     const { catalog } = makeParts(settings, store, map, silentLog, isCopied);
     const copies = new Copies({
       settings,
-      storage: { store, storeId: `disk of ${node}`, mayLack: false, retention: {} },
+      storage: { store, storeId: `disk of ${node}`, retention: {} },
       map,
       catalog,
       log: silentLog,

@@ -97,9 +97,7 @@ async function startLinked(node: string, options: LinkedOptions) {
   const link = await PeerLink.open({
     settings,
     identity,
-    storage: options.copies && store
-      ? { store, storeId: node, mayLack: false, retention: {} }
-      : null,
+    storage: options.copies && store ? { store, storeId: node, retention: {} } : null,
     map,
     catalog: parts.catalog,
     controlPlane: new ControlPlane({ urls: ["http://127.0.0.1"], token: () => "t", fetch }),

@@ -51,7 +51,7 @@ async function start(node: string, url: string, env: Readonly<Record<string, str
   const link = await PeerLink.open({
     settings,
     identity,
-    storage: { store, storeId: `disk of ${node}`, mayLack: false, retention: {} },
+    storage: { store, storeId: `disk of ${node}`, retention: {} },
     map,
     catalog,
     controlPlane: new ControlPlane({ urls: [url], token: () => "t", fetch }),

@@ -7,14 +7,11 @@ import { LogStore, RealDisk, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
 import { resolve } from "node:path";
 import type { BrokerSettings } from "../config/settings.ts";
-import { beginWriting, endWriting } from "./machine_life.ts";
 import { faultyDisk } from "./storage_faults.ts";
 
 /** Storage that is open. */
 export interface OpenStorage {
   readonly store: LogStore;
-  /** Whether records may be gone that were there when it was open last. */
-  readonly mayLack: boolean;
   /** Flushes and closes; answers whether all went well. */
   close(): Promise<boolean>;
 }
@@ -32,7 +29,6 @@ export async function openStorage(
   const root = resolve(directory);
   const disk = diskOf(settings);
   let store: LogStore;
-  let mayLack = false;
   try {
     store = await LogStore.open({
       disk,
@@ -50,7 +46,6 @@ export async function openStorage(
       warn: (what) => log.warn(what, { code: "storage" }),
       owner: worker > 0 ? null : `pid ${Deno.pid}, since ${new Date().toISOString()}`,
     });
-    if (worker === 0) mayLack = await beginWriting(disk, root);
   } catch (error) {
     if (!(error instanceof StorageError)) throw error;
     log.error("storage cannot be opened", {
@@ -74,12 +69,10 @@ export async function openStorage(
   const stopTimers = startTimers(store, settings);
   return {
     store,
-    mayLack,
     async close() {
       stopTimers();
       try {
         await store.close();
-        if (worker === 0) await endWriting(disk, root);
         return true;
       } catch (error) {
         log.error("storage did not close well", { code: "storage", error });

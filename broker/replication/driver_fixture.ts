@@ -40,7 +40,6 @@ export class TestDrivers {
       self,
       storeId: `disk of ${self}`,
       log: "stream",
-      mayLack: false,
       counters: new CopyCounters(),
       pace,
       isSynced: true,

@@ -176,3 +176,17 @@ Deno.test("driver: a copy that stores nothing is not reported as nearly level", 
   await brokers.elapse();
   assertEquals(a!.driver.reports()[0]?.offsets, { a: 2, b: 2, c: 2 });
 });
+
+Deno.test("driver: a leader that starts again writes nothing more at its generation", async () => {
+  const [brokers, a] = await three();
+  await brokers.assign({});
+  brokers.stop("a");
+  await a!.store.close();
+  // Its log is empty, as it would be if the first record had reached the followers alone.
+  const { driver } = await brokers.start("a", a!.disk);
+  await brokers.assign({});
+  await assertRejects(() => driver.write(SHARD, [record("y")]), NotLeadingError);
+  assertEquals(driver.reports()[0]?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
+  await brokers.assign({ generation: 2 });
+  assertEquals((await driver.write(SHARD, [record("y")])).first, 0);
+});

@@ -1,5 +1,5 @@
 // One log as its leader ships it (spec/replication.md §8). Rules: a follower has one batch at a
-// time and none waits for another; where nothing but a new generation may follow a power loss here,
+// time and none waits for another; where nothing but a new generation may follow a restart here,
 // what is written is sent while the own device still syncs it; what a majority holds is counted
 // from answers alone.
 

@@ -25,8 +25,6 @@ export interface ReplicaSetup {
   readonly isSynced: boolean;
   /** Whether what is removed from the begin of the log is there again behind it. */
   readonly isCompacted?: boolean;
-  /** Records that this broker shipped as the leader may be missing from its log: it lost power. */
-  readonly mayLack: boolean;
   /** How copies are made that no majority needs now. */
   readonly pace: CopyPace;
   readonly askAs: (leader: Leadership) => AskReplica;

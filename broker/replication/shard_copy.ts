@@ -32,8 +32,6 @@ export interface CopySetup {
   readonly storeId: string;
   /** The log of a shard that is led and followed; groups have theirs beside a stream's. */
   readonly log: OwnLogName;
-  /** Whether the machine lost power since its logs were written: what was not synced is gone. */
-  readonly mayLack: boolean;
   /** Shared by all copies of a broker. */
   readonly pace: CopyPace;
   /** Whether an append is acknowledged only when it is on the device. */
@@ -87,8 +85,6 @@ export class ShardCopy {
   #assigned: AssignedShard;
   #held: HeldCopy | null = null;
   #settling: Promise<void> | null = null;
-  /** The log has failed before: what it could not sync may be on others alone. */
-  #hasFailed = false;
   #isEnded = false;
   #isOver = false;
   /** Why the log could not be opened. */
@@ -268,7 +264,6 @@ export class ShardCopy {
       self,
       log,
       isSynced,
-      mayLack: this.#setup.mayLack || this.#hasFailed,
       isCompacted: this.#setup.log !== "stream",
       askAs: (leader) => askAbout(shard, leader, this.#setup.log),
       later,
@@ -313,9 +308,8 @@ export class ShardCopy {
     held.groups.lead(leader, followers, held.replica.lead?.isDraining);
   }
 
-  async #leave({ log, replica, groups }: HeldCopy): Promise<void> {
+  async #leave({ replica, groups }: HeldCopy): Promise<void> {
     this.#held = null;
-    this.#hasFailed ||= log.failure !== null;
     replica.close();
     // What it could not write any more is missing when it is opened again.
     await this.#setup.close(this.shard, this.#setup.log).catch(unlessStorage);

@@ -42,6 +42,8 @@ interface Lead {
 export class ShardReplica {
   readonly #setup: ReplicaSetup;
   readonly #copy: CopiedLog;
+  /** The generation that it was to lead at when the log was last open; `null`: it followed. */
+  readonly #ledBefore: number | null;
   #set: ReplicaSet | null = null;
   /** The assignment that has been gone by. */
   #settled: ReplicaSet | null = null;
@@ -62,6 +64,8 @@ export class ShardReplica {
   constructor(setup: ReplicaSetup) {
     this.#setup = setup;
     this.#copy = new CopiedLog(setup.log, setup.isCompacted);
+    const { leader, accepted } = setup.log.generations;
+    this.#ledBefore = leader === setup.self ? accepted : null;
   }
 
   /** The generation at which it leads, also while it takes no writes; `null`: it follows. */
@@ -320,13 +324,11 @@ export class ShardReplica {
   }
 
   /**
-   * Whether only another generation may follow: what it writes now would stand where others hold
-   * another record of the same generation.
+   * Whether only another generation may follow. A log that was opened again may lack what it sent:
+   * what it writes now would stand where others hold another record of the same generation.
    */
   #mustBeginAnew(set: ReplicaSet): boolean {
-    const { mayLack, log } = this.#setup;
-    return mayLack && shipsEarly(set) && this.#lead === null &&
-      log.generations.history.some(({ generation }) => generation === set.generation);
+    return shipsEarly(set) && this.#lead === null && set.generation === this.#ledBefore;
   }
 
   /** After an attempt to lead; false: to be tried again. */

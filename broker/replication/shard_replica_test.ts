@@ -41,7 +41,6 @@ async function open(answer: (request: LogRequest) => LogAnswer | null) {
     self: "a",
     log,
     isSynced: true,
-    mayLack: false,
     pace: new CopyPace(DEFAULT_COPY_LIMITS),
     askAs: () => (_node, request) => Promise.resolve(answer(request)),
     later: () => () => {},

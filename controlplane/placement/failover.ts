@@ -27,7 +27,9 @@ function voters(current: ShardAssignment): string[] {
 /** Copies that may lead after the leader, best or not. */
 function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
-  const needsReport = !shard.owner.fenced || pass.input.policy.promoteRequireReport;
+  // A leader that cannot go on, as after a restart, names nobody.
+  const needsReport = !shard.owner.fenced ||
+    pass.input.policy.promoteRequireReport && !isHaltedNow(shard, current.leader);
   const copies = shard.owner.fenced ? voters(current) : current.replicas;
   const serving = copies.filter((id) =>
     id !== current.leader && isServing(pass, shard, id) &&

@@ -172,6 +172,14 @@ Deno.test("moves: the leader dies in each step", () => {
   assertEquals([state, successor, move_reason], ["assigning", undefined, undefined]);
 });
 
+Deno.test("failover: a leader that cannot go on is followed, also where reports must name", () => {
+  const [cluster, old] = draining(3, QUORUM);
+  cluster.policy = { ...cluster.policy, promoteRequireReport: true };
+  const halt = { reason: "needs_bootstrap", generation: 1, since_millis: 0 } as const;
+  cluster.report("s", { caught_up: [], halted: { [old]: halt } });
+  assertEquals(cluster.pass(), { "s/0": "place" });
+});
+
 Deno.test("moves: one that takes too long is given up and goes behind others", () => {
   const [cluster] = draining(2);
   cluster.pass();

@@ -3,7 +3,7 @@
 import type { ReplicaSet } from "./judge_sender.ts";
 
 /**
- * Whether records are sent before the leader's own device has them: a leader that has lost power
+ * Whether records are sent before the leader's own device has them: a leader that starts again
  * has to be followed by another generation then, and of a pair there may be nobody else to lead.
  */
 export function shipsEarly({ isQuorum, followers, learners }: ReplicaSet): boolean {

@@ -64,8 +64,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a leader goes on at its generation after a power loss",
     file: "shard_replica.ts",
-    from: "return mayLack && shipsEarly(set)",
-    to: "return mayLack && !shipsEarly(set)",
+    from: "return shipsEarly(set)",
+    to: "return !shipsEarly(set)",
     profile: "flicker",
   },
   {

@@ -64,7 +64,6 @@ export class SimulatedBroker {
   slowestSyncMs = 3;
   #process: Process | null = null;
   #wipes = 0;
-  #hasLostPower = false;
 
   constructor(readonly id: string, readonly world: Surroundings) {
     this.store = `${id}/0`;
@@ -114,7 +113,6 @@ export class SimulatedBroker {
       self: this.id,
       storeId: this.store,
       log: "stream",
-      mayLack: this.#hasLostPower,
       counters: new CopyCounters(),
       pace: new CopyPace(DEFAULT_COPY_LIMITS),
       isSynced: true,
@@ -137,7 +135,6 @@ export class SimulatedBroker {
     this.#process = null;
     process.isOver = true;
     process.driver?.stop();
-    this.#hasLostPower = shape.names !== "kept" || shape.data !== "kept";
     this.disk.crashAfter(0);
     this.disk = this.disk.afterCrash(shape);
   }
