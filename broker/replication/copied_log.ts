@@ -42,8 +42,11 @@ export class CopiedLog {
 
   /** Where it ends. */
   get end(): LogEnd {
-    const { generations: { history, isLost }, tail } = this.log;
-    return { lastGeneration: isLost ? null : history.at(-1)?.generation ?? 0, end: tail };
+    const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
+    const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
+    // Where retention waits for a majority, all before the begin was committed.
+    const known = floor === Infinity ? commit : Math.max(commit, base);
+    return { lastGeneration, end: tail, commit: known };
   }
 
   /** Resolves when nothing is under way that was asked or written before. */
@@ -69,7 +72,7 @@ export class CopiedLog {
           case "rebuild":
             return await this.#rebuild(from, request.base);
           case "fence":
-            return { kind: "fenced", commit: generations.commit, ...this.end };
+            return { kind: "fenced", ...this.end };
         }
       });
     } catch (error) {

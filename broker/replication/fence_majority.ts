@@ -4,6 +4,7 @@
 
 import type { AskReplica } from "./environment.ts";
 import type { LogAnswer } from "./messages.ts";
+import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
 
 /** Where the log of a replica ends that gave its promise. */
@@ -23,7 +24,8 @@ export async function fenceMajority(
   let left = voters.length;
   const judge = (): void => {
     const known = fenced.filter(({ lastGeneration }) => lastGeneration !== null).length;
-    const missing = Math.max(needed.promises - fenced.length, needed.logs - known);
+    const further = needed.logs > 0 && isShort(fenced) ? 1 : 0;
+    const missing = Math.max(needed.promises - fenced.length, needed.logs - known, further);
     if (missing <= 0 || voters.length === 0) resolve([...fenced]);
     else if (missing > left) resolve("failed");
   };

@@ -25,6 +25,9 @@ export class Scenario {
       case "commit":
         await this.#log(name).generations.advance(Number(rest[0]));
         return [];
+      case "holds":
+        await this.#log(name).generations.hold(true);
+        return [];
       case "trim":
         await this.#log(name).trimBefore(Number(rest[0]));
         return [await this.#show(name)];

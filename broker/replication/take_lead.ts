@@ -66,9 +66,12 @@ async function takeOver(
   const { commit, history } = log.generations;
   // One record is enough to be told who wrote that log.
   const first = Math.min(Math.max(commit, log.base), log.tail);
-  const known = await ask(best.node, { kind: "fetch", from: first, maxBytes: 1 });
-  const epochs = known?.kind === "fetched" ? known.batch.epochs : [];
-  let next = Math.max(first, sameUntil(history, epochs, [log.tail, end]));
+  const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
+  let known = await probe(first);
+  if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
+  // Without that this log might begin anew, and drop what it holds for a majority.
+  if (known?.kind !== "fetched") return `${best.node} did not send its log`;
+  let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
   while (next < end) {
     const answer = await ask(best.node, { kind: "fetch", from: next, maxBytes: FETCH_BYTES });
     const isTrimmed = answer?.kind === "refused" && answer.code === "log_gap";

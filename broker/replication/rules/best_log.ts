@@ -9,12 +9,20 @@ export interface LogEnd {
   readonly lastGeneration: number | null;
   /** Offset of the next record. */
   readonly end: number;
+  /** One past the last record that it knows to be committed. */
+  readonly commit: number;
 }
 
 /** The log that is furthest, of those that can be compared. */
 export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefined {
   const known = logs.filter(({ lastGeneration }) => lastGeneration !== null);
   return known.find((log) => !known.some((other) => isAhead(other, log)));
+}
+
+/** Whether the furthest ends before one that has just begun anew, and ranks last for that. */
+export function isShort(logs: readonly LogEnd[]): boolean {
+  const end = furthest(logs)?.end ?? 0;
+  return logs.some(({ lastGeneration, commit }) => lastGeneration === 0 && commit > end);
 }
 
 function isAhead(one: LogEnd, other: LogEnd): boolean {
