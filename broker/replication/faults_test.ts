@@ -6,6 +6,8 @@ import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import { CopiedLog } from "./copied_log.ts";
 import { SHARD, TestDrivers } from "./driver_fixture.ts";
 import type { TestDriver } from "./driver_fixture.ts";
+import { fenceMajority } from "./fence_majority.ts";
+import { neededOf } from "./rules/best_log.ts";
 
 const FENCE = { kind: "fence" } as const;
 const LED_BY_B = { leader: "b", replicas: ["a", "c"] };
@@ -250,4 +252,23 @@ Deno.test("faults: a copy that is made anew of nothing leaves its place to the n
   await expire(a);
   await pass();
   assertEquals([logOf(c).base, a.pace.rebuilding], [2, 0]);
+});
+
+Deno.test("faults: a copy is not reported as halted while it begins anew", async () => {
+  const { pass, a, c } = await three();
+  await pass("c");
+  await write(a, "y");
+  await expire(a);
+  c.disk.beforeSync = () => new Promise(() => {});
+  await pass();
+  assertEquals([a.pace.rebuilding, a.driver.reports()[0]!.halted], [1, []]);
+});
+
+Deno.test("faults: half a pair does not lead while the damaged half holds more", async () => {
+  const own = { node: "a", lastGeneration: 1, end: 5, commit: 0 };
+  const failsBeside = async (end: number) => {
+    const answer = { kind: "fenced", lastGeneration: null, end, commit: 0 } as const;
+    return await fenceMajority(own, ["b"], neededOf(2), () => Promise.resolve(answer)) === "failed";
+  };
+  assertEquals([await failsBeside(5), await failsBeside(6)], [false, true]);
 });

@@ -24,7 +24,7 @@ export async function fenceMajority(
   let left = voters.length;
   const judge = (): void => {
     const known = fenced.filter(({ lastGeneration }) => lastGeneration !== null).length;
-    const further = needed.logs > 0 && isShort(fenced) ? 1 : 0;
+    const further = needed.logs > 0 && isShort(fenced, needed.promises) ? 1 : 0;
     const missing = Math.max(needed.promises - fenced.length, needed.logs - known, further);
     if (missing <= 0 || voters.length === 0) resolve([...fenced]);
     else if (missing > left) resolve("failed");

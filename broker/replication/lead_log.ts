@@ -78,7 +78,9 @@ interface Reading {
 }
 
 /** How far a follower is. */
-export type FollowerState = Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">;
+export type FollowerState =
+  & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
+  & Partial<Pick<Follower, "endRebuild">>;
 
 /** Ships a log at one generation. Whoever promises to obey another leader ends it first. */
 export class LeadLog {

@@ -47,8 +47,9 @@ export function reportOf(
     offsets: Object.fromEntries([[set.leader, kept], ...reached]),
     leaderOffset: kept,
     isDrained: isQuiesced && (successor === null || caughtUp.includes(successor)),
-    halted: followers.flatMap(({ node, cursor: { halted } }) =>
-      halted === null || halted === "fenced" ? [] : [{ node, reason: halted }]
+    // One that is being asked to begin anew would be given up just before it does.
+    halted: followers.flatMap(({ node, cursor: { halted }, endRebuild }) =>
+      halted === null || halted === "fenced" || endRebuild ? [] : [{ node, reason: halted }]
     ),
   };
 }

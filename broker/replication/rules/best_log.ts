@@ -19,10 +19,15 @@ export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefi
   return known.find((log) => !known.some((other) => isAhead(other, log)));
 }
 
-/** Whether the furthest ends before one that has just begun anew, and ranks last for that. */
-export function isShort(logs: readonly LogEnd[]): boolean {
-  const end = furthest(logs)?.end ?? 0;
-  return logs.some(({ lastGeneration, commit }) => lastGeneration === 0 && commit > end);
+/**
+ * Whether the furthest may lack what a log without a generation holds for a majority: one that has
+ * just begun anew, or a damaged one in an even set, which may just have lost the other holder.
+ */
+export function isShort(logs: readonly LogEnd[], majority: number): boolean {
+  const reached = furthest(logs)?.end ?? 0;
+  const damaged = logs.filter(({ lastGeneration }) => lastGeneration === null);
+  return logs.some(({ lastGeneration, commit }) => lastGeneration === 0 && commit > reached) ||
+    logs.length - damaged.length < majority && damaged.some(({ end }) => end > reached);
 }
 
 function isAhead(one: LogEnd, other: LogEnd): boolean {
