@@ -160,6 +160,8 @@ Deno.test("a cluster of one broker", async (test) => {
 
 Deno.test("a cluster of three brokers", async (test) => {
   await using cluster = await ReplicatedCluster.start({ settings: SETTINGS });
+  // No move but the test's own.
+  await cluster.ask("POST", "/v1/placement/pause");
   await cluster.createStream("orders", SHARDS);
   const other = (await cluster.followersOf("orders"))[0]!;
   await behavesAlike(test, "the owner", await ownerIn(cluster));

@@ -241,7 +241,8 @@ export class ReplicatedCluster implements AsyncDisposable {
     const [assignment] = await this.assignments(name);
     const { tenant_id, namespace, stream, shard, kind } = assignment!;
     const key = { tenant_id, namespace, stream, shard, kind };
-    await this.ask("POST", "/v1/shard-moves", { ...key, destination });
+    // It is refused until the leader has reported.
+    await poll(() => this.ask("POST", "/v1/shard-moves", { ...key, destination }));
   }
 
   /** Who serves the shards of a stream, by shard. */
@@ -306,6 +307,7 @@ export class ReplicatedCluster implements AsyncDisposable {
 
   /** Where everything is and what brokers said last, for a failure's message. */
   async describe(): Promise<string> {
+    this.#plane.resume();
     const copies = (await this.copies()).map((shard) => JSON.stringify(shard));
     const outputs = this.brokers.map(({ id, output }) => `--- ${id}\n${output}`);
     return [...copies, ...outputs].join("\n");

@@ -35,14 +35,23 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "F34 the control plane is away, and then the leader is killed [CP1]": async (scene) => {
     const { cluster, stream, load } = scene;
+    await cluster.ask("POST", "/v1/placement/pause");
     await cluster.createCache("kept");
     await cluster.createStream("other", 3);
     const leader = await cluster.leaderOf(stream);
     const other = (await cluster.assignments("other")).find((each) => each.leader !== leader.id)!;
+    // Every broker has heard of both, and that leader has seen a token.
+    await using early = await cluster.connect();
+    await poll(async () => {
+      await early.stream("other").publish("first", { shard: other.shard });
+      const { copies } = (await cluster.assignments("other"))[other.shard]!;
+      return copies?.every(({ durable_offset }) => durable_offset > 0);
+    }, { everyMs: 200, what: "three copies" });
+    await early.cache("kept").put("key", "first");
     await cluster.controlPlane.suspend();
     await sleep(AWAY_MS);
     await load.flows();
-    await using client = await cluster.connect();
+    await using client = await cluster.connect({ addresses: [leader.address] });
     await client.cache("kept").put("key", "value");
     assertEquals(await client.cache("kept").getText("key"), "value");
     const [claim] = await client.stream(stream).group("late").poll({ maxRecords: 1 });
@@ -50,7 +59,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     await leader.kill();
     const { address } = cluster.brokers.find(({ id }) => id === other.leader)!;
     await using unharmed = await cluster.connect({ addresses: [address] });
-    await unharmed.stream("other").publish("goes on", { shard: other.shard });
+    await poll(() => unharmed.stream("other").publish("goes on", { shard: other.shard }));
     cluster.controlPlane.resume();
     await isLedByAnother(scene, leader.id);
     assertEquals((await cluster.leaderOf("other", other.shard)).id, other.leader);
