@@ -75,6 +75,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     let generation = 0;
     const isFelt = async () => {
       if (load.failedSince(sinceMs).length > 0) return true;
+      // The producer sends again, to the next leader, and tells of no failure.
+      if (await cluster.leaderOf(stream) !== leader) return true;
       // The logs of the stream's groups are synced as well: one of them may have met the last one.
       await leader.failOnDisk("fsync=fail_once", `generation=${++generation}`);
       return false;
