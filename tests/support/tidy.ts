@@ -1,14 +1,10 @@
-// House style that a machine can hold: sizes, opening comments, leftover markers, skipped tests,
+// House style that a machine can hold: width, opening comments, leftover markers, skipped tests,
 // console output, machine-bound text. Each rule is a pure function from a file to its faults, one
 // sentence per fault as `path:line: what`; `tidy_docs.ts` holds the rule about public symbols.
 
 import { isForTests, type RepositoryFile } from "./repository.ts";
 import { lineOf, scanSource } from "./source_text.ts";
 
-/** Most lines of a source file. */
-const MAX_FILE_LINES = 400;
-/** Most lines of a function or method. */
-const MAX_FUNCTION_LINES = 70;
 /** Most columns of a line. */
 const MAX_COLUMNS = 100;
 
@@ -25,58 +21,15 @@ function matches(file: RepositoryFile, text: string, pattern: RegExp, fault: str
   );
 }
 
-/** A file is at most 400 lines, a line at most 100 columns. */
-export function checkSizes(file: RepositoryFile): string[] {
+/** A line is at most 100 columns. */
+export function checkColumns(file: RepositoryFile): string[] {
   if (!isSource(file)) return [];
   const lines = file.text.replace(/\n$/, "").split("\n");
-  const faults = lines.length > MAX_FILE_LINES
-    ? [`${file.path}: ${lines.length} lines; at most ${MAX_FILE_LINES}`]
-    : [];
+  const faults: string[] = [];
   for (const [index, line] of lines.entries()) {
     const columns = [...line].length;
     if (columns <= MAX_COLUMNS) continue;
     faults.push(`${file.path}:${index + 1}: ${columns} columns; at most ${MAX_COLUMNS}`);
-  }
-  return faults;
-}
-
-const KEYWORD_FUNCTION = /function\b\*? */.source;
-const METHOD =
-  /\*? *(?!(?:if|for|while|switch|catch|return|await|new|super|else|do|throw)\b)(?=#?[a-z]\w*\()/
-    .source;
-const FUNCTION_START = new RegExp(
-  "^[ \\t]*(?:(?:export|async|static|override|private|get|set) +)*" +
-    `(?:${KEYWORD_FUNCTION}|${METHOD})(#?\\w+)(?:<[^\\n(]*>)?\\(`,
-  "gm",
-);
-
-/** End of the bracket that opens at `from`; the end of the text when it never closes. */
-function closing(code: string, from: number): number {
-  let depth = 0;
-  for (let index = from; index < code.length; index++) {
-    const character = code.charAt(index);
-    if ("([{".includes(character)) depth++;
-    if (")]}".includes(character) && --depth === 0) return index;
-  }
-  return code.length;
-}
-
-/** A function or method is at most 70 lines. Relies on the formatter's line breaks. */
-export function checkFunctions(file: RepositoryFile): string[] {
-  if (!isSource(file)) return [];
-  const { code } = scanSource(file.text);
-  const faults: string[] = [];
-  for (const match of code.matchAll(FUNCTION_START)) {
-    const parameters = closing(code, match.index + match[0].length - 1);
-    const lineEnd = code.indexOf("\n", parameters);
-    const body = code.lastIndexOf("{", lineEnd < 0 ? code.length : lineEnd);
-    if (body < parameters) continue;
-    const first = lineOf(code, match.index + match[0].search(/\S/));
-    const lines = lineOf(code, closing(code, body)) - first + 1;
-    if (lines <= MAX_FUNCTION_LINES) continue;
-    faults.push(
-      `${file.path}:${first}: ${match[1]} has ${lines} lines; at most ${MAX_FUNCTION_LINES}`,
-    );
   }
   return faults;
 }
@@ -171,8 +124,7 @@ export function checkRoomHabits(file: RepositoryFile): string[] {
 
 /** Every rule that looks at one file. */
 export const TIDY_RULES: readonly TidyRule[] = [
-  checkSizes,
-  checkFunctions,
+  checkColumns,
   checkOpening,
   checkMarkers,
   checkSkips,

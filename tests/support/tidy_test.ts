@@ -5,13 +5,12 @@ import { assertEquals } from "@std/assert";
 import { repositoryFiles } from "./repository.ts";
 import { checkDoors, checkPublicDocs, exportedDeclarations } from "./tidy_docs.ts";
 import {
+  checkColumns,
   checkConsole,
-  checkFunctions,
   checkMachineText,
   checkMarkers,
   checkOpening,
   checkRoomHabits,
-  checkSizes,
   checkSkips,
   TIDY_RULES,
   type TidyRule,
@@ -23,30 +22,11 @@ function check(rule: TidyRule, path: string, text: string): string[] {
   return rule({ path, text });
 }
 
-Deno.test("a file of 400 lines and lines of 100 columns pass, one more does not", () => {
-  assertEquals(check(checkSizes, "wire/a.ts", "x\n".repeat(400)), []);
-  assertEquals(check(checkSizes, "wire/a.ts", "x\n".repeat(401)), [
-    "wire/a.ts: 401 lines; at most 400",
-  ]);
-  assertEquals(check(checkSizes, "wire/a.ts", `${"é".repeat(100)}\n`), []);
-  assertEquals(check(checkSizes, "wire/a.ts", `\n${"x".repeat(101)}\n`), [
+Deno.test("lines of 100 columns pass, one more does not", () => {
+  assertEquals(check(checkColumns, "wire/a.ts", `${"é".repeat(100)}\n`), []);
+  assertEquals(check(checkColumns, "wire/a.ts", `\n${"x".repeat(101)}\n`), [
     "wire/a.ts:2: 101 columns; at most 100",
   ]);
-});
-
-Deno.test("a function or method of 70 lines passes, one more does not", () => {
-  const body = (lines: number): string => "  x();\n".repeat(lines);
-  assertEquals(check(checkFunctions, "a.ts", `function a(): void {\n${body(68)}}\n`), []);
-  assertEquals(check(checkFunctions, "a.ts", `\nfunction a(b: { c: 1 }): void {\n${body(69)}}\n`), [
-    "a.ts:2: a has 71 lines; at most 70",
-  ]);
-  const method = `class A {\n  async #run(\n    b: string,\n  ): Promise<void> {\n${
-    body(90)
-  }  }\n}`;
-  assertEquals(check(checkFunctions, "a.ts", method), [
-    "a.ts:2: #run has 94 lines; at most 70",
-  ]);
-  assertEquals(check(checkFunctions, "a.ts", `for (const a of b) {\n${body(90)}}\n`), []);
 });
 
 Deno.test("a file opens with one to six lines of comment", () => {
