@@ -3,9 +3,8 @@
 
 import { formatAddress, MetricsPage } from "@felix/service";
 import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
-import { nativeTransport, TransportError } from "@felix/transport";
+import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
-import { quicheTransport } from "@felix/transport/quiche";
 import { Pace, StorageError, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogStore } from "@felix/storage";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
@@ -109,13 +108,6 @@ export function metricsOf(
   }));
 }
 
-/** A fetch that trusts these roots as well. */
-export function fetchWith(roots: string | null): Fetch {
-  if (roots === null) return fetch;
-  const client = Deno.createHttpClient({ caCerts: [roots] });
-  return (input, init) => fetch(input, { ...init, client });
-}
-
 /** Fetches the keys that verify tokens: of several control planes, from whichever answers. */
 export function keyFetch(
   { controlplaneUrl }: BrokerSettings,
@@ -137,6 +129,7 @@ export interface Serving {
 /** Serves clients; `null`: the listener cannot be started, and the log says why. */
 export async function listen(
   { settings, catalog, view, metrics, log }: Parts,
+  engine: Transport,
   { keySource, catalog: listed }: Prepared,
   tls: KeyPair,
   fetchKeys: Fetch,
@@ -152,7 +145,6 @@ export async function listen(
     metrics: metrics.auth,
     ...(isComplete ? { tenantExists: (tenant: string) => catalog.tenants.has(tenant) } : {}),
   });
-  const engine: Transport = settings.quicEngine === "quiche" ? quicheTransport : nativeTransport;
   const listeners: Listener[] = [];
   const transport: Transport = {
     ...engine,

@@ -20,8 +20,9 @@ import type { RefreshTokenFile } from "../routing/node_credential.ts";
 import { RECORD_FORMS } from "../server/record_forms.ts";
 import { applyCatalog } from "./catalog_reload.ts";
 import type { PeerIdentity } from "./certificates.ts";
-import { fileVersion, replaceFile, replaceSecret } from "./files.ts";
+import { fileVersion, replaceSecret } from "./files.ts";
 import type { Forwarding } from "./forwarding.ts";
+import type { BrokerHost } from "./host.ts";
 import { PeerLink } from "./peer_link.ts";
 import { interruptibleSleep } from "./shutdown.ts";
 import { retentionOf } from "./storage.ts";
@@ -51,6 +52,7 @@ export class ClusterLink {
     peers: () => this.#peers,
   };
   readonly #settings: BrokerSettings;
+  readonly #host: BrokerHost;
   readonly #log: Logger;
   readonly #memory: ClusterMemory;
   readonly #credential: NodeCredential;
@@ -66,14 +68,16 @@ export class ClusterLink {
   #running: Promise<unknown> = Promise.resolve();
 
   /** `settings` name a node. `storeId`: of its data directory; `null`: everything is in memory. */
-  constructor(settings: BrokerSettings, storeId: string | null, fetch: Fetch, log: Logger) {
+  constructor(settings: BrokerSettings, storeId: string | null, host: BrokerHost, log: Logger) {
+    const { fetch } = host;
     const { nodeId, durableStorageDir, jwksStaleMaxSeconds } = settings;
     this.#settings = settings;
     this.#storeId = storeId;
+    this.#host = host;
     this.#log = log;
     const urls = settings.controlplaneUrl!.split(",");
     const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
-    this.#memory = new ClusterMemory(file === null ? null : memoryFile(file, log));
+    this.#memory = new ClusterMemory(file === null ? null : memoryFile(host, file, log));
     this.#credential = new NodeCredential({
       given: tokenOf(settings),
       refreshFile: refreshFileOf(settings),
@@ -132,6 +136,7 @@ export class ClusterLink {
       this.#peers = await PeerLink.open({
         settings,
         identity,
+        transport: this.#host.peerTransport,
         storage,
         map,
         catalog,
@@ -265,7 +270,7 @@ export class ClusterLink {
   }
 }
 
-function memoryFile(path: string, log: Logger): MemoryFile {
+function memoryFile(host: BrokerHost, path: string, log: Logger): MemoryFile {
   const unless = <Result>(what: string, run: () => Result): Result | null => {
     try {
       return run();
@@ -275,8 +280,8 @@ function memoryFile(path: string, log: Logger): MemoryFile {
     }
   };
   return {
-    read: () => unless("read", () => readFileOrNull(path)),
-    write: (text) => void unless("written down", () => replaceFile(path, text, 0o600)),
+    read: () => unless("read", () => host.readText(path)),
+    write: (text) => void unless("written down", () => host.replaceText(path, text)),
   };
 }
 

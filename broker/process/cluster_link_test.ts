@@ -5,6 +5,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { load } from "../config/config_fixture.ts";
 import { makeParts } from "./assemble.ts";
 import { ClusterLink } from "./cluster_link.ts";
+import { realHost } from "./host.ts";
 
 /** The level and the hint of each line that a member without certificates writes. */
 async function linesOf(storeId: string | null): Promise<[level: string, hint: string][]> {
@@ -20,7 +21,7 @@ async function linesOf(storeId: string | null): Promise<[level: string, hint: st
       FELIX_CONTROLPLANE_URL: "http://127.0.0.1:9",
     },
   });
-  const link = new ClusterLink(settings, storeId, fetch, log);
+  const link = new ClusterLink(settings, storeId, realHost(settings, null), log);
   const { catalog } = makeParts(settings, null, link.map, log);
   assertEquals(await link.openPeers(null, null, catalog), true);
   assertEquals(link.map.copies, null);

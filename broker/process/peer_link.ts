@@ -3,6 +3,7 @@
 
 import type { CertifiedListener, Logger } from "@felix/service";
 import { nativeTransport, TransportError } from "@felix/transport";
+import type { Transport } from "@felix/transport";
 import type { CatalogShard, ListedCatalog } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { CopyReadings } from "../metrics/peer_families.ts";
@@ -38,6 +39,8 @@ const LOOKS = 4;
 export interface PeerLinkOptions {
   readonly settings: BrokerSettings;
   readonly identity: PeerIdentity;
+  /** Default: the engine built into Deno. */
+  readonly transport?: Transport;
   /** `null`: everything is in memory, and nothing is copied. */
   readonly storage: CopyStorage | null;
   readonly map: ClusterMap;
@@ -223,7 +226,7 @@ export class PeerLink {
         addressOf: (node) => map.peerAddressOf(node),
         isCutOff: partitionFile(cutOff),
         ...(dialBind === null ? {} : { localHostname: dialBind }),
-        transport: nativeTransport,
+        transport: this.#options.transport ?? nativeTransport,
         nowMs: () => performance.now(),
         later,
         random: Math.random,

@@ -1,27 +1,21 @@
 // One broker process from its settings to its exit code: certificate, keys, catalog, probes,
 // listener, then signals until it is told to stop. Everything that it started, it stops.
 
-import {
-  CertificateWatch,
-  EXIT,
-  formatAddress,
-  listenToProbes,
-  ProcessRequests,
-} from "@felix/service";
-import type { KeyPair, Listener, Logger } from "@felix/service";
-import { RealDisk } from "@felix/storage";
+import { CertificateWatch, EXIT, formatAddress } from "@felix/service";
+import type { KeyPair, Logger } from "@felix/service";
 import { resolve } from "node:path";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
 import type { RunningBroker } from "../server/server.ts";
-import { fetchWith, keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
+import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
 import { generatedCertificates, readTlsFiles } from "./certificates.ts";
 import { ClusterLink } from "./cluster_link.ts";
-import type { Fetch } from "./cluster_link.ts";
 import { describeRunning, forgetRunning } from "./dev_file.ts";
+import { realHost } from "./host.ts";
+import type { BrokerHost, ProbeListener, StopRequests } from "./host.ts";
 import type { Prepared } from "./prepare.ts";
 import { readiness } from "./readiness.ts";
 import type { ProbeState } from "./readiness.ts";
@@ -39,14 +33,14 @@ export async function runBroker(
   settings: BrokerSettings,
   prepared: Prepared,
   log: Logger,
+  host: BrokerHost = realHost(settings, prepared.keyServerCa),
 ): Promise<number> {
   const { durableStorageDir } = settings;
   const storage = durableStorageDir === null
     ? null
-    : await openStorage(settings, durableStorageDir, log);
+    : await openStorage(settings, host.disk, durableStorageDir, log);
   if (storage === null && durableStorageDir !== null) return EXIT.failed;
-  const fetch = fetchWith(prepared.keyServerCa);
-  const cluster = settings.nodeId === null ? null : await clusterLink(settings, fetch, log);
+  const cluster = settings.nodeId === null ? null : await clusterLink(settings, host, log);
   const workers = settings.workers === 1 ? null : new Workers({
     settings,
     log,
@@ -60,7 +54,7 @@ export async function runBroker(
     await cluster.openPeers(prepared.peerTls, storage, parts.catalog);
   if (cluster?.certified) certificates.add(cluster.certified);
   const code = isListening
-    ? await serve(prepared, parts, { cluster, workers, certificates, fetch })
+    ? await serve(prepared, parts, { cluster, workers, certificates, host })
     : EXIT.failed;
   certificates.close();
   await cluster?.close();
@@ -77,23 +71,22 @@ interface Links {
   /** `null`: it has no further ones. */
   readonly workers: Workers | null;
   readonly certificates: CertificateWatch;
-  /** Knows the operator's roots. */
-  readonly fetch: Fetch;
+  readonly host: BrokerHost;
 }
 
 async function clusterLink(
   settings: BrokerSettings,
-  fetch: Fetch,
+  host: BrokerHost,
   log: Logger,
 ): Promise<ClusterLink> {
   const { durableStorageDir: directory } = settings;
-  const storeId = directory === null ? null : await storeIdOf(new RealDisk(), resolve(directory));
-  return new ClusterLink(settings, storeId, fetch, log.child("cluster"));
+  const storeId = directory === null ? null : await storeIdOf(host.disk, resolve(directory));
+  return new ClusterLink(settings, storeId, host, log.child("cluster"));
 }
 
 async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<number> {
   const { settings, catalog, store, metrics, log } = parts;
-  const { cluster, workers, certificates, fetch } = links;
+  const { cluster, workers, certificates, host } = links;
   const refused = () => cluster?.metrics.refused() ?? 0;
   const state: ProbeState = { ready: "starting", refused };
   if (prepared.catalog !== null) {
@@ -102,7 +95,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   const probes = await bindProbes(parts, links, state);
   if (probes === null) return EXIT.failed;
   const stopLag = measureLoopLag(metrics.process.eventLoopLag);
-  const requests = new ProcessRequests(settings.stopWithStdin);
+  const requests = host.listenToRequests();
   await cluster?.start(catalog, requests.toldToStop);
   const readTls = prepared.tls === null
     ? await generatedTls(settings, log)
@@ -110,8 +103,15 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   const tls = prepared.tls ?? await readTls();
   const fetchKeys = cluster !== null && prepared.keySource.kind === "controlplane"
     ? cluster.fetchKeys
-    : keyFetch(settings, prepared, fetch);
-  const serving = await listen(parts, prepared, tls, fetchKeys, cluster?.forwarding);
+    : keyFetch(settings, prepared, host.fetch);
+  const serving = await listen(
+    parts,
+    host.clientTransport,
+    prepared,
+    tls,
+    fetchKeys,
+    cluster?.forwarding,
+  );
   const isComplete = serving !== null &&
     (workers === null || await workers.start(serving.broker.port, prepared, tls));
   if (!isComplete) {
@@ -163,14 +163,14 @@ async function generatedTls(
 
 async function bindProbes(
   parts: Parts,
-  { cluster, workers, certificates }: Links,
+  { cluster, workers, certificates, host }: Links,
   state: ProbeState,
-): Promise<Listener | null> {
+): Promise<ProbeListener | null> {
   const { settings: { metricsBind }, log } = parts;
   const page = metricsOf(parts, cluster?.metrics ?? null, certificates);
   const ready = () => readiness(state);
   try {
-    const probes = await listenToProbes(metricsBind, {
+    const probes = await host.listenToProbes({
       "/live": () => new Response("ok"),
       "/ready": ready,
       "/healthz": ready,
@@ -195,7 +195,7 @@ async function stopped(
   { settings, catalog, metrics, log }: Parts,
   { cluster, workers, certificates }: Links,
   state: ProbeState,
-  requests: ProcessRequests,
+  requests: StopRequests,
 ): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<Shutdown>();
   let code: number = EXIT.clean;

@@ -3,11 +3,10 @@
 // other, and a line says where; a disk that cannot be read ends the start (spec/storage.md §10.1).
 
 import type { Logger } from "@felix/service";
-import { LogStore, RealDisk, StorageError } from "@felix/storage";
+import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
 import { resolve } from "node:path";
 import type { BrokerSettings } from "../config/settings.ts";
-import { faultyDisk } from "./storage_faults.ts";
 
 /** Storage that is open. */
 export interface OpenStorage {
@@ -22,12 +21,12 @@ export interface OpenStorage {
  */
 export async function openStorage(
   settings: BrokerSettings,
+  disk: Disk,
   directory: string,
   log: Logger,
   worker = 0,
 ): Promise<OpenStorage | null> {
   const root = resolve(directory);
-  const disk = diskOf(settings);
   let store: LogStore;
   try {
     store = await LogStore.open({
@@ -108,11 +107,6 @@ export function retentionOf({ retentionBytes, retentionSeconds }: BrokerSettings
 /** Whether the acks of groups do not wait for the device although all else does. */
 function flushesAcksLater({ fsyncMode, groupAckFsync }: BrokerSettings): boolean {
   return fsyncMode === "on_commit" && groupAckFsync === "periodic";
-}
-
-function diskOf({ storageFaultFile }: BrokerSettings): Disk {
-  const disk = new RealDisk();
-  return storageFaultFile === null ? disk : faultyDisk(disk, storageFaultFile);
 }
 
 function startTimers(store: LogStore, settings: BrokerSettings): () => void {

@@ -3,7 +3,6 @@
 // directory that lost it would be taken for an empty one.
 
 import type { Disk } from "@felix/storage";
-import { randomBytes } from "node:crypto";
 
 const NAME = "store-id";
 const ID_BYTES = 32;
@@ -19,7 +18,7 @@ export async function storeIdOf(disk: Disk, root: string): Promise<string> {
     return new TextDecoder().decode(bytes);
   }
   await disk.makeDirectory(root);
-  const id = randomBytes(ID_BYTES / 2).toString("hex");
+  const id = crypto.getRandomValues(new Uint8Array(ID_BYTES / 2)).toHex();
   const draft = `${path}.new`;
   if (disk.fileSize(draft) !== null) disk.unlink(draft);
   const file = disk.open(draft, "create");

@@ -5,9 +5,10 @@ import { createProcessLog, EXIT, exitOnInternalErrors } from "@felix/service";
 import type { Logger } from "@felix/service";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
 import { WorkerMap } from "../routing/worker_map.ts";
-import { fetchWith, keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
+import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts, Serving } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
+import { realHost } from "./host.ts";
 import { openStorage } from "./storage.ts";
 import type { WorkerOrder, WorkerReport, WorkerStart } from "./worker_messages.ts";
 
@@ -31,17 +32,18 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
   const log = createProcessLog("broker", settings, { worker: number + 1 });
   exitOnInternalErrors(globalThis, log, () => end(EXIT.internal));
   const { durableStorageDir } = settings;
+  const host = realHost(settings, prepared.keyServerCa);
   const storage = durableStorageDir === null
     ? null
-    : await openStorage(settings, durableStorageDir, log, number);
+    : await openStorage(settings, host.disk, durableStorageDir, log, number);
   if (storage === null && durableStorageDir !== null) return end(EXIT.failed);
   const map = new WorkerMap(number, settings.workers);
   const parts = makeParts(settings, storage?.store ?? null, map, log);
   if (prepared.catalog !== null) {
     await applyCatalog(parts.catalog, prepared.catalog, settings.catalogFile, log);
   }
-  const fetchKeys = keyFetch(settings, prepared, fetchWith(prepared.keyServerCa));
-  const serving = await listen(parts, prepared, tls, fetchKeys);
+  const fetchKeys = keyFetch(settings, prepared, host.fetch);
+  const serving = await listen(parts, host.clientTransport, prepared, tls, fetchKeys);
   if (serving === null) {
     await storage?.close();
     return end(EXIT.failed);

@@ -1,0 +1,61 @@
+// What a broker process takes from its machine: disk, network, signals and the probe listener.
+// A simulation passes its own host to run the production start-up and shutdown path in memory.
+
+import { listenToProbes, ProcessRequests, readFileOrNull } from "@felix/service";
+import type { Listener, ProbeRoutes } from "@felix/service";
+import { RealDisk } from "@felix/storage";
+import type { Disk } from "@felix/storage";
+import { nativeTransport } from "@felix/transport";
+import type { Transport } from "@felix/transport";
+import { quicheTransport } from "@felix/transport/quiche";
+import type { BrokerSettings } from "../config/settings.ts";
+import { replaceFile } from "./files.ts";
+import { faultyDisk } from "./storage_faults.ts";
+
+/** Requests to stop or reload the process. */
+export type StopRequests = Pick<ProcessRequests, "toldToStop" | "handle" | "close">;
+
+/** The listener for health probes and metrics. */
+export type ProbeListener = Pick<Listener, "address" | "port" | "stop">;
+
+/** The machine that a broker runs on. */
+export interface BrokerHost {
+  /** Holds the data directory. */
+  readonly disk: Disk;
+  /** Engine of the client listeners. */
+  readonly clientTransport: Transport;
+  /** Engine of the connections between brokers. */
+  readonly peerTransport: Transport;
+  /** Reaches the control plane and key servers. */
+  readonly fetch: typeof fetch;
+  /** Reads a small text file of the data directory; `null` if it does not exist. */
+  readText(path: string): string | null;
+  /** Replaces a small text file atomically, without an fsync. */
+  replaceText(path: string, text: string): void;
+  /** Starts listening for stop and reload requests. */
+  listenToRequests(): StopRequests;
+  /** Serves health probes and metrics; rejects if the address cannot be bound. */
+  listenToProbes(routes: ProbeRoutes): Promise<ProbeListener>;
+}
+
+/** The real machine. `keyServerCa`: additional CAs that `fetch` trusts, in PEM. */
+export function realHost(settings: BrokerSettings, keyServerCa: string | null): BrokerHost {
+  const { storageFaultFile, quicEngine, stopWithStdin, metricsBind } = settings;
+  const disk = new RealDisk();
+  return {
+    disk: storageFaultFile === null ? disk : faultyDisk(disk, storageFaultFile),
+    clientTransport: quicEngine === "quiche" ? quicheTransport : nativeTransport,
+    peerTransport: nativeTransport,
+    fetch: fetchTrusting(keyServerCa),
+    readText: readFileOrNull,
+    replaceText: (path, text) => replaceFile(path, text, 0o600),
+    listenToRequests: () => new ProcessRequests(stopWithStdin),
+    listenToProbes: (routes) => listenToProbes(metricsBind, routes),
+  };
+}
+
+function fetchTrusting(ca: string | null): typeof fetch {
+  if (ca === null) return fetch;
+  const client = Deno.createHttpClient({ caCerts: [ca] });
+  return (input, init) => fetch(input, { ...init, client });
+}
