@@ -46,6 +46,7 @@ export const LATER_SETTINGS = {
   indexSpacingBytes: 4096,
   maxRecordsPerRead: 10_000,
   verifyAllOnOpen: false,
+  scrubBytesPerSecond: 2_097_152,
   repairChecksumTail: false,
   compactionBytesPerSecond: 67_108_864,
   storageFaultFile: null,

@@ -54,6 +54,7 @@ export type { CacheCondition, WriteResult } from "./projections/cache_writes.ts"
 export { CommitState } from "./projections/commit_state.ts";
 export type { StateValue } from "./projections/commit_state.ts";
 export { CounterLog } from "./projections/counter_log.ts";
+export { ownKeeper } from "./projections/ordered_writes.ts";
 export type { LogKeeper } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";
 export { Pace } from "./projections/pace.ts";
@@ -72,3 +73,4 @@ export {
 export type { FormatKind, StorageCode } from "./storage_error.ts";
 export { LogStore } from "./store.ts";
 export type { LogKind, Refusal, StoreOptions } from "./store.ts";
+export type { ReplicaInventory } from "./replica_inventory.ts";

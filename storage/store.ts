@@ -20,6 +20,8 @@ import { SyncPace } from "./log/sync_pace.ts";
 import { readPromises } from "./log/generations.ts";
 import { segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
+import { ReplicaInventory } from "./replica_inventory.ts";
+import { Scrubber } from "./scrubber.ts";
 import { StorageError } from "./storage_error.ts";
 
 /** What a log is a log of; each but `streams` has a directory of its own below the root. */
@@ -58,11 +60,19 @@ interface Slot {
   retention: RetentionPolicy;
 }
 
+/** Ends the lock file's text; earlier releases, which move no recorded base, do not write it. */
+const OWNER_SUFFIX = "\nrecords bases\n";
+
 /** Logs that are closed at the same time: each may need its files once more. */
 const CLOSED_AT_ONCE = 64;
 
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
+  /** Evidence of lost data in replicated logs. */
+  readonly replicas: ReplicaInventory;
+  /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
+  readonly syncs: { readonly pending: number; readonly completed: number };
+  readonly #scrubber = new Scrubber();
   readonly #environment: LogEnvironment;
   readonly #fsyncOf: Partial<Record<LogKind, FsyncMode>>;
   readonly #root: string;
@@ -76,7 +86,10 @@ export class LogStore {
     environment: LogEnvironment,
     { root, fsyncOf = {} }: StoreOptions,
     lock: DiskLock | null,
+    files: RestingFiles,
   ) {
+    this.replicas = new ReplicaInventory(files, root);
+    this.syncs = files.syncs;
     this.#environment = environment;
     this.#fsyncOf = fsyncOf;
     this.#root = root;
@@ -91,7 +104,8 @@ export class LogStore {
     await disk.makeDirectory(root);
     // Earlier releases left it open to all, and so the directories of its logs.
     disk.keepPrivate?.(root);
-    const lock = owner === null ? null : lockRoot(disk, root, owner);
+    const lastOwner = disk.fileSize(`${root}/LOCK`) ? disk.holder(`${root}/LOCK`) : OWNER_SUFFIX;
+    const lock = owner === null ? null : lockRoot(disk, root, owner + OWNER_SUFFIX);
     if (lock !== null) await finishRemovals(disk, KINDS.map((kind) => rootOf(root, kind)));
     const files = new RestingFiles(disk);
     const environment: LogEnvironment = {
@@ -105,7 +119,12 @@ export class LogStore {
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };
-    return new LogStore(environment, options, lock);
+    const store = new LogStore(environment, options, lock, files);
+    if (lock === null) return store;
+    if (!lastOwner.endsWith(OWNER_SUFFIX)) await store.replicas.forgetBases(store.#directories());
+    const restored = await store.replicas.detectRestore(store.#directories());
+    if (restored > 0) warn?.(`${root} was copied or restored: ${restored} logs may lack records`);
+    return store;
   }
 
   /** What the logs of this store have done. */
@@ -123,12 +142,13 @@ export class LogStore {
     return [...this.#slots.values()].flatMap(({ log }) => log === null ? [] : [log]);
   }
 
-  /** Logs that are damaged and do not open, as far as that is known. */
+  /** Logs that do not open because they are damaged, or in which a read has met corruption. */
   get damagedLogs(): number {
-    return this.#damaged.size;
+    const unreadable = this.logs.filter(({ readFailure }) => readFailure?.code === "corruption");
+    return this.#damaged.size + unreadable.length;
   }
 
-  /** Whether a log is one of those. */
+  /** Whether a log does not open because it is damaged. */
   isDamaged(kind: LogKind, key: ShardKey): boolean {
     return this.#damaged.has(this.directoryOf(kind, key));
   }
@@ -147,24 +167,34 @@ export class LogStore {
   async verify(): Promise<Refusal[]> {
     const { disk, settings, plans } = this.#environment;
     const refusals: Refusal[] = [];
-    for (const kind of KINDS) {
-      const root = this.#rootOf(kind);
-      for (const name of disk.list(root) ?? []) {
-        const directory = `${root}/${name}`;
-        if (segmentIds(disk.list(directory) ?? []).length === 0) continue;
-        try {
-          const plan = await planDirectory(disk, directory, settings, directory);
-          await readPromises(disk, directory, plan.newest?.next ?? 0, directory);
-          // Whoever opens the log next need not read it again.
-          if (!this.#slots.has(directory)) plans!.set(directory, plan);
-        } catch (error) {
-          if (!(error instanceof StorageError)) throw error;
-          if (error.code === "corruption") this.#damaged.add(directory);
-          refusals.push({ directory, error });
-        }
+    for (const directory of this.#directories()) {
+      try {
+        const plan = await planDirectory(disk, directory, settings, directory);
+        await readPromises(disk, directory, plan.newest?.next ?? 0, directory);
+        // Whoever opens the log next need not read it again.
+        if (!this.#slots.has(directory)) plans!.set(directory, plan);
+      } catch (error) {
+        if (!(error instanceof StorageError)) throw error;
+        if (error.code === "corruption") this.#damaged.add(directory);
+        refusals.push({ directory, error });
       }
     }
     return refusals;
+  }
+
+  /** Verifies about `budgetBytes` more of the open logs; `nowMs` is monotonic. */
+  scrub(budgetBytes: number, nowMs: number): Promise<void> {
+    return this.#scrubber.step(this.logs, budgetBytes, nowMs);
+  }
+
+  /** Directories of all logs below the root. */
+  *#directories(): Generator<string> {
+    const { disk } = this.#environment;
+    for (const root of KINDS.map((kind) => this.#rootOf(kind))) {
+      for (const name of disk.list(root) ?? []) {
+        if (segmentIds(disk.list(`${root}/${name}`) ?? []).length > 0) yield `${root}/${name}`;
+      }
+    }
   }
 
   /**
@@ -221,12 +251,24 @@ export class LogStore {
 
   /** Closes a log and removes its files for good; nothing when there is no such log. */
   async removeLog(kind: LogKind, key: ShardKey): Promise<void> {
+    const directory = await this.#release(kind, key);
+    await this.replicas.unregister(directory);
+    await removeLog(this.#environment.disk, directory);
+  }
+
+  /** Closes a log and moves its files to `set-aside/`; resolves to their new directory. */
+  async setAside(kind: LogKind, key: ShardKey): Promise<string> {
+    return await this.replicas.setAside(await this.#release(kind, key));
+  }
+
+  /** Closes and forgets a log; resolves to its directory. */
+  async #release(kind: LogKind, key: ShardKey): Promise<string> {
     // What it could not write any more is to go anyway.
     await this.closeLog(kind, key).catch(() => {});
     const directory = this.directoryOf(kind, key);
     this.#environment.plans!.delete(directory);
     this.#damaged.delete(directory);
-    await removeLog(this.#environment.disk, directory);
+    return directory;
   }
 
   /**
@@ -293,6 +335,6 @@ function lockRoot(disk: Disk, root: string, owner: string): DiskLock {
   const path = `${root}/LOCK`;
   const lock = disk.lock(path, owner);
   if (lock !== null) return lock;
-  const holder = disk.holder(path).trim();
+  const holder = disk.holder(path).replace(OWNER_SUFFIX, "").trim();
   throw new StorageError("locked", `${root} is in use by another process (${holder})`);
 }

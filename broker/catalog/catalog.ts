@@ -17,6 +17,8 @@ import type {
   CacheDefinition,
   CacheOnLogs,
   GroupEnvironment,
+  JournalLeader,
+  JournalLogName,
   Keeper,
   LedCache,
 } from "../core/mod.ts";
@@ -180,7 +182,8 @@ export class ListedCatalog implements Catalog {
     if (isServed) {
       const kept = this.#kept.get(identityOf(definition));
       const log = definition.durable ? await this.#store?.openLog("streams", key, kept) : null;
-      this.streams.take(shard, log ?? null);
+      const taken = this.streams.take(shard, log ?? null);
+      this.groups?.serve(taken);
       return;
     }
     await this.leave(moved);
@@ -188,13 +191,15 @@ export class ListedCatalog implements Catalog {
   }
 
   /** Serves a shard of which others have copies as well: `keeper` says when records are kept. */
-  lead(copied: ShardKey, log: SegmentLog, keeper: Keeper): void {
-    const shard = this.#find(copied);
+  lead(copied: ShardKey, log: SegmentLog, keeper: Keeper, journal?: JournalLeader): void {
+    let shard = this.#find(copied);
     if (shard === undefined) return;
-    this.groups?.release(shard);
-    if (shard.served && shard.log?.isOn(log)) return shard.log.keepBy(keeper);
-    void this.leave({ kind: "stream", ...copied });
-    this.streams.take(shard, log, keeper);
+    if (shard.served && shard.log?.isOn(log)) shard.log.keepBy(keeper);
+    else {
+      void this.leave({ kind: "stream", ...copied });
+      shard = this.streams.take(shard, log, keeper);
+    }
+    this.groups?.serve(shard, journal);
   }
 
   /** The same of a cache, once all is read: then it is led still, or left again. */
@@ -229,13 +234,33 @@ export class ListedCatalog implements Catalog {
   }
 
   /** Nothing is appended to a log of a shard that is served until the answer is called. */
-  pause(paused: ShardKey, log: "stream" | "cache" | "counters" = "stream"): () => void {
-    if (log !== "stream") {
+  pause(
+    paused: ShardKey,
+    log: "stream" | "cache" | "counters" | JournalLogName = "stream",
+  ): () => void {
+    if (log === "cache" || log === "counters") {
       return this.#findCache(paused)?.logs?.[paused.shard]?.pause(log) ?? (() => {});
     }
-    const shard = this.#find(paused)?.log ?? null;
-    shard?.pause();
-    return () => shard?.proceed();
+    const shard = this.#find(paused);
+    if (shard?.served !== true) return () => {};
+    if (log !== "stream") return this.groups?.pause(shard, log) ?? (() => {});
+    shard.log?.pause();
+    return () => shard.log?.proceed();
+  }
+
+  /**
+   * Makes the writers of a stream's shard wait until the result is called, and its workers for up to
+   * `maxMs`: another broker is about to lead it.
+   */
+  hold(held: ShardKey, maxMs: number): () => void {
+    const shard = this.#find(held);
+    if (shard?.served !== true) return () => {};
+    const resume = this.pause(held);
+    this.groups?.hold(shard, maxMs);
+    return () => {
+      this.groups?.release(shard);
+      resume();
+    };
   }
 
   /** Whether a shard is served here now. */
@@ -334,7 +359,10 @@ export class ListedCatalog implements Catalog {
     const known = this.streams.find(tenant, namespace, name) !== undefined;
     const serves = (shard: number) =>
       logs[shard] !== null && this.#serves({ kind: "stream", tenant, namespace, name, shard });
-    const add = () => this.streams.register(definition, logs, serves);
+    const add = (): void => {
+      const { shards } = this.streams.register(definition, logs, serves);
+      if (!known) { for (const shard of shards) this.groups?.serve(shard); }
+    };
     return register(streamName(definition), known, change, add);
   }
 

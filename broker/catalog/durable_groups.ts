@@ -1,10 +1,11 @@
-// The consumer groups of durable streams: their logs are opened when a shard is first asked for a
-// group, and closed when its stream is removed. Without storage there are none.
+// The consumer groups of durable streams. A shard's journal is created by its first group request.
+// Rule: a journal that exists is reconciled with the stream's log before anything is appended to
+// that log, because a cursor past its end would skip the new records.
 
-import { StorageError } from "@felix/storage";
-import type { CacheEnvironment, LogStore, ShardKey } from "@felix/storage";
+import { ownKeeper, StorageError } from "@felix/storage";
+import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { GroupJournal, ShardGroups } from "../core/mod.ts";
-import type { GroupEnvironment, StreamShard } from "../core/mod.ts";
+import type { GroupEnvironment, JournalLeader, JournalLogName, StreamShard } from "../core/mod.ts";
 import { streamShardKey } from "./shard_keys.ts";
 
 /** What groups are kept by. */
@@ -23,15 +24,25 @@ interface Hold {
   end(): void;
 }
 
+/** How the journal of a served shard is replicated. */
+interface Replicated {
+  /** `null`: the shard has had no follower so far. */
+  leader: JournalLeader | null;
+  journal: GroupJournal | null;
+  /** Resolves when a log may be written again. */
+  readonly paused: Record<JournalLogName, Promise<void>>;
+}
+
+const KIND_OF = { group_cursors: "groups", group_dead_letters: "dead-letters" } as const;
+
 /** The groups of every shard of one broker. */
 export class DurableGroups {
-  /** Told of a shard whose groups have just been opened: their logs are there now. */
-  onOpened: ((shard: ShardKey) => void) | null = null;
   readonly #options: DurableGroupsOptions;
   readonly #shards = new Map<StreamShard, ShardGroups | Promise<ShardGroups>>();
   /** What is being closed: its logs may be another life's of the same shard soon. */
   readonly #closing = new Set<Promise<void>>();
   readonly #holds = new Map<StreamShard, Hold>();
+  readonly #replicated = new WeakMap<StreamShard, Replicated>();
   #draining = false;
 
   constructor(options: DurableGroupsOptions) {
@@ -64,6 +75,27 @@ export class DurableGroups {
   existing(shard: StreamShard): ShardGroups | Promise<ShardGroups> | null {
     const known = this.#shards.has(shard) || this.#options.store.has("groups", keyOf(shard));
     return known ? this.of(shard) : null;
+  }
+
+  /** Starts serving a shard; with `leader`, its journal is replicated from now on. */
+  serve(shard: StreamShard, leader: JournalLeader | null = null): void {
+    const { log } = shard;
+    if (log === null || !shard.served) return;
+    if (leader !== null) this.#replicationOf(shard).leader = leader;
+    const opening = this.existing(shard);
+    if (!(opening instanceof Promise)) return;
+    log.pause();
+    // A journal that does not open fails group requests, and no publish.
+    void opening.catch(() => {}).then(() => log.proceed());
+  }
+
+  /** Holds back writes to a log of a shard's journal until the result is called. */
+  pause(shard: StreamShard, name: JournalLogName): () => void {
+    const { journal, paused } = this.#replicationOf(shard);
+    if (journal !== null) return journal.pause(name);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    paused[name] = promise;
+    return resolve;
   }
 
   /** A shard is handed over: its next leader would not know what its groups did from now on. */
@@ -125,22 +157,36 @@ export class DurableGroups {
   async #open(shard: StreamShard): Promise<ShardGroups> {
     const { store, logs, groups } = this.#options;
     const key = keyOf(shard);
+    const replicated = this.#replicationOf(shard);
+    const open = (name: JournalLogName): Promise<SegmentLog> =>
+      whileServed(shard, () => replicated.leader?.open(name) ?? store.openLog(KIND_OF[name], key));
     await Promise.allSettled(this.#closing);
     try {
-      const log = await store.openLog("streams", key);
-      const cursors = await store.openLog("groups", key);
-      const journal = await GroupJournal.open(
-        cursors,
-        await store.openLog("dead-letters", key),
-        logs,
-      );
-      const opened = await ShardGroups.open(shard, log, journal, groups);
-      this.onOpened?.(key);
-      return opened;
+      const log = await whileServed(shard, () => store.openLog("streams", key));
+      const [cursors, letters] = [await open("group_cursors"), await open("group_dead_letters")];
+      const journal = replicated.journal = await GroupJournal.open(cursors, letters, logs, {
+        group_cursors: keeperOf(replicated, "group_cursors", cursors),
+        group_dead_letters: keeperOf(replicated, "group_dead_letters", letters),
+      });
+      for (const name of ["group_cursors", "group_dead_letters"] as const) {
+        void replicated.paused[name].then(journal.pause(name));
+      }
+      return await whileServed(shard, () => ShardGroups.open(shard, log, journal, groups));
     } catch (error) {
+      await replicated.journal?.close();
+      replicated.journal = null;
       await this.#closeLogs(key);
       throw error;
     }
+  }
+
+  #replicationOf(shard: StreamShard): Replicated {
+    const known = this.#replicated.get(shard);
+    if (known !== undefined) return known;
+    const paused = { group_cursors: Promise.resolve(), group_dead_letters: Promise.resolve() };
+    const replicated = { leader: null, journal: null, paused };
+    this.#replicated.set(shard, replicated);
+    return replicated;
   }
 
   async #closeLogs(key: ShardKey): Promise<void> {
@@ -148,6 +194,24 @@ export class DurableGroups {
     await this.#options.store.closeLog("groups", key);
     await this.#options.store.closeLog("dead-letters", key);
   }
+}
+
+/** Commits through the shard's current leader, which it may get while the journal is open. */
+function keeperOf(replicated: Replicated, name: JournalLogName, log: SegmentLog): LogKeeper {
+  const own = ownKeeper(log);
+  const current = (): LogKeeper => replicated.leader?.keepers[name] ?? own;
+  return { commit: (staged) => current().commit(staged), secure: (next) => current().secure(next) };
+}
+
+/** Runs `work`, which may wait for followers, and gives up when the shard is no longer served. */
+function whileServed<Result>(shard: StreamShard, work: () => Promise<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const gone = (): void =>
+      reject(new StorageError("stale_generation", "this broker no longer serves the shard"));
+    if (!shard.active) return gone();
+    shard.onGone.add(gone);
+    void work().then(resolve, reject).finally(() => shard.onGone.delete(gone));
+  });
 }
 
 function keyOf({ stream, index }: StreamShard): ShardKey {

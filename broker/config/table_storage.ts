@@ -97,6 +97,9 @@ export const STORAGE_SETTINGS = {
   verifyAllOnOpen: setting("FELIX_DURABLE_VERIFY_ALL_ON_OPEN", BOOLEAN, "false", {
     summary: "Read every segment in full at the start, not only the newest.",
   }),
+  scrubBytesPerSecond: setting("FELIX_DURABLE_SCRUB_BYTES_PER_SEC", BYTES_OR_ZERO, "2097152", {
+    summary: "Bytes per second read in the background to find corrupt records; 0: no scrub.",
+  }),
   repairChecksumTail: setting("FELIX_DURABLE_REPAIR_CHECKSUM_TAIL", BOOLEAN, "false", {
     summary: "Cut a damaged last record even where it may have been acknowledged.",
   }),

@@ -49,13 +49,19 @@ export type BatchVerdict =
 /** Called once, with what became of a batch or why the log did not take it or may have lost it. */
 export type BatchDone = (verdict: BatchVerdict | KeepFailure) => void;
 
-/** Gives a verdict that rests on everything below `next`; on a stream in memory at once. */
+/**
+ * Gives a verdict that rests on everything below `next`; on a stream in memory at once. A refusal
+ * also waits for a leadership round, because a newer leader might accept the batch.
+ */
 export function answerWhenKept(
   log: ShardLog | null,
   next: number,
   verdict: BatchVerdict,
   done: BatchDone,
 ): void {
-  if (log === null) done(verdict);
-  else log.whenKept(next, (failure) => done(failure ?? verdict));
+  if (log === null) return done(verdict);
+  log.whenKept(next, (failure) => {
+    if (failure !== null || verdict.kind === "written" || !log.isQuorum) done(failure ?? verdict);
+    else log.confirm()!.then(() => done(verdict), done);
+  });
 }

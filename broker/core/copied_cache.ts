@@ -23,14 +23,24 @@ export interface CopiedLead {
   confirm(): Promise<void>;
 }
 
-async function write<Result>(lead: CopiedLead, run: () => Promise<Result>): Promise<Result> {
+/** A write that appended nothing was decided by local state alone, so it is confirmed like a read. */
+async function write<Result>(
+  lead: CopiedLead,
+  run: () => Promise<Result>,
+  hasAppended: (result: Result) => boolean = (result) => result !== null,
+): Promise<Result> {
   if (lead.isStalled) throw new NotReadyError();
   try {
-    return await lead.within(run());
+    const result = await lead.within(run());
+    return hasAppended(result) ? result : await read(lead, Promise.resolve(result));
   } catch (error) {
     const isLost = error instanceof StorageError && error.code === "stale_generation";
     throw isLost ? new UnkeptError("leadership_lost") : error;
   }
+}
+
+function isApplied({ applied }: WriteResult): boolean {
+  return applied;
 }
 
 async function read<Result>(lead: CopiedLead, work: Promise<Result>): Promise<Result> {
@@ -68,7 +78,7 @@ export class CopiedCache {
     condition: CacheCondition | null,
     nowMs: number,
   ): Promise<WriteResult> {
-    return write(this.lead, () => this.log.putIf(key, value, ttlMs, condition, nowMs));
+    return write(this.lead, () => this.log.putIf(key, value, ttlMs, condition, nowMs), isApplied);
   }
 
   delete(key: string, nowMs: number): Promise<Uint8Array | null> {
@@ -76,7 +86,7 @@ export class CopiedCache {
   }
 
   deleteIf(key: string, version: number, nowMs: number): Promise<WriteResult> {
-    return write(this.lead, () => this.log.deleteIf(key, version, nowMs));
+    return write(this.lead, () => this.log.deleteIf(key, version, nowMs), isApplied);
   }
 
   /** Changes are told when they are kept. */

@@ -52,11 +52,13 @@ export function publishOnce(
       answerWhenKept(shard.log, first + held, refusal, done);
       return null;
     }
-    case "sequence_gap":
-      done({ kind: "sequence_refused", reason: kind, expected: admission.expected });
+    case "sequence_gap": {
+      const { expected } = admission;
+      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind, expected }, done);
       return null;
+    }
     default:
-      done({ kind: "sequence_refused", reason: kind });
+      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind }, done);
       return null;
   }
 }

@@ -22,10 +22,10 @@ export interface SharedKeeper extends Keeper {
   /** The others do not answer: nothing is to be written until they do. */
   readonly isStalled: boolean;
   /**
-   * Resolves when no other broker led the shard at the time of the call. @throws {UnkeptError} one
-   * may have
+   * Resolves when no other broker led the shard at the time of the call. A quorum's timeout covers
+   * `work` too, which waits for the same followers. @throws {UnkeptError} one may have
    */
-  confirm(): Promise<void>;
+  confirm(work?: Promise<unknown>): Promise<void>;
   /** Called when `isStalled` is something else; the shard's. */
   onStalled: (() => void) | null;
 }

@@ -54,3 +54,5 @@ export type { Stream, StreamRegistryOptions } from "./stream_registry.ts";
 export type { StreamShard, SubscribeResult, SubscribeStart } from "./stream_shard.ts";
 export { DEFAULT_SUBSCRIBER_BYTES } from "./subscriber.ts";
 export type { DeliveryCounters, QueuePolicy, Subscriber, SubscriberOptions } from "./subscriber.ts";
+export type { JournalLeader, JournalLogName } from "./groups/group_journal.ts";
+export { invariant } from "./core_error.ts";

@@ -72,7 +72,8 @@ export class ShardLog {
   readonly #encodeStats: EncodeStats;
   /** Staged and not handed on, oldest first. */
   readonly #appends = new Ring<Append>();
-  #isPaused = false;
+  /** Calls of `pause` that still await their `proceed`. */
+  #pauses = 0;
   /** An append is written once there is a new segment. */
   #isRolling = false;
   #trim: Trim | null;
@@ -126,8 +127,8 @@ export class ShardLog {
    * Resolves when no other broker led the shard at the time of the call; `null`: none can.
    * @throws {UnkeptError} one may have
    */
-  confirm(): Promise<void> | null {
-    return isShared(this.#keeper) ? this.#keeper.confirm() : null;
+  confirm(work?: Promise<unknown>): Promise<void> | null {
+    return isShared(this.#keeper) ? this.#keeper.confirm(work) : null;
   }
 
   /** The oldest offset that is held and not hidden. */
@@ -185,17 +186,17 @@ export class ShardLog {
 
   /** Whether another append may be staged. */
   get hasRoom(): boolean {
-    return !this.#isPaused && this.#appends.length < MAX_FLUSHING;
+    return this.#pauses === 0 && this.#appends.length < MAX_FLUSHING;
   }
 
   /** Nothing is staged until `proceed`: a record that is not for readers comes in between. */
   pause(): void {
-    this.#isPaused = true;
+    this.#pauses++;
   }
 
   /** Appending goes on behind what was put in between. */
   proceed(): void {
-    this.#isPaused = false;
+    this.#pauses--;
     this.#owner.onRoom();
   }
 

@@ -18,6 +18,8 @@ export interface CopyReadings extends Pick<CopyCounters, "shipped" | "replicated
   readonly phases: Readonly<Record<LeadPhase, number>>;
   /** Copies that are made anew by it. */
   readonly rebuilding: number;
+  /** Its own unhealthy replicas, by reason. */
+  readonly ailments: Readonly<Record<string, number>>;
 }
 
 /** What is read. */
@@ -36,6 +38,7 @@ const NO_COPIES: CopyReadings = {
   opened: 0,
   phases: { opening: 0, fencing: 0, active: 0, draining: 0, failed: 0 },
   rebuilding: 0,
+  ailments: { damaged: 0, storage_error: 0, unverified: 0 },
 };
 
 /** Every family; `read` answers `null` while there are no such connections. */
@@ -131,6 +134,13 @@ function copyFamilies(copies: () => CopyReadings): Family[] {
       "felix_broker_replication_rebuilding",
       "Followers of this broker's shards that are copied anew",
       () => copies().rebuilding,
+    ),
+    labelled(
+      "felix_broker_replicas_unhealthy",
+      "Replicas on this broker that are damaged, cannot use their disk or may lack records",
+      "reason",
+      () => Object.entries(copies().ailments),
+      "gauge",
     ),
     labelled(
       "felix_broker_shard_phase",

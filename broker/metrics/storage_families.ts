@@ -63,8 +63,13 @@ export function storageFamilies(store: LogStore): Family[] {
     ),
     gauge(
       "felix_storage_damaged_logs",
-      "Logs that do not open because they are damaged",
+      "Logs in which corruption was found",
       () => store.damagedLogs,
+    ),
+    gauge(
+      "felix_storage_set_aside_logs",
+      "Logs that were replaced from another replica and are kept for an operator",
+      () => store.replicas.setAsideLogs,
     ),
     gauge("felix_storage_segment_count", "Segment files of open logs", sum((log) => log.segments)),
     gauge("felix_storage_bytes", "Bytes of those files", sum((log) => log.bytes)),

@@ -44,6 +44,8 @@ export function requestMessage(
       return { kind: Kind.replicateRebuild, shard: ref, log, base: request.base };
     case "fence":
       return { kind: Kind.fence, shard: ref, log };
+    case "in_sync":
+      return { kind: Kind.inSync, shard: ref, log };
     case "fetch": {
       const { from, maxBytes } = request;
       return { kind: Kind.replicateTimedFetch, shard: ref, log, from, maxBytes };
@@ -72,6 +74,8 @@ export function readRequest({ message, incarnation }: PeerFrame): CopyRequest | 
       return made(message.log, { kind: "rebuild", base: message.base });
     case Kind.fence:
       return made(message.log, { kind: "fence" });
+    case Kind.inSync:
+      return made(message.log, { kind: "in_sync" });
     case Kind.replicateTimedFetch: {
       const { from, maxBytes } = message;
       return made(message.log, { kind: "fetch", from, maxBytes });
@@ -87,7 +91,9 @@ export function answerMessage({ ref, log }: CopyRequest, answer: LogAnswer): Pee
     case "stored":
       return { kind: Kind.replicateOk, durable: answer.durable };
     case "fenced": {
-      const { end, commit, lastGeneration } = answer;
+      const { end, lastGeneration, isUnverified } = answer;
+      // A commit offset past the end says "I may lack committed records".
+      const commit = isUnverified ? end + 1 : answer.commit;
       return { kind: Kind.fenceOk, end, commit, lastGeneration: lastGeneration ?? LOST };
     }
     case "fetched":
@@ -107,7 +113,8 @@ export function readAnswer(message: PeerMessage): LogAnswer | null {
     case Kind.fenceOk: {
       const { end, commit, lastGeneration } = message;
       const last = lastGeneration === LOST ? null : lastGeneration;
-      return { kind: "fenced", end, commit, lastGeneration: last };
+      const known = commit > end ? { commit: 0, isUnverified: true } : { commit };
+      return { kind: "fenced", end, lastGeneration: last, ...known };
     }
     case Kind.replicateTimedRecords:
     case Kind.replicateExtendedRecords:

@@ -175,14 +175,14 @@ export class ClusterLink {
       controlPlane: this.#controlPlane,
       syncIntervalMs,
       apply: async (file) => {
-        await this.#peers?.dropGone();
+        await this.#peers?.replicas?.dropGone();
         return await applyCatalog(catalog, file, null, log);
       },
       place: async (shard) => {
         // A new cluster enables its features with its first shard, and heartbeats tell of them.
         if (isFirstShard) this.#membership?.hurry();
         isFirstShard = false;
-        await this.#peers?.follow(shard);
+        await this.#peers?.replicas?.follow(shard);
         await catalog.place(shard);
       },
       log,
@@ -255,11 +255,11 @@ export class ClusterLink {
    * sent to who leads then. Never rejects.
    */
   async leave(): Promise<void> {
-    await this.#peers?.rest();
+    await this.#peers?.replicas?.quiesce();
     this.#leaving.abort();
     await this.#membering;
     await this.#membership?.leave();
-    await this.#peers?.handOver();
+    await this.#peers?.replicas?.handOver();
     this.#ending.abort();
     await this.#running;
   }

@@ -14,7 +14,6 @@ import type { ServeForward } from "../server/forward.ts";
 import { startBroker } from "../server/server.ts";
 import { makeParts } from "./assemble.ts";
 import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE, SHARD } from "./copies_fixture.ts";
-import { LeadAuthority } from "./lead_authority.ts";
 
 const SCOPE = { tenant_id: "t1", namespace: "ns" };
 const FORWARDED = {
@@ -91,7 +90,8 @@ Deno.test("clients: history ends with its last event, not with a start record [F
   const lead = async (generation: number) => {
     await all.brokers.tell({ generation, replicas: ["b", "c"] });
     await poll(() =>
-      all.a.copies.replicaOf(SHARD)?.serves === generation && all.a.map.serves(SHARD)
+      all.a.copies.replicaOf(SHARD)?.leader?.set.generation === generation &&
+      all.a.map.serves(SHARD)
     );
   };
   await lead(1);
@@ -124,9 +124,8 @@ Deno.test("clients: without authority nothing is written, until it is back [FO10
     { type: "group_poll", ...group, max_records: 1, wait_ms: 0 },
     { type: "group_ack", ...group, offset: 0 },
   ];
-  const authority = new LeadAuthority(true);
   for (const isValid of [true, false, true]) {
-    authority.look(a.copies.replicas(), { isValid, usableMs: 1 }, 0);
+    a.copies.checkLease({ isValid, usableMs: 1 }, 0, true);
     if (isValid) await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
     const stream = await client.stream();
     await stream.send(publish(RECORD));
@@ -149,7 +148,9 @@ Deno.test("clients: what is raised to Quorum waits for a majority at once [FO13]
     await brokers.tell({ replicas: ["b", "c"] }, [{ ...QUORUM_STREAM, consistency }]);
     await poll(() => a.map.serves(SHARD) && a.map.serves(CACHE_SHARD));
   }
-  await poll(() => a.copies.replicas().every(({ isQuorum }) => isQuorum));
+  await poll(() =>
+    [SHARD, CACHE_SHARD].every((each) => a.copies.replicaOf(each)!.leader?.isQuorum)
+  );
   brokers.isSilent = true;
   await using client = await all.connectRaw();
   const stream = await client.stream();

@@ -9,7 +9,8 @@ import { ClusterMap } from "../routing/cluster_map.ts";
 import type { CacheOfControlPlane, ListedByControlPlane } from "../routing/cluster_map.ts";
 import { assignmentOf, QUORUM_STREAM } from "../routing/routing_fixture.ts";
 import { makeParts } from "./assemble.ts";
-import { Copies } from "./copies.ts";
+import { startReplication } from "./replication.ts";
+import type { Replication } from "./replication.ts";
 
 /** Ids of the brokers. */
 export const NODES = ["a", "b", "c"];
@@ -43,7 +44,9 @@ export interface Broker {
   readonly store: LogStore;
   readonly map: ClusterMap;
   readonly catalog: ListedCatalog;
-  readonly copies: Copies;
+  readonly copies: Replication["driver"];
+  readonly readings: Replication["readings"];
+  readonly disk: SimulatedDisk;
 }
 
 /** Brokers that hear of everything when the test says so. */
@@ -64,7 +67,7 @@ export class Brokers {
     const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, `disk of ${node}`);
     const isCopied = (shard: CatalogShard) => map.copies?.has(shard) === true;
     const { catalog } = makeParts(settings, store, map, silentLog, isCopied);
-    const copies = new Copies({
+    const { driver: copies, readings } = startReplication({
       settings,
       storage: { store, storeId: `disk of ${node}`, retention: {} },
       map,
@@ -82,7 +85,7 @@ export class Brokers {
       onChange: () => {},
     });
     map.copies = copies;
-    const broker = { store, map, catalog, copies };
+    const broker = { store, map, catalog, copies, readings, disk };
     this.#all.set(node, broker);
     return broker;
   }

@@ -10,7 +10,7 @@ Deno.test("copies: a shard is drained only when its groups have arrived [MO13]",
   const move = { replicas: ["b"], successor: "b", successor_is_learner: true };
   brokers.isSilent = true;
   await brokers.tell(move);
-  await poll(() => a.copies.replicaOf(SHARD)?.isServing, { what: "a leader" });
+  await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader" });
   const key = a.map.copiesOf(SHARD)!.shard;
   await (await a.store.openLog("groups", key)).append([{ payload: new Uint8Array(8) }]);
   await brokers.tell({ ...move, generation: 2, state: "draining" });

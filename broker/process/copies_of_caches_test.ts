@@ -103,7 +103,9 @@ Deno.test("caches: one gets copies while it is written to, and nothing is refuse
   await poll(() => written > 5, { what: "values of one copy" });
   const joining = { joining: "b", joining_is_learner: true };
   await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
-  await poll(() => a.copies.replicaOf(CACHE_SHARD)?.isServing, { what: "a leader of copies" });
+  await poll(() => a.copies.replicaOf(CACHE_SHARD)?.leader?.isServing, {
+    what: "a leader of copies",
+  });
   await brokers.tell({ generation: 3, replicas: ["b"] });
   const behind = written + 20;
   await poll(() => written > behind, { what: "values behind the last change" });
@@ -148,7 +150,7 @@ Deno.test("caches: a new leader needs both logs, and takes the furthest [FE10]",
   await (await shardOf(a).counters()).add("visits", 5n);
   brokers.isLost = (node, log) => node === "a" || log === "counters";
   await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
-  await poll(() => b.copies.replicaOf(CACHE_SHARD)!.isServing, { what: "a leader of values" });
+  await poll(() => b.copies.logOf(CACHE_SHARD)!.tail === 2, { what: "a leader of values" });
   assertEquals([shardOf(b).served, b.copies.logOf(CACHE_SHARD, "counters")!.tail], [null, 0]);
   brokers.isLost = (node) => node === "a";
   await leads(b);

@@ -39,7 +39,7 @@ Deno.test("copies: a stream gets some while it is written to, and nothing is ref
   await poll(() => publishes.length > 5, { what: "some records of one copy" });
   const joining = { joining: "b", joining_is_learner: true };
   await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
-  await poll(() => a.copies.replicaOf(SHARD)?.isServing, { what: "a leader of copies" });
+  await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader of copies" });
   await brokers.tell({ generation: 3, replicas: ["b"] });
   const isLevel = () => b.copies.logOf(SHARD)?.tail === a.copies.logOf(SHARD)?.tail;
   await poll(isLevel, { what: "a copy that is level" });
@@ -73,7 +73,7 @@ Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]"
   while (again.historyFrom !== null) await shardOf(b).replay(again);
   // Between the two is the record that begins the generation.
   assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
-  assertEquals([a.copies.opened, b.copies.opened, c.copies.opened], [1, 1, 0]);
+  assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
   const { shipped, replicated } = b.copies.counters;
   assertEquals([replicated.ok > 0, replicated.fence_taken, shipped.ok > 0], [true, 1, true]);
   await brokers.close();
@@ -123,9 +123,9 @@ Deno.test("copies: workers get what a majority has, of its leader alone [QU44, Q
   const publish = publisher();
   const job = publish(a);
   await poll(() => job.outcomes.length > 0, { what: "a job" });
+  const group = await groupOf(a);
   brokers.isSilent = true;
   publish(a);
-  const group = await groupOf(a);
   await poll(() => a.copies.logOf(SHARD)!.durable === 2, { what: "a job of one copy" });
   // Who is cut off hands nothing out: another broker may lead, and does so here.
   const cutOff = assertRejects(() => group.poll(POLL), UnkeptError);

@@ -3,8 +3,8 @@
 
 import type { LogStore } from "@felix/storage";
 import { reportOfLost } from "../replication/mod.ts";
+import type { ReportedShard } from "../replication/mod.ts";
 import type { ClusterMap } from "../routing/cluster_map.ts";
-import type { ReportedShard } from "../routing/replica_reporter.ts";
 
 /** What is to be said of those that this broker is to serve. */
 export function damagedShards(map: ClusterMap, store: LogStore): ReportedShard[] {

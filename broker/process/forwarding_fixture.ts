@@ -171,7 +171,7 @@ export class LinkedBrokers implements AsyncDisposable {
       ]);
       await catalog.apply(map.takeCatalog());
       for (const shard of [ORDERS, KV]) {
-        await link.follow(shard);
+        await link.replicas?.follow(shard);
         await catalog.place(shard);
       }
     }

@@ -5,7 +5,6 @@ import { assertEquals } from "@std/assert";
 import { publish, readAck } from "../../tests/conformance/frames.ts";
 import { poll, sleep, within } from "../../tests/support/poll.ts";
 import { everything } from "../core/idempotent_fixture.ts";
-import type { Copies } from "./copies.ts";
 import { clientOf, KV, LinkedBrokers, ORDERS } from "./forwarding_fixture.ts";
 import type { LinkedBroker } from "./forwarding_fixture.ts";
 
@@ -15,7 +14,7 @@ const KEY = { ...SCOPE, cache: "kv", key: "k" };
 /** Time for what must not happen; a busy machine only makes a test see less. */
 const CHANCE_MS = 100;
 
-const copiesOf = ({ map }: LinkedBroker) => map.copies as Copies;
+const copiesOf = ({ link }: LinkedBroker) => link.replicas!;
 const shardOf = ({ catalog }: LinkedBroker) =>
   catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
@@ -84,7 +83,7 @@ for (const log of ["stream", "cache", "counters"] as const) {
     const releases = [holdUp(b), holdUp(c)];
     await using client = await clientOf(a);
     await (await client.stream()).ask(WRITES[log]);
-    const tails = a.link.rest(60_000).then(() =>
+    const tails = a.link.replicas!.quiesce(60_000).then(() =>
       [a, b, c].map((broker) => copiesOf(broker).logOf(log === "stream" ? ORDERS : KV, log)!.tail)
     );
     for (const release of releases) await sleep(CHANCE_MS).then(release);
@@ -99,7 +98,7 @@ Deno.test("a leader that stops waits for a majority, where one acknowledges [SD4
   const release = holdUp(c);
   const offset = produce(a, 0n, ["x"]);
   await poll(() => copiesOf(a).logOf(ORDERS)!.tail === 1, { what: "the leader's copy" });
-  const tail = a.link.rest(3_600_000).then(() => copiesOf(c).logOf(ORDERS)!.tail);
+  const tail = a.link.replicas!.quiesce(3_600_000).then(() => copiesOf(c).logOf(ORDERS)!.tail);
   await sleep(CHANCE_MS).then(release);
   assertEquals([await within(tail, "the rest"), await offset], [1, 0]);
 });
@@ -109,7 +108,7 @@ Deno.test("a leader that stops does not wait for its followers for ever", async 
   await using _ = all;
   holdUp(b);
   await produce(a, 0n, ["x"]);
-  await within(a.link.rest(1), "the rest");
+  await within(a.link.replicas!.quiesce(1), "the rest");
 });
 
 Deno.test("a batch that is sent again after a failover is stored once [IP1]", async () => {

@@ -4,32 +4,27 @@
 import type { CertifiedListener, Logger } from "@felix/service";
 import { nativeTransport, TransportError } from "@felix/transport";
 import type { Transport } from "@felix/transport";
-import type { CatalogShard, ListedCatalog } from "../catalog/catalog.ts";
+import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { CopyReadings } from "../metrics/peer_families.ts";
 import { LeaderWatch, partitionFile, Peers } from "../peers/mod.ts";
 import type { AnswerReplica, PeerCounters } from "../peers/mod.ts";
 import { refusal } from "../replication/mod.ts";
-import type { ShardReplica } from "../replication/mod.ts";
+import type { KnownLease, ReplicationDriver } from "../replication/mod.ts";
 import type { ClusterMap } from "../routing/cluster_map.ts";
 import type { ControlPlane } from "../routing/control_plane.ts";
 import { ReplicaReporter } from "../routing/replica_reporter.ts";
 import { readPeerFiles } from "./certificates.ts";
 import type { PeerIdentity } from "./certificates.ts";
-import { Copies } from "./copies.ts";
-import type { CopyStorage } from "./copies.ts";
+import { damagedShards } from "./damaged_shards.ts";
 import { Forwarding } from "./forwarding.ts";
-import { LeadAuthority } from "./lead_authority.ts";
-import type { KnownLease } from "./lead_authority.ts";
+import { startReplication } from "./replication.ts";
+import type { ReplicaStorage, Replication } from "./replication.ts";
 import { interruptibleSleep } from "./shutdown.ts";
 
 /** Port of the listener where nothing is said; then the next free one will do as well. */
 const DEFAULT_PORT = 5001;
 const PORTS_TRIED = 100;
-/** How long a broker that stops waits for what its followers have not confirmed yet. */
-const REST_MS = 1000;
-/** And for another one to lead its shards. */
-const HAND_OVER_MS = 3000;
 /** Between two looks whether this broker may still lead. */
 const HOLD_MS = 250;
 /** How often a leader is listened for until it is suspected. */
@@ -42,7 +37,7 @@ export interface PeerLinkOptions {
   /** Default: the engine built into Deno. */
   readonly transport?: Transport;
   /** `null`: everything is in memory, and nothing is copied. */
-  readonly storage: CopyStorage | null;
+  readonly storage: ReplicaStorage | null;
   readonly map: ClusterMap;
   readonly catalog: ListedCatalog;
   readonly controlPlane: ControlPlane;
@@ -52,7 +47,10 @@ export interface PeerLinkOptions {
 /** The link of one broker to the others. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
-  readonly #copies: Copies | null;
+  /** This broker's replicas; `null`: it has no storage. */
+  readonly replicas: ReplicationDriver | null;
+  /** Metrics of those replicas. */
+  readonly copies: CopyReadings | null;
   readonly #reporter: ReplicaReporter | null;
   /** Requests of clients that go to other brokers, or come from them. */
   readonly forwarding: Forwarding;
@@ -62,8 +60,9 @@ export class PeerLink {
   private constructor(options: PeerLinkOptions) {
     const { settings, storage, map, controlPlane, log } = options;
     this.#options = options;
-    this.#copies = storage === null ? null : this.#copiesIn(storage);
-    map.copies = this.#copies;
+    const replication = storage && this.#startReplication(storage);
+    this.replicas = map.copies = replication?.driver ?? null;
+    this.copies = replication?.readings ?? null;
     this.forwarding = new Forwarding({
       map,
       peers: () => this.#peers!,
@@ -71,10 +70,13 @@ export class PeerLink {
       sleep: (delayMs) => new Promise((resolve) => setTimeout(resolve, delayMs)),
       routeWaitMs: settings.internal.moveHoldMs,
     });
-    this.#reporter = this.#copies === null ? null : new ReplicaReporter({
+    this.#reporter = replication && new ReplicaReporter({
       node: map.self.node_id,
       controlPlane,
-      reported: this.#copies,
+      reported: {
+        reports: () => [...damagedShards(map, storage.store), ...replication.driver.reports()],
+        takeReports: () => replication.driver.takeReports(),
+      },
       tickMs: settings.controlplaneSyncIntervalMs,
       log,
       nowMs: () => performance.now(),
@@ -111,45 +113,14 @@ export class PeerLink {
     return this.#peers!.counters;
   }
 
-  /** What became of its copies; `null`: it keeps none. */
-  get copies(): CopyReadings | null {
-    const copies = this.#copies;
-    if (copies === null) return null;
-    const { counters: { shipped, replicated }, failed, opened } = copies;
-    return {
-      // These two look at every shard, and most who ask want something else.
-      get followers() {
-        return copies.standing();
-      },
-      get phases() {
-        return copies.phases();
-      },
-      rebuilding: copies.pace.rebuilding,
-      shipped,
-      replicated,
-      failed: { ...failed },
-      opened,
-    };
-  }
-
-  /** A shard may have other copies than before. */
-  async follow(shard: CatalogShard): Promise<void> {
-    await this.#copies?.follow(shard);
-  }
-
-  /** Closes the logs of streams that are gone, before their files go too. */
-  async dropGone(): Promise<void> {
-    await this.#copies?.dropGone();
-  }
-
   /** Says which leaders cannot be reached, at every look, until `signal` is aborted. */
   async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
-    if (this.#copies === null || suspectAfterMs === 0) return;
+    if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
     const lookMs = suspectAfterMs / LOOKS;
     while (!signal.aborted) {
-      const leaders = this.#copies.leaders();
+      const leaders = this.replicas.leaders();
       watch.watch(leaders, performance.now());
       for (const node of leaders) {
         // A busy broker may answer late, and is there all the same.
@@ -164,11 +135,9 @@ export class PeerLink {
 
   /** Serves no shard that may be another broker's by now, until `signal` is aborted. */
   async holdLeads(signal: AbortSignal, lease: () => KnownLease): Promise<void> {
-    const copies = this.#copies;
-    if (copies === null) return;
-    const authority = new LeadAuthority(this.#options.settings.internal.isLeaseStrict);
-    while (!signal.aborted) {
-      authority.look(copies.replicas(), lease(), performance.now());
+    const { isLeaseStrict } = this.#options.settings.internal;
+    while (this.replicas !== null && !signal.aborted) {
+      this.replicas.checkLease(lease(), performance.now(), isLeaseStrict);
       await interruptibleSleep(HOLD_MS, signal);
     }
   }
@@ -178,30 +147,16 @@ export class PeerLink {
     await this.#reporter?.run(signal);
   }
 
-  /** Takes no more writes to shards with copies, and sees that the next leader has them all. */
-  async rest(mostMs = REST_MS): Promise<void> {
-    const copies = this.#copies;
-    if (copies === null) return;
-    const endMs = performance.now() + mostMs;
-    await copies.rest(mostMs);
-    await waitWhile(() => copies.replicas().some(owesFollower), endMs);
-  }
-
-  /** Resolves when other brokers have taken over what they can, or after a while. */
-  async handOver(): Promise<void> {
-    await waitWhile(() => this.#copies?.isNeeded === true, performance.now() + HAND_OVER_MS);
-  }
-
   /** Ends everything between this broker and the others. The logs stay open. */
   async close(): Promise<void> {
     await this.forwarding.rest();
-    this.#copies?.stop();
+    this.replicas?.stop();
     await this.#peers!.close();
   }
 
-  #copiesIn(storage: CopyStorage): Copies {
+  #startReplication(storage: ReplicaStorage): Replication {
     const { map, settings, catalog, log } = this.#options;
-    return new Copies({
+    return startReplication({
       settings,
       storage,
       map,
@@ -248,22 +203,9 @@ export class PeerLink {
   }
 
   readonly #answer: AnswerReplica = async (from, shard, log, request) => {
-    if (this.#copies !== null) return await this.#copies.answer(from, shard, request, log);
+    if (this.replicas !== null) return await this.replicas.answer(from, shard, request, log);
     return refusal("unavailable", "this broker keeps no copies");
   };
-}
-
-/** Whether a follower that may lead next lacks what this broker has acknowledged alone. */
-function owesFollower({ lead, isQuorum }: ShardReplica): boolean {
-  if (lead === null || isQuorum) return false;
-  return lead.followers.some(({ isVoter, cursor }) =>
-    isVoter && cursor.halted === null && cursor.confirmed < lead.kept
-  );
-}
-
-async function waitWhile(holds: () => boolean, endMs: number): Promise<void> {
-  const { signal } = new AbortController();
-  while (holds() && performance.now() < endMs) await interruptibleSleep(20, signal);
 }
 
 function later(delayMs: number, run: () => void): () => void {

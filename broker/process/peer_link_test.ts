@@ -84,7 +84,7 @@ Deno.test("peer link: what a leader holds is copied, and that is reported", asyn
     map.setBrokers(known);
     map.streams.restore([QUORUM_STREAM]);
     map.assignments.restore(items);
-    link.follow({ ...SHARD, kind: "stream" });
+    link.replicas?.follow({ ...SHARD, kind: "stream" });
   }
   const stopping = new AbortController();
   const reporting = brokers[0]!.link.report(stopping.signal);
@@ -97,7 +97,7 @@ Deno.test("peer link: what a leader holds is copied, and that is reported", asyn
   const alone = [assignmentOf("orders", { generation: 2, stores })];
   for (const { map, link } of brokers) {
     map.assignments.restore(alone);
-    link.follow({ ...SHARD, kind: "stream" });
+    link.replicas?.follow({ ...SHARD, kind: "stream" });
   }
   const open = () => brokers.map(({ store }) => store.logs.length);
   await poll(() => open()[2] === 0, { what: "a copy that is closed" });

@@ -125,5 +125,7 @@ function startTimers(store: LogStore, settings: BrokerSettings): () => void {
   }
   // Also without bounds of the broker's own: a stream may have some, and get them at any time.
   every(settings.retentionIntervalSeconds * 1000, () => store.retain());
+  const scrubBytes = Math.ceil(settings.scrubBytesPerSecond / settings.workers);
+  if (scrubBytes > 0) every(1000, () => store.scrub(scrubBytes, performance.now()));
   return () => timers.forEach((timer) => clearInterval(timer));
 }

@@ -14,6 +14,7 @@ export function faultyDisk(disk: Disk, path: string): Disk {
     fileSize: (name) => disk.fileSize(name),
     makeDirectory: (name) => disk.makeDirectory(name),
     keepPrivate: (name) => disk.keepPrivate?.(name),
+    identityOf: (name) => disk.identityOf?.(name),
     rename: (from, to) => disk.rename(from, to),
     unlink: (name) => disk.unlink(name),
     removeDirectory: (name) => disk.removeDirectory(name),

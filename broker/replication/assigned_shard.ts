@@ -15,6 +15,8 @@ export interface AssignedCopies {
   readonly joining?: string;
   readonly joining_is_learner?: boolean;
   readonly stores?: Readonly<Record<string, string>>;
+  /** In a snapshot: how far the leader last reported each replica to be. */
+  readonly copies?: readonly { readonly node_id: string; readonly durable_offset?: number }[];
 }
 
 /** A shard, who has it, and where each copy is. */
@@ -25,6 +27,8 @@ export interface AssignedShard {
   readonly successor: string | null;
   /** Ids of the data directories that hold the copies, by broker. */
   readonly stores: Readonly<Record<string, string>>;
+  /** How far the control plane knows each broker's main log to have been. */
+  readonly reported?: Readonly<Record<string, number | undefined>>;
 }
 
 /** An assignment of `shard`; `isQuorum`: a majority acknowledges its writes. */
@@ -33,7 +37,7 @@ export function assignedShard(
   assignment: AssignedCopies,
   isQuorum: boolean,
 ): AssignedShard {
-  const { generation, leader, replicas, state, successor, joining, stores } = assignment;
+  const { generation, leader, replicas, state, successor, joining, stores, copies } = assignment;
   const learners = [
     assignment.successor_is_learner === true ? successor : undefined,
     assignment.joining_is_learner === true ? joining : undefined,
@@ -50,5 +54,8 @@ export function assignedShard(
     },
     successor: successor ?? null,
     stores: stores ?? {},
+    ...copies && {
+      reported: Object.fromEntries(copies.map((each) => [each.node_id, each.durable_offset])),
+    },
   };
 }

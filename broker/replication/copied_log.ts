@@ -26,8 +26,8 @@ interface Compared {
 export class CopiedLog {
   readonly log: SegmentLog;
   #compared: Compared | null = null;
-  /** Newest generation whose leader contradicted a committed record. */
-  #contradictedBy = -1;
+  /** The newest leader that contradicted a committed record, and where. */
+  #contradicted: { readonly generation: number; readonly offset: number } | null = null;
   #working: Promise<unknown> = Promise.resolve();
   readonly #isCompacted: boolean;
 
@@ -47,6 +47,14 @@ export class CopiedLog {
     // Where retention waits for a majority, all before the begin was committed.
     const known = floor === Infinity ? commit : Math.max(commit, base);
     return { lastGeneration, end: tail, commit: known };
+  }
+
+  /** Why the log cannot follow without giving up committed records; `null`: it can. */
+  get divergence(): StorageError | null {
+    if (this.#contradicted === null) return null;
+    const { generation, offset } = this.#contradicted;
+    const what = `the leader of generation ${generation} contradicts committed offset ${offset}`;
+    return new StorageError("corruption", `${this.log.label}: ${what}`);
   }
 
   /** Resolves when nothing is under way that was asked or written before. */
@@ -71,6 +79,8 @@ export class CopiedLog {
             return await this.#bootstrap(from, request.base);
           case "rebuild":
             return await this.#rebuild(from, request.base);
+          case "in_sync":
+            return { kind: "stored", durable: this.log.tail };
           case "fence":
             return { kind: "fenced", ...this.end };
         }
@@ -126,11 +136,17 @@ export class CopiedLog {
     if (verdict.kind === "gap") {
       return refusal("log_gap", `the log can be compared at ${verdict.expected}`, verdict.expected);
     }
-    const differs = await this.#firstDifference(batch, verdict.from, verdict.to);
+    // A generation that started in an empty log has no start record by which it would differ.
+    const [oldest] = batch.epochs;
+    const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
+      oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
+    const differs = isReplaced ? 0 : await this.#firstDifference(batch, verdict.from, verdict.to);
     if (!this.#obeys(from)) return this.#fenced();
     if (differs !== null) {
       const difference = judgeDifference(held, from.generation, differs);
-      if (difference === "below_commit") this.#contradictedBy = from.generation;
+      if (difference === "below_commit") {
+        this.#contradicted = { generation: from.generation, offset: differs };
+      }
       if (difference !== "cut") return refusal("log_conflict", `offset ${differs} differs`);
       await log.truncate(differs);
     }
@@ -184,7 +200,7 @@ export class CopiedLog {
     // What the leader has no more can be compared with nothing.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
     // It has let go of more than its leader, and what is there instead is committed.
-    if (this.#isCompacted && base < log.base && log.base <= commit) {
+    if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
       return { kind: "stored", durable: log.tail };
     }
     if (log.base <= base && base <= log.tail && isKnown) {
@@ -204,7 +220,7 @@ export class CopiedLog {
   async #rebuild({ generation }: Leadership, base: number): Promise<LogAnswer> {
     const { log } = this;
     const verdict = judgeRebuild(this.#held(generation, []), base);
-    if (verdict.kind === "keep" && this.#contradictedBy === generation) {
+    if (verdict.kind === "keep" && this.#contradicted?.generation === generation) {
       return refusal("log_conflict", "the leader contradicts what is committed");
     }
     this.#compared = null;

@@ -51,13 +51,13 @@ export class CopyCounters {
 
   /** A follower has answered, or has not. */
   countShipped({ kind }: LogRequest, answer: LogAnswer | null): void {
-    if (kind === "fence" || kind === "fetch") return;
+    if (kind === "fence" || kind === "fetch" || kind === "in_sync") return;
     this.shipped[answer === null ? "unreachable" : shippedOutcome(kind, answer)]++;
   }
 
   /** This broker has answered a leader. */
   countReplicated({ kind }: LogRequest, answer: LogAnswer): void {
-    if (kind === "fetch") return;
+    if (kind === "fetch" || kind === "in_sync") return;
     this.replicated[answer.kind === "refused" ? REFUSED[answer.code] : DONE[kind]]++;
   }
 }

@@ -1,214 +1,290 @@
-// All replicated shards of one broker (spec/replication.md §8.1, §9.1). It is told who has what,
-// keeps the logs open that this broker has a part in, and answers the others. Rule: what no
-// assignment has named yet is answered by nobody: the copy may be one that does not count.
+// All replicas of one broker (spec/replication.md §9.1, §15): routes assignments and requests to
+// them, ticks them, and hands their shards over at shutdown. Rule: a shard that no assignment has
+// named is not answered for, because the replica on this disk may be one that does not count.
 
-import type { NewRecord, SegmentLog, ShardKey, StagedAppend } from "@felix/storage";
+import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
-import type { CopyCounters } from "./copy_counters.ts";
+import { CopyCounters } from "./copy_counters.ts";
+import type { Leader } from "./leader.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
-import { ShardCopy } from "./shard_copy.ts";
-import type { CopySetup, CopyStanding, LeadPhase } from "./shard_copy.ts";
-import { NotLeadingError } from "./replica_setup.ts";
-import type { ShardReplica } from "./shard_replica.ts";
-import type { ShardReport } from "./shard_report.ts";
+import { Replica } from "./replica.ts";
+import type { CopyStanding, LeadPhase } from "./replica.ts";
+import { labelOf } from "./replica_setup.ts";
+import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
+import { LOGS_OF } from "./shard_logs.ts";
+import type { ReportedShard } from "./shard_report.ts";
 
-/** Between two looks for logs that have failed, or could not be opened. */
-const LOOK_MS = 1000;
+const TICK_MS = 1000;
+/** Ticks in which fsyncs are pending and none completes, until the disk counts as hung. */
+const STALL_TICKS = 5;
+/** Shards whose followers are probed in one tick. */
+const PROBES_PER_TICK = 64;
+/** How long a broker that shuts down waits for its followers to catch up. */
+const QUIESCE_MS = 1000;
+/** How long it then waits for other brokers to be named leaders. */
+const HAND_OVER_MS = 3000;
+const POLL_MS = 20;
+/** Silence that a leader without a lease tolerates, until a heartbeat has said the lease's length. */
+const DEFAULT_SILENCE_MS = 3000;
 
 /** What a driver needs. */
-export interface DriverSetup extends CopySetup {
-  /** Shared by all drivers of a broker. */
-  readonly counters: CopyCounters;
+export interface DriverSetup extends ReplicaSetup {
+  /** The current assignment of a durable shard; `null`: it has none. */
+  readonly assignmentOf: (shard: ReplicatedShard) => AssignedShard | null;
   /** `takeReports` has something new. */
   readonly onChange?: () => void;
 }
 
-/** How followers are, over all shards that a broker leads. */
+/** The followers of all shards that a broker leads. */
 export interface FollowerStanding {
-  /** Records that the slowest lacks, of those that can go on. */
+  /** Records that the slowest lacks, of those that are not halted. */
   readonly lagRecords: number;
-  /** Those that cannot. */
   readonly halted: number;
 }
 
-/** The copies that a broker has of shards with several. */
-export class ReplicationDriver {
-  readonly #setup: DriverSetup;
-  readonly #copies = new Map<string, ShardCopy>();
-  /** Those whose report may be another one than when it was last taken. */
-  readonly #changed = new Set<ShardCopy>();
-  #callOff: (() => void) | null = null;
-  #isOver = false;
+/** A broker's lease from the control plane. */
+export interface KnownLease {
+  readonly isValid: boolean;
+  /** How long one heartbeat extends it; 0 before the first. */
+  readonly usableMs: number;
+}
 
-  /** Has no copies yet. */
+/** The replicas of one broker. */
+export class ReplicationDriver {
+  /** Requests sent and answered, by outcome. */
+  readonly counters: CopyCounters = new CopyCounters();
+  readonly #setup: DriverSetup;
+  readonly #replicas = new Map<string, Replica>();
+  /** Replicas whose report may have changed since it was last taken. */
+  readonly #changed = new Set<Replica>();
+  /** Replicas that stopped taking writes because the broker shuts down. */
+  #handedOver: readonly Replica[] = [];
+  #probeQueue: Leader[] = [];
+  /** While the lease is lapsed: the time of the last check, and when each broker last answered. */
+  #lapse: { nowMs: number; readonly heardMs: Map<string, number> } | null = null;
+  readonly #disk = { completed: 0, stalledTicks: 0 };
+  #cancelTick: (() => void) | null = null;
+  #isStopped = false;
+
+  /** Has no replicas yet. */
   constructor(setup: DriverSetup) {
     const askAbout: DriverSetup["askAbout"] = (...about) => {
       const ask = setup.askAbout(...about);
       return async (node, request) => {
         const answer = await ask(node, request);
-        setup.counters.countShipped(request, answer);
+        this.counters.countShipped(request, answer);
+        if (answer !== null) this.#lapse?.heardMs.set(node, this.#lapse.nowMs);
         return answer;
       };
     };
     this.#setup = { ...setup, askAbout };
   }
 
-  /** Goes by an assignment, unless a newer one of the shard is known. */
-  assign(assigned: AssignedShard): void {
-    if (this.#isOver) return;
-    const name = nameOf(assigned.shard);
-    const known = this.#copies.get(name);
-    if (known?.shard.incarnation === assigned.shard.incarnation && known !== undefined) {
-      return known.assign(assigned);
-    }
-    if (known !== undefined) void this.unassign(assigned.shard);
+  /** Applies a shard's current assignment. */
+  async follow(shard: ReplicatedShard): Promise<void> {
+    const known = this.replicaOf(shard);
+    if (known !== null && this.#isGone(known)) await this.#drop(known);
+    const assigned = this.#setup.assignmentOf(shard);
+    if (assigned === null || this.#isStopped) return;
+    if (this.has(shard)) return this.replicaOf(shard)!.assign(assigned);
     const { self } = this.#setup;
     const { leader, followers } = assigned.set;
-    // A shard that never had several copies is served by itself; those of others are not kept in
-    // mind.
+    // A shard that has never had a follower is served without replication.
     if (followers.length === 0 || leader !== self && !followers.includes(self)) return;
-    const copy: ShardCopy = new ShardCopy(this.#setup, assigned, () => this.#note(copy));
-    this.#copies.set(name, copy);
-    this.#callOff ??= this.#look();
+    const replica: Replica = new Replica(this.#setup, shard.kind, assigned, () => {
+      const isFirst = this.#changed.size === 0;
+      this.#changed.add(replica);
+      if (isFirst) this.#setup.onChange?.();
+    });
+    this.#replicas.set(labelOf(shard), replica);
+    this.#cancelTick ??= this.#setup.later(TICK_MS, () => this.#tick());
   }
 
-  /** A shard is nobody's any more: resolves when its log is closed. */
-  async unassign(shard: ShardKey): Promise<void> {
-    const copy = this.#copies.get(nameOf(shard));
-    if (copy === undefined) return;
-    this.#copies.delete(nameOf(shard));
-    this.#changed.delete(copy);
-    await copy.end();
+  /** Closes the replicas of deleted streams and caches, before their files are removed. */
+  async dropGone(): Promise<void> {
+    const gone = [...this.#replicas.values()].filter((replica) => this.#isGone(replica));
+    await Promise.all(gone.map((replica) => this.#drop(replica)));
   }
 
-  /** Whether it has a copy of a shard, or had one. */
-  has(shard: ShardKey): boolean {
-    return this.#copies.has(nameOf(shard));
-  }
-
-  /** The shards of which it has a copy, or had one. */
-  shards(): ShardKey[] {
-    return Array.from(this.#copies.values(), ({ shard }) => shard);
-  }
-
-  /** Answers another broker that leads a shard, or is to lead it. */
+  /** Answers a broker that leads a shard, or is about to. */
   async answer(
     sender: Leadership,
     shard: ShardKey,
     request: LogRequest,
-    log: ShardLogName = this.#setup.log,
+    log: ShardLogName = "stream",
   ): Promise<LogAnswer> {
-    const copy = this.#copies.get(nameOf(shard));
-    const answer = copy === undefined || this.#isOver
-      ? refusal("unavailable", "this broker knows of no copy")
-      : await copy.answer(sender, shard, log, request);
-    this.#setup.counters.countReplicated(request, answer);
+    const kind = LOGS_OF.stream.includes(log) ? "stream" : "cache";
+    const replica = this.replicaOf({ ...shard, kind });
+    const answer = replica === null || this.#isStopped
+      ? refusal("unavailable", "this broker knows of no such replica")
+      : replica.shard.incarnation !== shard.incarnation
+      ? refusal("stale_route", `this broker knows another ${kind} of that name`)
+      : this.#isDiskStalled
+      ? refusal("storage_failed", "this broker's disk completes no fsync")
+      : await replica.answer(sender, log, request);
+    this.counters.countReplicated(request, answer);
     return answer;
   }
 
-  /** A shard may have logs for groups that it did not have before. */
-  groupsAppeared(shard: ShardKey): void {
-    this.#copies.get(nameOf(shard))?.groupsAppeared();
+  /** The replica of a shard; `null`: this process has had none. */
+  replicaOf(shard: ReplicatedShard): Replica | null {
+    return this.#replicas.get(labelOf(shard)) ?? null;
   }
 
-  /** Writes to a shard; resolves when a majority holds it. @throws {NotLeadingError} */
-  async write(shard: ShardKey, records: readonly NewRecord[]): Promise<StagedAppend> {
-    const replica = this.replicaOf(shard);
-    if (replica === null) throw new NotLeadingError(false);
-    return await replica.write(records);
+  /** Whether a replica opens and closes the logs of a shard. */
+  has(shard: ReplicatedShard): boolean {
+    return this.#replicas.has(labelOf(shard));
   }
 
-  /** What leads or follows a shard here; `null` when nothing does. */
-  replicaOf(shard: ShardKey): ShardReplica | null {
-    return this.#copies.get(nameOf(shard))?.replica ?? null;
+  /** Whether a replicated shard is ready for clients here. */
+  isServing(shard: ReplicatedShard): boolean {
+    return this.replicaOf(shard)?.isServing ?? this.#setup.server.isServed(shard);
   }
 
-  /** All of them. */
-  *replicas(): Generator<ShardReplica> {
-    for (const { replica } of this.#copies.values()) if (replica !== null) yield replica;
+  /** What an operator is shown of a replica; `null`: there is none. */
+  inspect(shard: ReplicatedShard): CopyStanding | null {
+    return this.replicaOf(shard)?.standing ?? null;
   }
 
-  /** How a copy is; `null`: there is none. */
-  inspect(shard: ShardKey): CopyStanding | null {
-    return this.#copies.get(nameOf(shard))?.standing ?? null;
+  /** A log of a replica, by default the main one; `null` while it is not open. */
+  logOf(shard: ReplicatedShard, log?: ShardLogName): SegmentLog | null {
+    return this.replicaOf(shard)?.logOf(log) ?? null;
   }
 
-  /** The log of a copy; `null` while it is not open. */
-  logOf(shard: ShardKey): SegmentLog | null {
-    return this.#copies.get(nameOf(shard))?.log ?? null;
-  }
-
-  /** The brokers that lead the shards of which this one keeps copies. */
+  /** The brokers that this one follows. */
   leaders(): Set<string> {
-    return new Set([...this.#copies.values()].flatMap(({ leader }) => leader ?? []));
+    const members = this.#replicas.values().filter(({ isMember }) => isMember);
+    return new Set(members.map(({ set }) => set.leader).filter((id) => id !== this.#setup.self));
   }
 
-  /** What is to be said of a shard; `null`: this broker does not lead it. */
-  reportOf(shard: ShardKey): ShardReport | null {
-    return this.#copies.get(nameOf(shard))?.report ?? null;
+  /** Reports of every shard that this broker is assigned to lead. */
+  reports(): ReportedShard[] {
+    return reportsOf(this.#replicas.values());
   }
 
-  /** The same of every shard that this broker leads. */
-  reports(): ShardReport[] {
-    return [...this.#copies.values()].flatMap(({ report }) => report ?? []);
-  }
-
-  /** The same of those that may have changed since this was last asked. */
-  takeReports(): ShardReport[] {
-    const reports = [...this.#changed].flatMap(({ report }) => report ?? []);
+  /** The reports that may have changed since the last call. */
+  takeReports(): ReportedShard[] {
+    const reports = reportsOf(this.#changed);
     this.#changed.clear();
     return reports;
   }
 
-  /** How many shards are in each phase, of those that this broker is to lead. */
+  /** Shards that this broker is assigned to lead, by phase. */
   phases(): Record<LeadPhase, number> {
     const phases = { opening: 0, fencing: 0, active: 0, draining: 0, failed: 0 };
-    for (const { phase } of this.#copies.values()) if (phase !== null) phases[phase]++;
+    for (const { phase } of this.#replicas.values()) if (phase !== null) phases[phase]++;
     return phases;
   }
 
-  /** How the followers of all shards that this broker leads are. */
+  /** Unhealthy replicas, by reason. */
+  ailments(): Record<NonNullable<Replica["ailment"]>, number> {
+    const ailments = { damaged: 0, storage_error: 0, unverified: 0 };
+    for (const { ailment } of this.#replicas.values()) if (ailment !== null) ailments[ailment]++;
+    return ailments;
+  }
+
+  /** Lag and halts of the followers of all shards that this broker leads. */
   standing(): FollowerStanding {
     let lagRecords = 0;
     let halted = 0;
-    for (const { replica } of this.#copies.values()) {
-      const { kept, followers } = replica?.lead ?? { kept: 0, followers: [] };
-      for (const { cursor } of followers) {
-        if (cursor.halted === null) lagRecords = Math.max(lagRecords, kept - cursor.confirmed);
-        else halted++;
+    for (const { shippers } of this.#leaderships()) {
+      const stopped = new Set<string>();
+      for (const { kept, followers } of shippers) {
+        for (const { node, cursor } of followers) {
+          if (cursor.halted === null) lagRecords = Math.max(lagRecords, kept - cursor.confirmed);
+          else stopped.add(node);
+        }
       }
+      halted += stopped.size;
     }
     return { lagRecords, halted };
   }
 
-  /** Asks and answers nothing any more. The logs stay open. */
+  /**
+   * Suspends shards that another broker may lead by now; called several times in a quarter of the
+   * lease. `isStrict`: `Leader` shards stop when the lease lapses, whatever their followers say.
+   */
+  checkLease({ isValid, usableMs }: KnownLease, nowMs: number, isStrict: boolean): void {
+    if (isValid && this.#lapse === null) return;
+    const heard = this.#lapse?.heardMs ?? new Map<string, number>();
+    this.#lapse = isValid ? null : { nowMs, heardMs: heard };
+    const maxSilenceMs = usableMs / 4 || DEFAULT_SILENCE_MS;
+    const heardMs = (node: string): number => heard.get(node) ?? -Infinity;
+    const lapsed = isValid ? null : { nowMs, maxSilenceMs, isStrict, heardMs };
+    for (const leader of this.#leaderships()) leader.checkLease(lapsed);
+  }
+
+  /**
+   * Takes no more writes to shards that have followers; resolves when those hold what was accepted,
+   * or after `maxMs`.
+   */
+  async quiesce(maxMs: number = QUIESCE_MS): Promise<void> {
+    this.#handedOver = [...this.#replicas.values()].filter(({ leader }) =>
+      leader?.isServing && leader.set.followers.length > 0
+    );
+    for (const replica of this.#handedOver) replica.quiesce();
+    await this.#until(({ isQuiesced }) => isQuiesced, maxMs);
+  }
+
+  /** After `quiesce`: resolves when other brokers are named to lead those shards, or after 3 s. */
+  async handOver(): Promise<void> {
+    await this.#until(({ set }) => set.leader !== this.#setup.self, HAND_OVER_MS);
+  }
+
+  /** Sends and answers nothing any more. The logs stay open. */
   stop(): void {
-    this.#isOver = true;
-    this.#callOff?.();
-    for (const copy of this.#copies.values()) copy.stop();
+    this.#isStopped = true;
+    this.#cancelTick?.();
+    for (const replica of this.#replicas.values()) replica.stop();
   }
 
-  /** What is to be said of a shard may be something else now. */
-  touch(shard: ShardKey): void {
-    const copy = this.#copies.get(nameOf(shard));
-    if (copy !== undefined) this.#note(copy);
+  get #isDiskStalled(): boolean {
+    const { completed, stalledTicks } = this.#disk;
+    return stalledTicks >= STALL_TICKS && completed === this.#setup.store.syncs.completed;
   }
 
-  #note(copy: ShardCopy): void {
-    const isFirst = this.#changed.size === 0;
-    this.#changed.add(copy);
-    if (isFirst) this.#setup.onChange?.();
+  #tick(): void {
+    const { pending, completed } = this.#setup.store.syncs;
+    const isWaiting = pending > 0 && completed === this.#disk.completed;
+    this.#disk.stalledTicks = isWaiting ? this.#disk.stalledTicks + 1 : 0;
+    this.#disk.completed = completed;
+    for (const replica of this.#replicas.values()) {
+      replica.tick(this.#isDiskStalled);
+      if (this.#lapse === null) replica.leader?.checkLease(null);
+    }
+    if (this.#probeQueue.length === 0) this.#probeQueue = this.#leaderships();
+    for (const leader of this.#probeQueue.splice(-PROBES_PER_TICK)) leader.probe();
+    const { later } = this.#setup;
+    this.#cancelTick = this.#replicas.size === 0 ? null : later(TICK_MS, () => this.#tick());
   }
 
-  #look(): () => void {
-    return this.#setup.later(LOOK_MS, () => {
-      for (const copy of this.#copies.values()) void copy.settle();
-      this.#callOff = this.#copies.size === 0 ? null : this.#look();
-    });
+  #leaderships(): Leader[] {
+    return [...this.#replicas.values()].flatMap(({ leader }) => leader ?? []);
+  }
+
+  #isGone({ shard }: Replica): boolean {
+    const assigned = this.#setup.assignmentOf(shard);
+    return assigned === null || assigned.shard.incarnation !== shard.incarnation;
+  }
+
+  async #drop(replica: Replica): Promise<void> {
+    await replica.close();
+    this.#replicas.delete(labelOf(replica.shard));
+    this.#changed.delete(replica);
+  }
+
+  async #until(isDone: (replica: Replica) => boolean, maxMs: number): Promise<void> {
+    const { later } = this.#setup;
+    let isLate = false;
+    const cancel = later(maxMs, () => isLate = true);
+    while (!isLate && !this.#handedOver.every(isDone)) {
+      await new Promise<void>((resolve) => later(POLL_MS, resolve));
+    }
+    cancel();
   }
 }
 
-function nameOf({ tenant, namespace, name, shard }: ShardKey): string {
-  return `${tenant}/${namespace}/${name}/${shard}`;
+function reportsOf(replicas: Iterable<Replica>): ReportedShard[] {
+  return [...replicas].flatMap(({ shard: { kind }, report }) => report ? { kind, report } : []);
 }

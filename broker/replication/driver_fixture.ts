@@ -2,15 +2,26 @@
 // Used by tests only.
 
 import { LogStore, SimulatedDisk } from "@felix/storage";
-import type { ShardKey } from "@felix/storage";
+import type { NewRecord, StagedAppend } from "@felix/storage";
+import { NO_CLIENTS, writeTo } from "../../tests/support/bare_replicas.ts";
 import { assignedShard } from "./assigned_shard.ts";
-import type { AssignedCopies } from "./assigned_shard.ts";
-import { CopyCounters } from "./copy_counters.ts";
+import type { AssignedCopies, AssignedShard } from "./assigned_shard.ts";
 import { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
 import { ReplicationDriver } from "./driver.ts";
+import type { Leader } from "./leader.ts";
+import type { LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
+import type { ReplicatedShard } from "./replica_setup.ts";
+import type { ShardReport } from "./shard_report.ts";
 
 /** The shard. */
-export const SHARD: ShardKey = { tenant: "t", namespace: "n", name: "s", shard: 0, incarnation: 5 };
+export const SHARD: ReplicatedShard = {
+  kind: "stream",
+  tenant: "t",
+  namespace: "n",
+  name: "s",
+  shard: 0,
+  incarnation: 5,
+};
 
 /** A broker with its disk. */
 export interface TestDriver {
@@ -18,8 +29,17 @@ export interface TestDriver {
   readonly disk: SimulatedDisk;
   readonly store: LogStore;
   readonly pace: CopyPace;
-  /** What was done to the log: `open`, `close`. */
+  /** What was done to the log: `open`, `close`, `set aside`. */
   readonly done: string[];
+  /** Codes of its warnings and errors. */
+  readonly logged: unknown[];
+  /** Its leadership of the shard, if it has one. */
+  readonly leader: Leader | null;
+  readonly report: ShardReport | null;
+  /** Tells this broker alone of an assignment; `null`: the shard has none. */
+  assign(assigned: AssignedShard | null): Promise<void>;
+  /** Appends to a log as its leader; resolves when that may be acknowledged. */
+  write(records: readonly NewRecord[], log?: ShardLogName): Promise<StagedAppend>;
 }
 
 /** Brokers by their id, each with the data directory `disk of ID`. */
@@ -28,41 +48,61 @@ export class TestDrivers {
   isQuorum = true;
   /** Brokers that hear no other broker, and that none hears. */
   cutOff: readonly string[] = [];
+  /** Answers in place of `node`, unless the result is `undefined`; `null`: the request is lost. */
+  intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
   readonly #drivers = new Map<string, TestDriver>();
   #later: (() => void)[] = [];
 
   /** Starts a broker, on the disk that it had or on an empty one. */
   async start(self: string, disk = new SimulatedDisk()): Promise<TestDriver> {
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+    const logged: unknown[] = [];
+    const note = (_: string, { code }: Record<string, unknown>) => void logged.push(code);
+    let assigned: AssignedShard | null = null;
     const done: string[] = [];
+    const calls = [["openLog", "open"], ["closeLog", "close"], ["setAside", "set aside"]] as const;
+    for (const [method, what] of calls) {
+      const call = store[method].bind(store);
+      store[method] = (kind, key) => {
+        const isIdle = what === "close" && store.logs.length === 0;
+        if (kind === "streams" && !isIdle) done.push(what);
+        return call(kind, key) as never;
+      };
+    }
     const pace = new CopyPace(DEFAULT_COPY_LIMITS);
     const driver = new ReplicationDriver({
       self,
       storeId: `disk of ${self}`,
-      log: "stream",
-      counters: new CopyCounters(),
+      store,
       pace,
-      isSynced: true,
-      open: (shard) => {
-        done.push("open");
-        return store.openLog("streams", shard);
+      server: NO_CLIENTS,
+      log: { info: () => {}, warn: note, error: note },
+      retentionOf: () => ({}),
+      assignmentOf: () => assigned,
+      askAbout: (shard, leader, log) => async (node, request) => {
+        const played = this.intercept?.(node, log, request);
+        if (played !== undefined) return played;
+        return await this.#reach(self, node)?.answer(leader, shard, request, log) ?? null;
       },
-      close: (shard) => {
-        done.push("close");
-        return store.closeLog("streams", shard);
-      },
-      discard: (shard) => {
-        done.push("discard");
-        return store.removeLog("streams", shard);
-      },
-      askAbout: (shard, leader) => (node, request) =>
-        this.#reach(self, node)?.answer(leader, shard, request) ?? Promise.resolve(null),
       later: (_, run) => {
         this.#later.push(run);
         return () => this.#later = this.#later.filter((other) => other !== run);
       },
     });
-    const started = { driver, disk, store, pace, done };
+    const started: TestDriver = {
+      ...{ driver, disk, store, pace, done, logged },
+      get leader() {
+        return driver.replicaOf(SHARD)?.leader ?? null;
+      },
+      get report() {
+        return driver.replicaOf(SHARD)?.report ?? null;
+      },
+      assign(next) {
+        assigned = next;
+        return driver.follow({ ...SHARD, ...next?.shard });
+      },
+      write: (records, log) => writeTo(started.leader, records, log),
+    };
     this.#drivers.set(self, started);
     return started;
   }
@@ -81,7 +121,7 @@ export class TestDrivers {
   /** Tells every broker who has the shard, and waits for what comes of it. */
   async assign(assignment: Partial<AssignedCopies>, shard = SHARD): Promise<void> {
     const assigned = assignedShard(shard, assignmentOf(assignment), this.isQuorum);
-    for (const { driver } of this.#drivers.values()) driver.assign(assigned);
+    for (const broker of this.#drivers.values()) void broker.assign(assigned);
     await settled();
   }
 

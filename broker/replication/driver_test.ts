@@ -24,10 +24,10 @@ async function refusalOf({ driver }: TestDriver, node: string, generation: numbe
 Deno.test("driver: a leader and its followers open the log; the leader reports them", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({});
-  const { next } = await a!.driver.write(SHARD, [record("x"), record("y")]);
+  const { next } = await a!.write([record("x"), record("y")]);
   await brokers.elapse();
   assertEquals([next, a!.done, b!.done], [2, ["open"], ["open"]]);
-  assertEquals(a!.driver.reports(), [{
+  assertEquals([a!.report], [{
     shard: SHARD,
     generation: 1,
     caughtUp: ["b", "c"],
@@ -46,7 +46,7 @@ Deno.test("driver: a shard of one copy, or of others, is left alone", async () =
   await brokers.assign({ replicas: [] });
   await brokers.assign({ replicas: ["c"], generation: 2 }, { ...SHARD, shard: 1 });
   assertEquals([a!.done, b!.done], [["open"], []]);
-  await assertRejects(() => a!.driver.write(SHARD, [record("x")]), NotLeadingError);
+  await assertRejects(() => a!.write([record("x")]), NotLeadingError);
 });
 
 Deno.test("driver: a copy in another data directory is not touched and says nothing", async () => {
@@ -55,7 +55,7 @@ Deno.test("driver: a copy in another data directory is not touched and says noth
   assertEquals([a!.done, b!.done], [["open"], []]);
   assertEquals(await refusalOf(b!, "a", 1), "unavailable");
   assertEquals(await refusalOf(b!, "c", 2), "unavailable", "a new leader gets no promise either");
-  assertEquals((await a!.driver.write(SHARD, [record("x")])).next, 1, "two of three are enough");
+  assertEquals((await a!.write([record("x")])).next, 1, "two of three are enough");
 });
 
 Deno.test("driver: nobody promises anything about a shard that it has not heard of", async () => {
@@ -72,26 +72,26 @@ Deno.test("driver: who has no part any more closes its log and still knows who l
   await brokers.assign({ generation: 2, leader: "b", replicas: ["c"] });
   assertEquals([a!.done, b!.done], [["open", "close"], ["open"]]);
   assertEquals(await refusalOf(a!, "c", 1), "fenced_epoch");
-  await b!.driver.unassign(SHARD);
+  await b!.assign(null);
   await brokers.assign({ generation: 3, leader: "c", replicas: [] });
   assertEquals([b!.done, c!.done], [["open", "close"], ["open"]]);
-  assertEquals((await c!.driver.write(SHARD, [record("x")])).next, 1, "the last copy is led on");
+  assertEquals((await c!.write([record("x")])).next, 1, "the last copy is led on");
 });
 
 Deno.test("driver: a log that has failed is opened anew, for another generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("x")]);
+  await a!.write([record("x")]);
   a!.disk.beforeSync = () => Promise.reject(new StorageError("io", "the device is gone"));
-  await assertRejects(() => a!.driver.write(SHARD, [record("y")]), StorageError);
+  await assertRejects(() => a!.write([record("y")]), StorageError);
   a!.disk.beforeSync = null;
   await brokers.elapse();
   assertEquals(a!.done, ["open", "close", "open"]);
   await brokers.elapse();
   // The others may hold what it could not sync: it must not write something else there.
-  assertEquals(a!.driver.reports()[0]?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
+  assertEquals(a!.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
   await brokers.assign({ generation: 2 });
-  await a!.driver.write(SHARD, [record("z")]);
+  await a!.write([record("z")]);
   const texts = new Set<string>();
   for (const { payload } of (await a!.driver.logOf(SHARD)!.read(0)).records) {
     texts.add(new TextDecoder().decode(payload));
@@ -103,19 +103,19 @@ Deno.test("driver: a leader that cannot open its log names itself", async () => 
   const [brokers, a] = await three();
   a!.disk.capacityBytes = 0;
   await brokers.assign({});
-  const [report] = a!.driver.takeReports();
+  const report = a!.driver.takeReports()[0]?.report;
   assertEquals(report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
   assertEquals(report?.leaderOffset, null);
   a!.disk.capacityBytes = Infinity;
   await brokers.elapse();
-  assertEquals(a!.driver.reports()[0]?.halted, []);
-  assertEquals(a!.driver.reports()[0]?.offsets["a"], 0, "which takes its word back");
+  assertEquals(a!.report?.halted, []);
+  assertEquals(a!.report?.offsets["a"], 0, "which takes its word back");
 });
 
 Deno.test("driver: so does one whose history is lost, while others are away", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("x")]);
+  await a!.write([record("x")]);
   brokers.stop("a");
   brokers.stop("c");
   const history = a!.disk.paths().find((path) => path.endsWith("/epochs"))!;
@@ -123,58 +123,58 @@ Deno.test("driver: so does one whose history is lost, while others are away", as
   await a!.store.close();
   const again = await brokers.start("a", a!.disk);
   await brokers.assign({});
-  assertEquals(again.driver.reports()[0]?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
+  assertEquals(again.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
 });
 
 Deno.test("driver: a damaged copy stays as it is until it counts no more", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("x")]);
+  await a!.write([record("x")]);
   brokers.stop("b");
   await b!.store.close();
   const segment = b!.disk.paths().find((path) => path.endsWith(".log"))!;
   b!.disk.setBytes(segment, b!.disk.bytes(segment).with(0, 0));
   const again = await brokers.start("b", b!.disk);
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("y")]);
+  await a!.write([record("y")]);
   for (let pass = 0; pass < 3; pass++) await brokers.elapse();
-  assertEquals(a!.driver.reports()[0]?.halted, [{ node: "b", reason: "diverged" }]);
+  assertEquals(a!.report?.halted, [{ node: "b", reason: "diverged" }]);
   assertEquals(again.done, ["open"], "it is not read again and again");
   const rebuild = { kind: "rebuild", base: 0 } as const;
   const early = await again.driver.answer({ node: "a", generation: 2 }, SHARD, rebuild);
   assertEquals(early.kind === "refused" && early.code, "unavailable", "it is not halted again");
   await brokers.assign({ generation: 2, joining: "b", joining_is_learner: true });
   for (let pass = 0; pass < 3; pass++) await brokers.elapse();
-  assertEquals(again.done, ["open", "discard", "open"]);
-  assertEquals(a!.driver.reports()[0]?.caughtUp.includes("b"), true);
+  assertEquals(again.done, ["open", "set aside", "open"]);
+  assertEquals(a!.report?.caughtUp.includes("b"), true);
 });
 
 Deno.test("driver: a shard is drained once its successor has all of it", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("x")]);
+  await a!.write([record("x")]);
   const move = { replicas: ["b", "c"], successor: "c", state: "draining" };
   brokers.stop("c");
   await brokers.assign({ generation: 2, ...move });
-  assertEquals(a!.driver.reports()[0]?.isDrained, false);
+  assertEquals(a!.report?.isDrained, false);
   await brokers.start("c");
   await brokers.assign({ generation: 3, ...move });
   await brokers.elapse();
-  const [report] = a!.driver.reports();
+  const { report } = a!;
   assertEquals([report?.isDrained, report?.caughtUp], [true, ["b", "c"]]);
 });
 
 Deno.test("driver: a copy that stores nothing is not reported as nearly level", async () => {
   const [brokers, a, , c] = await three();
   await brokers.assign({});
-  await a!.driver.write(SHARD, [record("x")]);
+  await a!.write([record("x")]);
   await brokers.elapse();
   c!.disk.fail({ operation: "write", code: "full" });
-  await a!.driver.write(SHARD, [record("y")]);
+  await a!.write([record("y")]);
   await brokers.assign({});
-  assertEquals(a!.driver.reports()[0]?.offsets, { a: 2, b: 2 });
+  assertEquals(a!.report?.offsets, { a: 2, b: 2 });
   await brokers.elapse();
-  assertEquals(a!.driver.reports()[0]?.offsets, { a: 2, b: 2, c: 2 });
+  assertEquals(a!.report?.offsets, { a: 2, b: 2, c: 2 });
 });
 
 Deno.test("driver: a leader that starts again writes nothing more at its generation", async () => {
@@ -183,10 +183,10 @@ Deno.test("driver: a leader that starts again writes nothing more at its generat
   brokers.stop("a");
   await a!.store.close();
   // Its log is empty, as it would be if the first record had reached the followers alone.
-  const { driver } = await brokers.start("a", a!.disk);
+  const again = await brokers.start("a", a!.disk);
   await brokers.assign({});
-  await assertRejects(() => driver.write(SHARD, [record("y")]), NotLeadingError);
-  assertEquals(driver.reports()[0]?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
+  await assertRejects(() => again.write([record("y")]), NotLeadingError);
+  assertEquals(again.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
   await brokers.assign({ generation: 2 });
-  assertEquals((await driver.write(SHARD, [record("y")])).first, 0);
+  assertEquals((await again.write([record("y")])).first, 0);
 });

@@ -13,7 +13,7 @@ const FENCE = { kind: "fence" } as const;
 const LED_BY_B = { leader: "b", replicas: ["a", "c"] };
 
 const recordOf = (text: string) => [{ payload: new TextEncoder().encode(text) }];
-const write = ({ driver }: TestDriver, text: string) => driver.write(SHARD, recordOf(text));
+const write = (broker: TestDriver, text: string) => broker.write(recordOf(text));
 const logOf = ({ driver }: TestDriver) => driver.logOf(SHARD)!;
 
 /** What a broker holds; `!` begins a generation. */
@@ -95,9 +95,9 @@ Deno.test("faults: however a leader comes, those before it are refused [FE4]", a
     await pass("a", "b");
     for (const step of steps) await brokers.assign(step);
     const replica = (steps === cutOver ? b : a).driver.replicaOf(SHARD)!;
-    assertEquals(replica.leads, null, "nobody has promised anything");
+    assertEquals(replica.leader, null, "nobody has promised anything");
     await pass();
-    assertEquals(replica.serves, 3);
+    assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
       // By the promise alone, whatever assignment is known.
       const answer = await new CopiedLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
@@ -143,7 +143,7 @@ Deno.test("faults: a follower goes on where it is: restarted, empty or ahead [SH
 
 Deno.test("faults: a copy that halted is shown, not as lag, and made anew [SH4 SH8]", async () => {
   const { pass, a, c } = await three();
-  const shown = () => [a.driver.standing(), a.driver.reportOf(SHARD)?.halted];
+  const shown = () => [a.driver.standing(), a.report?.halted];
   await pass("c");
   await write(a, "y");
   await expire(a);
@@ -163,7 +163,7 @@ Deno.test("faults: a copy that has committed something else stays halted [SH3]",
   await logOf(c).generations.advance(2);
   await write(a, "y");
   for (let turn = 0; turn < 3; turn++) await pass();
-  assertEquals(a.driver.reportOf(SHARD)?.halted, [{ node: "c", reason: "diverged" }]);
+  assertEquals(a.report?.halted, [{ node: "c", reason: "diverged" }]);
   assertEquals([await held(c), a.pace.rebuilding], ["xu", 0]);
 });
 
@@ -232,7 +232,7 @@ Deno.test("faults: what expired before a majority was asked for holds up no writ
   brokers.isQuorum = true;
   await brokers.assign({ generation: 2 });
   await pass();
-  assertEquals(a.driver.replicaOf(SHARD)!.mark, 3);
+  assertEquals(a.leader!.state.mark, 3);
 });
 
 Deno.test("faults: copies go on where retention did not wait for any of them", async () => {
@@ -261,7 +261,7 @@ Deno.test("faults: a copy is not reported as halted while it begins anew", async
   await expire(a);
   c.disk.beforeSync = () => new Promise(() => {});
   await pass();
-  assertEquals([a.pace.rebuilding, a.driver.reports()[0]!.halted], [1, []]);
+  assertEquals([a.pace.rebuilding, a.report!.halted], [1, []]);
 });
 
 Deno.test("faults: half a pair does not lead while the damaged half holds more", async () => {

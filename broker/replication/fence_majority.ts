@@ -2,7 +2,7 @@
 // whether this one is still obeyed. Rule: one answer that names a newer leader ends it, whatever
 // the others say.
 
-import type { AskReplica } from "./environment.ts";
+import type { AskReplica, Later } from "./environment.ts";
 import type { LogAnswer } from "./messages.ts";
 import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
@@ -12,30 +12,56 @@ export interface Fenced extends LogEnd {
   readonly node: string;
 }
 
+/**
+ * How long an election that has its majority waits for the other voters. They may hold records that
+ * `Leader` consistency acknowledged, or that a replica without fsync has lost.
+ */
+const STRAGGLER_MS = 100;
+
+/** Makes a fence wait briefly for every voter but `except`. */
+export interface Stragglers {
+  readonly later: Later;
+  readonly except: string | null;
+}
+
 /** Asks all for their promise, until enough gave it; where their logs and the own one end. */
 export async function fenceMajority(
   own: Fenced,
   voters: readonly string[],
   needed: Needed,
   ask: AskReplica,
+  stragglers?: Stragglers,
 ): Promise<Fenced[] | "superseded" | "failed"> {
   const { promise, resolve } = Promise.withResolvers<Fenced[] | "superseded" | "failed">();
   const fenced = [own];
-  let left = voters.length;
+  const pending = new Set(voters);
+  let cancel: (() => void) | undefined;
   const judge = (): void => {
-    const known = fenced.filter(({ lastGeneration }) => lastGeneration !== null).length;
-    const further = needed.logs > 0 && isShort(fenced, needed.promises) ? 1 : 0;
-    const missing = Math.max(needed.promises - fenced.length, needed.logs - known, further);
-    if (missing <= 0 || voters.length === 0) resolve([...fenced]);
-    else if (missing > left) resolve("failed");
+    // Once every voter has answered there is no better log to wait for.
+    const isComplete = fenced.length > voters.length;
+    const known = fenced.filter(({ lastGeneration, isUnverified }) =>
+      lastGeneration !== null && (isComplete || !isUnverified)
+    );
+    const isEnough = fenced.length >= needed.promises && known.length >= needed.logs &&
+      (needed.logs === 0 || !isShort(fenced, needed.promises));
+    if (isEnough && stragglers && pending.values().some((node) => node !== stragglers?.except)) {
+      cancel ??= stragglers.later(STRAGGLER_MS, () => {
+        stragglers = undefined;
+        judge();
+      });
+    } else if (isEnough || voters.length === 0) resolve([...fenced]);
+    else if (pending.size < Math.max(1, needed.promises - fenced.length)) resolve("failed");
   };
   const take = (node: string, answer: LogAnswer | null): void => {
-    left--;
+    pending.delete(node);
     if (answer?.kind === "refused" && answer.code === "fenced_epoch") resolve("superseded");
     if (answer?.kind === "fenced") fenced.push({ node, ...answer });
     judge();
   };
   judge();
   for (const node of voters) void ask(node, { kind: "fence" }).then((answer) => take(node, answer));
-  return await promise;
+  const outcome = await promise;
+  stragglers = undefined;
+  cancel?.();
+  return outcome;
 }

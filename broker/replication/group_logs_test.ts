@@ -1,134 +1,130 @@
-// The logs of groups between a leader and a follower: what is shipped when, and what goes when the
-// leader has compacted.
+// The logs of consumer groups follow their shard: they are fenced, taken from the best replica and
+// committed at its consistency (spec/replication.md §14).
 
 import { assertEquals } from "@std/assert";
-import { LogStore, SimulatedDisk } from "@felix/storage";
-import type { LogKind } from "@felix/storage";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
-import { GroupLogs } from "./group_logs.ts";
-import type { GroupLogName, Leadership, LogAnswer, LogRequest } from "./messages.ts";
+import { RecordKind } from "@felix/storage";
+import { SHARD, TestDrivers } from "./driver_fixture.ts";
+import type { TestDriver } from "./driver_fixture.ts";
+import { refusal } from "./messages.ts";
 
-const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
-const KINDS: Readonly<Record<GroupLogName, LogKind>> = {
-  group_cursors: "groups",
-  group_dead_letters: "dead-letters",
-};
-const LEADER: Leadership = { node: "a", generation: 3 };
-
-type Asked = (name: GroupLogName, request: LogRequest) => Promise<LogAnswer | null>;
-
-async function start(ask: Asked = () => Promise.resolve(null)) {
-  const disk = new SimulatedDisk();
-  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
-  let waiting: (() => void)[] = [];
-  const logs = new GroupLogs({
-    isSynced: true,
-    pace: new CopyPace(DEFAULT_COPY_LIMITS),
-    has: (name) => store.has(KINDS[name], KEY),
-    open: (name) => store.openLog(KINDS[name], KEY),
-    close: (name) => store.closeLog(KINDS[name], KEY),
-    discard: (name) => store.removeLog(KINDS[name], KEY),
-    askAs: (_, name) => (_node, request) => ask(name, request),
-    later: (_, run) => {
-      waiting.push(run);
-      return () => waiting = waiting.filter((other) => other !== run);
-    },
-  });
-  /** Everything happens that is due. */
-  const pass = async (): Promise<void> => {
-    for (let time = 0; time < 5; time++) {
-      for (const run of waiting.splice(0)) run();
-      for (let turn = 0; turn < 500; turn++) await null;
-    }
-  };
-  const open = (name: GroupLogName) => store.openLog(KINDS[name], KEY);
-  return { disk, store, logs, open, pass };
-}
-
+const CURSORS = "group_cursors";
+const LETTERS = "group_dead_letters";
+const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
 const record = (text: string) => [{ payload: new TextEncoder().encode(text) }];
 
-Deno.test("group logs: a cursor waits for what was set aside before it", async () => {
-  const follower = await start();
-  let isHeldUp = true;
-  const leader = await start(async (name, request) =>
-    isHeldUp && name === "group_dead_letters"
-      ? null
-      : await follower.logs.answer(LEADER, name, request)
-  );
-  await (await leader.open("group_dead_letters")).append(record("set aside"));
-  await (await leader.open("group_cursors")).append(record("past it"));
-  leader.logs.lead(LEADER, ["b"]);
-  await leader.pass();
-  assertEquals(follower.store.has("groups", KEY), false);
-  isHeldUp = false;
-  await leader.pass();
-  const held = [await follower.open("group_dead_letters"), await follower.open("group_cursors")];
-  assertEquals(held.map(({ tail }) => tail), [1, 1]);
+async function three(isQuorum = true) {
+  const brokers = Object.assign(new TestDrivers(), { isQuorum });
+  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
+  await brokers.assign({});
+  const pass = async (...cutOff: string[]) => {
+    brokers.cutOff = cutOff;
+    for (let time = 0; time < 3; time++) await brokers.elapse();
+  };
+  return { brokers, pass, a, b, c };
+}
+
+/** What a broker's cursor log holds; `!` starts a generation. */
+async function cursorsOf({ driver }: TestDriver): Promise<string> {
+  const log = driver.logOf(SHARD, CURSORS);
+  return (await log?.read(log.base))?.records.map(({ kind, payload }) =>
+    kind === RecordKind.generationStart ? "!" : new TextDecoder().decode(payload)
+  ).join("") ?? "none";
+}
+
+Deno.test("group logs: a shard without groups has none, through a failover", async () => {
+  const { brokers, a, b } = await three();
+  await a.write(record("x"));
+  await brokers.assign(LED_BY_B);
+  assertEquals([b.leader!.isServing, a.store.logs.length, b.store.logs.length], [true, 1, 1]);
+});
+
+Deno.test("group logs: a write waits for a majority, and the next leader fetches it", async () => {
+  const { brokers, pass, a, b } = await three();
+  await pass("b");
+  await a.write(record("x"), CURSORS);
+  await pass("a");
+  let isAnswered = false;
+  a.write(record("y"), CURSORS).then(() => isAnswered = true);
+  await pass("a");
+  assertEquals(isAnswered, false);
+  await pass("b");
+  assertEquals([isAnswered, await cursorsOf(b)], [true, "none"]);
+  await pass("a");
+  await brokers.assign(LED_BY_B);
+  assertEquals([b.leader!.isServing, await cursorsOf(b)], [true, "!xy!"]);
+});
+
+Deno.test("group logs: what a deposed leader alone holds never comes back", async () => {
+  const { brokers, pass, a } = await three(false);
+  await a.leader!.open(CURSORS);
+  await pass("a");
+  for (const text of "xyz") await a.write(record(text), CURSORS);
+  await brokers.assign(LED_BY_B);
+  brokers.cutOff = [];
+  await brokers.assign({ generation: 3 });
+  assertEquals(await cursorsOf(a), "!!!");
+});
+
+Deno.test("group logs: a learner's journal of an abandoned history is replaced", async () => {
+  const { brokers, pass, a } = await three();
+  await pass("b");
+  await a.write(record("x"), CURSORS);
+  await brokers.assign({ ...LED_BY_B, replicas: [] });
+  const joining = { replicas: ["a"], joining: "a", joining_is_learner: true };
+  await brokers.assign({ ...LED_BY_B, generation: 3, ...joining });
+  await pass();
+  assertEquals(await cursorsOf(a), "!");
+});
+
+Deno.test("group logs: followers of the previous release do not block an election", async () => {
+  const { brokers, a, b } = await three();
+  brokers.intercept = (_, log, { kind }) =>
+    log !== "stream" && kind === "fence" ? refusal("malformed", "not taken over") : undefined;
+  await a.write(record("x"), CURSORS);
+  await brokers.assign(LED_BY_B);
+  await b.write(record("y"), CURSORS);
+  assertEquals(await cursorsOf(a), "!x!y");
+});
+
+Deno.test("group logs: a cursor waits for the dead letters before it", async () => {
+  const { brokers, pass, a, b } = await three(false);
+  for (const name of [CURSORS, LETTERS] as const) await a.leader!.open(name);
+  brokers.intercept = (_, log) => log === LETTERS ? null : undefined;
+  await a.write(record("dead"), LETTERS);
+  await a.write(record("x"), CURSORS);
+  await pass();
+  assertEquals(await cursorsOf(b), "!");
+  delete brokers.intercept;
+  await pass();
+  assertEquals([await cursorsOf(b), b.driver.logOf(SHARD, LETTERS)!.tail], ["!x", 2]);
 });
 
 Deno.test("group logs: cursors do not wait for dead letters that are compacted away", async () => {
-  const follower = await start();
-  const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));
-  const letters = await leader.open("group_dead_letters");
-  await letters.append(record("set aside, and discarded"));
+  const { pass, a, b } = await three(false);
+  await pass("b");
+  await a.write(record("dead, and discarded"), LETTERS);
+  await a.write(record("x"), CURSORS);
+  const letters = a.leader!.logOf(LETTERS);
   await letters.trimBefore(await letters.roll());
-  await (await leader.open("group_cursors")).append(record("past it"));
-  leader.logs.lead(LEADER, ["b"]);
-  assertEquals(leader.logs.isLevel("b"), false);
-  await leader.pass();
-  assertEquals([(await follower.open("group_cursors")).tail, leader.logs.isLevel("b")], [1, true]);
+  await pass();
+  assertEquals([await cursorsOf(b), a.report!.caughtUp], ["!x", ["b", "c"]]);
 });
 
-Deno.test("group logs: what the leader has compacted goes at its followers too", async () => {
-  const follower = await start();
-  const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));
-  const cursors = await leader.open("group_cursors");
-  leader.logs.lead(LEADER, ["b"]);
-  const copy = await follower.open("group_cursors");
-  for (let pass = 0; pass < 4; pass++) {
-    for (let at = 0; at < 10; at++) await cursors.append(record(`${pass} ${at}`));
+Deno.test("group logs: followers drop what the leader has compacted", async () => {
+  const { pass, a, b, c } = await three();
+  const cursors = await a.leader!.open(CURSORS);
+  await pass("c");
+  const copy = b.driver.logOf(SHARD, CURSORS)!;
+  for (let round = 0; round < 4; round++) {
+    for (let at = 0; at < 10; at++) await a.write(record(`${round} ${at}`), CURSORS);
     const cut = await cursors.roll();
-    await cursors.append(record("again"));
-    await leader.pass();
+    await a.write(record("live"), CURSORS);
     await cursors.trimBefore(cut);
-    await leader.pass();
+    await pass("c");
     assertEquals([copy.tail, copy.base <= cursors.base], [cursors.tail, true]);
   }
-  // Two compactions behind: it is told with the next record, and its segments end elsewhere.
-  assertEquals([cursors.base, copy.base], [43, 22]);
-});
-
-Deno.test("group logs: a copy that is too old begins anew, and nobody takes one over", async () => {
-  const follower = await start();
-  const copy = await follower.open("group_cursors");
-  await copy.append(record("old"));
-  const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));
-  const cursors = await leader.open("group_cursors");
-  await cursors.append([..."abcdef"].flatMap(record));
-  await cursors.trimBefore(await cursors.roll());
-  await cursors.append(record("live"));
-  leader.logs.lead(LEADER, ["b"]);
-  await leader.pass();
-  assertEquals([copy.base, copy.tail], [6, 7]);
-  const answer = await follower.logs.answer(LEADER, "group_cursors", { kind: "fence" });
-  assertEquals(answer.kind === "refused" && answer.code, "malformed");
-});
-
-Deno.test("group logs: a damaged copy is fetched anew", async () => {
-  const follower = await start();
-  const held = await follower.open("group_cursors");
-  await held.append(record("older"));
-  await follower.store.closeLog("groups", KEY);
-  const segment = follower.disk.paths().find((path) => path.endsWith(".log"))!;
-  follower.disk.setBytes(segment, follower.disk.bytes(segment).with(0, 0));
-  const leader = await start((name, request) => follower.logs.answer(LEADER, name, request));
-  await (await leader.open("group_cursors")).append(record("newer"));
-  leader.logs.lead(LEADER, ["b"]);
-  for (let time = 0; time < 3; time++) await leader.pass();
-  const { records } = await (await follower.open("group_cursors")).read(0);
-  assertEquals(records.map(({ payload }) => new TextDecoder().decode(payload)), ["newer"]);
-  for (const { logs, store } of [leader, follower]) {
-    logs.stop();
-    await store.close();
-  }
+  // One compaction behind, because its segments end elsewhere.
+  assertEquals([cursors.base, copy.base], [44, 34]);
+  await pass();
+  assertEquals(await cursorsOf(c), "live", "a replica that is too far behind is rebuilt");
 });

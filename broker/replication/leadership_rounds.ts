@@ -2,22 +2,22 @@
 // after a question answers it; all who ask meanwhile share the next one.
 
 /** The rounds of one replica: at most one runs, and one waits. */
-export class LeadershipRounds {
-  readonly #ask: () => Promise<boolean>;
+export class LeadershipRounds<Outcome> {
+  readonly #ask: () => Promise<Outcome>;
   #running: Promise<unknown> = Promise.resolve();
-  #next: Promise<boolean> | null = null;
+  #next: Promise<Outcome> | null = null;
 
-  /** `ask` is one round; it does not reject. */
-  constructor(ask: () => Promise<boolean>) {
+  /** `ask` is one round; it rejects when the leadership has ended. */
+  constructor(ask: () => Promise<Outcome>) {
     this.#ask = ask;
   }
 
-  /** Whether a majority obeys, asked after this call. */
-  confirm(): Promise<boolean> {
+  /** The outcome of a round that begins after this call. */
+  confirm(): Promise<Outcome> {
     return this.#next ??= this.#running.then(() => {
       this.#next = null;
       const round = this.#ask();
-      this.#running = round;
+      this.#running = round.catch(() => {});
       return round;
     });
   }

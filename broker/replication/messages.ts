@@ -12,7 +12,7 @@ export interface Leadership {
 /** Logs of a shard's consumer groups: what was set aside, and how far each group is. */
 export type GroupLogName = "group_dead_letters" | "group_cursors";
 
-/** Logs that are taken over whole: of a stream, and of a cache and its counters. */
+/** Logs that every replica has: of a stream, or of a cache and its counters. */
 export type OwnLogName = "stream" | "cache" | "counters";
 
 /** Logs that a shard may have. */
@@ -40,6 +40,8 @@ export type LogRequest =
   | { readonly kind: "rebuild"; readonly base: number }
   /** Obey no older leader any more, and say what you hold. */
   | { readonly kind: "fence" }
+  /** You said that you may lack records; you now hold all that is committed. */
+  | { readonly kind: "in_sync" }
   /** Send me what you hold from `from` on. */
   | { readonly kind: "fetch"; readonly from: number; readonly maxBytes: number };
 
@@ -75,9 +77,14 @@ export type LogAnswer =
     readonly commit: number;
     /** Who wrote the last record; 0: there is none; `null`: a file was damaged that said it. */
     readonly lastGeneration: number | null;
+    /** The replica may lack records that it once confirmed. */
+    readonly isUnverified?: boolean;
   }
   | { readonly kind: "fetched"; readonly batch: CopiedBatch }
   | Refusal;
+
+/** The answer to a fence for a log that holds nothing. */
+export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
 
 /** A refusal for the reason given. */
 export function refusal(code: RefusalCode, detail: string, expected = 0): Refusal {

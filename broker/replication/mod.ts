@@ -1,4 +1,4 @@
-// The door to the rules by which brokers keep copies of a shard.
+// Entry point of replication, for the rest of the broker and for its simulation.
 
 export { assignedShard } from "./assigned_shard.ts";
 export type { AssignedCopies, AssignedShard } from "./assigned_shard.ts";
@@ -7,9 +7,9 @@ export { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
 export type { CopyLimits } from "./copy_pace.ts";
 export { CopyCounters } from "./copy_counters.ts";
 export { ReplicationDriver } from "./driver.ts";
-export type { DriverSetup, FollowerStanding } from "./driver.ts";
+export type { DriverSetup, FollowerStanding, KnownLease } from "./driver.ts";
 export type { AskReplica, Later } from "./environment.ts";
-export type { FollowerState } from "./lead_log.ts";
+export type { FollowerState } from "./log_shipper.ts";
 export type {
   CopiedBatch,
   Leadership,
@@ -22,9 +22,10 @@ export type {
 } from "./messages.ts";
 export { refusal } from "./messages.ts";
 export type { ReplicaSet } from "./rules/judge_sender.ts";
-export type { CopySetup, CopyStanding, LeadPhase, OpenCopy } from "./shard_copy.ts";
-export { NotLeadingError } from "./replica_setup.ts";
-export { ShardReplica } from "./shard_replica.ts";
-export type { LeadState, ReplicaSetup } from "./replica_setup.ts";
-export { joinReports, reportOfLost } from "./shard_report.ts";
-export type { HaltedReplica, ShardReport } from "./shard_report.ts";
+export { CommitTracker, journalLeader, logKeeper } from "./commit_tracker.ts";
+export type { Leader, LeadState } from "./leader.ts";
+export type { CopyStanding, LeadPhase, Replica } from "./replica.ts";
+export { labelOf, NotLeadingError } from "./replica_setup.ts";
+export type { ReplicaSetup, ReplicatedShard, ShardLeader, ShardServer } from "./replica_setup.ts";
+export { reportOfLost } from "./shard_report.ts";
+export type { HaltedReplica, ReportedShard, ShardReport } from "./shard_report.ts";

@@ -1,51 +1,81 @@
-// What a shard's replica is made of, and what it says of itself.
+// What the replicas of a broker need from the process around them.
 
-import type { SegmentLog } from "@felix/storage";
+import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
 import type { CopyPace } from "./copy_pace.ts";
 import type { AskReplica, Later } from "./environment.ts";
-import type { FollowerState } from "./lead_log.ts";
-import type { Leadership } from "./messages.ts";
+import type { Leadership, ShardLogName } from "./messages.ts";
 
-/** Why a write was not acknowledged; `isWritten`: it may be kept all the same. */
+/** A shard of a stream or a cache. */
+export interface ReplicatedShard extends ShardKey {
+  readonly kind: "stream" | "cache";
+}
+
+/** What a shard is called in log lines. */
+export function labelOf({ kind, tenant, namespace, name, shard }: ReplicatedShard): string {
+  return `${kind} ${tenant}/${namespace}/${name}/${shard}`;
+}
+
+/** The leadership has ended. `isWritten`: the records may be committed all the same. */
 export class NotLeadingError extends Error {
   override readonly name = "NotLeadingError";
 
   constructor(readonly isWritten: boolean) {
     super(
-      isWritten ? "this broker leads the shard no more" : "this broker does not lead the shard",
+      isWritten ? "this broker no longer leads the shard" : "this broker does not lead the shard",
     );
   }
 }
 
-/** What a replica needs. */
-export interface ReplicaSetup {
-  readonly self: string;
-  readonly log: SegmentLog;
-  /** Whether an append is acknowledged only when it is on the device. */
-  readonly isSynced: boolean;
-  /** Whether what is removed from the begin of the log is there again behind it. */
-  readonly isCompacted?: boolean;
-  /** How copies are made that no majority needs now. */
-  readonly pace: CopyPace;
-  readonly askAs: (leader: Leadership) => AskReplica;
-  readonly later: Later;
-  /** What `lead` says, or whether it can lead, may be something else now. */
-  readonly onChange?: () => void;
-  /** `isServing` is something else now. */
-  readonly onServing?: () => void;
-  /** Holds up whoever appends to the log, until the answer is called. */
-  readonly pause?: () => () => void;
+/** A leadership as writers and readers use it. Its promises reject with `NotLeadingError`. */
+export interface ShardLeader {
+  /** Whether clients may use the shard. */
+  readonly isServing: boolean;
+  /** Whether a write is acknowledged only once a majority holds it. */
+  readonly isQuorum: boolean;
+  /** A log that is being replicated. */
+  logOf(name: ShardLogName): SegmentLog;
+  /** Creates a group log if there is none, and resolves when it may be written to. */
+  open(name: ShardLogName): Promise<SegmentLog>;
+  /** One past the last record of a log that may be acknowledged. */
+  committed(name: ShardLogName): number;
+  /** Resolves when the records below `next`, which are in the log, may be acknowledged. */
+  commit(name: ShardLogName, next: number): Promise<void>;
+  /** Resolves when a majority holds the records below `next`, whatever the consistency. */
+  replicate(name: ShardLogName, next: number): Promise<void>;
+  /** Resolves when a majority, asked after this call, has no other leader. */
+  confirm(): Promise<void>;
 }
 
-/** A leadership, as its shard is reported. */
-export interface LeadState {
-  readonly generation: number;
-  readonly isDraining: boolean;
-  /** It takes no writes any more, and has kept all that it took. */
-  readonly isQuiesced: boolean;
-  /** One past the last record that is as safe here as the fsync mode promises. */
-  readonly kept: number;
-  /** One past the last record that a majority holds; 0: none. */
-  readonly mark: number;
-  readonly followers: readonly FollowerState[];
+/** The part of the broker that serves shards to clients. */
+export interface ShardServer {
+  /** Starts serving a shard, or continues under a new leadership. */
+  serve(shard: ReplicatedShard, leader: ShardLeader): void;
+  /** Stops serving a shard; resolves when the requests already accepted are answered. */
+  leave(shard: ReplicatedShard): Promise<void>;
+  /** Makes a stream's writers and workers wait for its next leader, until the result is called. */
+  hold(shard: ReplicatedShard): () => void;
+  /** Stops appends to one log until the result is called. */
+  pause(shard: ReplicatedShard, log: ShardLogName): () => void;
+  /** Brings a follower's cache index up to date, so that a failover reads little. */
+  follow(shard: ReplicatedShard, values: SegmentLog, counters: SegmentLog): void;
+  /** Whether the shard is served now. */
+  isServed(shard: ReplicatedShard): boolean;
+}
+
+type LogLine = (message: string, fields: Record<string, string | number>) => void;
+
+/** Shared by all replicas of a broker. */
+export interface ReplicaSetup {
+  /** Node id of this broker. */
+  readonly self: string;
+  /** Id of its data directory. */
+  readonly storeId: string;
+  readonly store: LogStore;
+  readonly retentionOf: (shard: ShardKey) => RetentionPolicy;
+  readonly server: ShardServer;
+  readonly pace: CopyPace;
+  /** Sends a leader's requests about one log to other brokers. */
+  readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
+  readonly later: Later;
+  readonly log: Readonly<Record<"info" | "warn" | "error", LogLine>>;
 }

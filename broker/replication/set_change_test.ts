@@ -10,11 +10,11 @@ async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
   const started = { a: await brokers.start("a"), b: await brokers.start("b") };
   await brokers.assign({ replicas: ["b"] });
   const next = assignmentOf({ generation: 2, joining, joining_is_learner: true });
-  started[told].driver.assign(assignedShard(SHARD, next, true));
+  await started[told].assign(assignedShard(SHARD, next, true));
   await brokers.elapse();
-  void started.a.driver.write(SHARD, [{ payload: new Uint8Array(1) }]);
+  void started.a.write([{ payload: new Uint8Array(1) }]);
   await brokers.elapse();
-  return started.a.driver.replicaOf(SHARD)!.kept;
+  return started.a.leader!.committed("stream");
 }
 
 Deno.test("a changed set: writes go on, whether leader or follower hears of it first", async () => {

@@ -3,7 +3,8 @@
 
 import type { ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
-import type { LeadState } from "./replica_setup.ts";
+import type { Leader } from "./leader.ts";
+import type { FollowerState } from "./log_shipper.ts";
 
 /** A copy that cannot go on. */
 export interface HaltedReplica {
@@ -25,54 +26,62 @@ export interface ShardReport {
   readonly halted: readonly HaltedReplica[];
 }
 
-/** The report of a leader. Who takes a shard over needs the logs of its `groups` as well. */
+/** A report, and whether its shard is a stream's or a cache's. */
+export interface ReportedShard {
+  readonly kind: "stream" | "cache";
+  readonly report: ShardReport;
+}
+
+/** The report of a leader over all its logs. `isIdle`: no accepted request can still append. */
 export function reportOf(
-  { shard, set, successor }: AssignedShard,
-  lead: LeadState,
-  groups: { isLevel(node: string): boolean },
+  { shard, successor }: AssignedShard,
+  { set, shippers, state }: Leader,
+  isIdle: boolean,
 ): ShardReport {
-  const { generation, isDraining, kept, mark, isQuiesced, followers } = lead;
-  const needed = set.isQuorum && !isDraining ? mark : kept;
-  // Before its first mark a leader cannot tell what was acknowledged; an empty log lacks nothing.
-  const isKnown = kept === 0 || needed > 0;
-  const reached = followers
-    .filter(({ isReached, cursor }) => cursor.halted === null && (isReached || kept === 0))
-    .map(({ node, cursor }) => [node, cursor.confirmed] as const);
-  const caughtUp = reached.filter(([, held]) => isKnown && held >= needed).map(([node]) => node)
-    .filter((node) => !isDraining || groups.isLevel(node));
+  const { generation, isDraining, isQuorum } = set;
+  const { kept, followers } = state;
+  const halts = new Map<string, HaltedReplica>();
+  for (const follower of shippers.flatMap((shipper) => shipper.followers)) {
+    const { node } = follower;
+    const reason = haltOf(follower);
+    if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
+  }
+  // The control plane changes the set by these offsets, so they speak for the other logs as well.
+  const reached = followers.filter(({ node, isReached, cursor }) =>
+    !halts.has(node) && cursor.halted === null && (isReached || kept === 0) &&
+    shippers.slice(1).every((shipper) => shipper.holds(node, shipper.inherited))
+  );
+  const caughtUp = reached.filter(({ node, isVoter }) =>
+    shippers.every((shipper) => {
+      if (isDraining || !isQuorum && !isVoter) return shipper.isLevel(node);
+      const { mark, inherited, recentTail } = shipper;
+      return shipper.holds(node, isQuorum ? Math.max(mark, inherited) : recentTail);
+    })
+  ).map(({ node }) => node);
+  const offsets = reached.map(({ node, cursor }) => [node, cursor.confirmed] as const);
   return {
     shard,
     generation,
     caughtUp,
-    offsets: Object.fromEntries([[set.leader, kept], ...reached]),
+    offsets: Object.fromEntries([[set.leader, kept], ...offsets]),
     leaderOffset: kept,
-    isDrained: isQuiesced && (successor === null || caughtUp.includes(successor)),
-    // One that is being asked to begin anew would be given up just before it does.
-    halted: followers.flatMap(({ node, cursor: { halted }, endRebuild }) =>
-      halted === null || halted === "fenced" || endRebuild ? [] : [{ node, reason: halted }]
-    ),
+    isDrained: isDraining && isIdle && (successor === null || caughtUp.includes(successor)),
+    halted: [...halts.values()],
   };
 }
 
-/**
- * What two logs of a shard say together, `values` and its `counters`; `null`: they are not led at
- * one generation yet.
- */
-export function joinReports(values: ShardReport, counters: ShardReport | null): ShardReport | null {
-  if (values.generation !== counters?.generation) return null;
-  const lost = [values, counters].find(({ leaderOffset }) => leaderOffset === null);
-  if (lost !== undefined) return lost;
-  const halted = counters.halted.filter(({ node }) => !values.halted.some((h) => h.node === node));
-  return {
-    ...values,
-    caughtUp: values.caughtUp.filter((node) => counters.caughtUp.includes(node)),
-    isDrained: values.isDrained && counters.isDrained,
-    halted: [...values.halted, ...halted],
-  };
+function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
+  const { cursor: { halted }, endRebuild, isFailing, isUnverified, isVoter } = follower;
+  // A follower that is being rebuilt would be given up just before it recovers.
+  if (halted !== null && halted !== "fenced" && !endRebuild) return halted;
+  return isFailing || isUnverified && isVoter ? "needs_bootstrap" : null;
 }
 
-/** The report of a leader whose copy does not let it lead: another one has to. */
-export function reportOfLost({ shard, set: { generation, leader } }: AssignedShard): ShardReport {
+/** The report of a broker whose replica cannot lead: another one has to. */
+export function reportOfLost(
+  { shard, set: { generation, leader } }: AssignedShard,
+  reason: HaltedReplica["reason"] = "needs_bootstrap",
+): ShardReport {
   return {
     shard,
     generation,
@@ -80,6 +89,11 @@ export function reportOfLost({ shard, set: { generation, leader } }: AssignedSha
     offsets: {},
     leaderOffset: null,
     isDrained: false,
-    halted: [{ node: leader, reason: "needs_bootstrap" }],
+    halted: [{ node: leader, reason }],
   };
+}
+
+/** The report of a healthy replica that needs a new generation; its offset says that it is. */
+export function reportOfRestart(assigned: AssignedShard, tail: number): ShardReport {
+  return { ...reportOfLost(assigned), offsets: { [assigned.set.leader]: tail } };
 }

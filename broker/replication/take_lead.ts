@@ -7,7 +7,7 @@ import { StorageError } from "@felix/storage";
 import type { CopiedLog } from "./copied_log.ts";
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
-import type { Fenced } from "./fence_majority.ts";
+import type { Fenced, Stragglers } from "./fence_majority.ts";
 import type { Leadership } from "./messages.ts";
 import { furthest, neededOf } from "./rules/best_log.ts";
 import { sameUntil } from "./rules/same_until.ts";
@@ -24,31 +24,51 @@ export type TakenLead =
   /** Too few answered, or a log could not be read: try again. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** Takes the lead of a log; `voters` are the others that count. */
+/** How a log is taken over. */
+export interface TakeOptions {
+  /** This replica may lack records that it once confirmed. */
+  readonly isUnverified?: boolean;
+  readonly stragglers?: Stragglers;
+  /** The generation starts with a record even in an empty log. */
+  readonly needsRecord?: boolean;
+}
+
+/**
+ * Takes the lead of a log; `voters` are the others that count.
+ * @throws {StorageError} this broker's own log cannot be written
+ */
 export async function takeLead(
   copy: CopiedLog,
   self: Leadership,
   voters: readonly string[],
   ask: AskReplica,
+  { isUnverified = false, stragglers, needsRecord = false }: TakeOptions = {},
 ): Promise<TakenLead> {
   const { log } = copy;
+  // A newer leader may store records here at any await, and those must not be cut.
+  const isCurrent = (): boolean => log.generations.accepts(self.generation, self.node);
   try {
     await log.generations.accept(self.generation, self.node);
     await copy.settled();
-    const own = { node: self.node, ...copy.end };
-    const logs = await fenceMajority(own, voters, neededOf(voters.length + 1), ask);
-    if (logs === "superseded") return { kind: "superseded" };
+    const own = { node: self.node, ...copy.end, isUnverified };
+    const logs = await fenceMajority(own, voters, neededOf(voters.length + 1), ask, stragglers);
+    if (logs === "superseded" || !isCurrent()) return { kind: "superseded" };
     if (logs === "failed") return { kind: "failed", reason: "too few replicas answered" };
     const best = furthest(logs);
     if (best !== undefined && best.node !== self.node) {
       const failure = await takeOver(copy, self, best, ask);
       if (failure !== null) return { kind: "failed", reason: failure };
     }
-    return { kind: "leads", start: await beginGeneration(copy, self) };
+    if (!isCurrent()) return { kind: "superseded" };
+    // A batch that a crash tore was never acknowledged, and its producer sends all of it again.
+    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
+    if (voters.length > 0 && logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
+    if (!isCurrent()) return { kind: "superseded" };
+    return { kind: "leads", start: await beginGeneration(copy, self, needsRecord) };
   } catch (error) {
-    if (!(error instanceof StorageError)) throw error;
-    if (error.code === "stale_generation") return { kind: "superseded" };
-    return { kind: "failed", reason: error.message };
+    const isStale = error instanceof StorageError && error.code === "stale_generation";
+    if (isStale) return { kind: "superseded" };
+    throw error;
   }
 }
 
@@ -91,10 +111,14 @@ async function takeOver(
 }
 
 /** Notes where the generation begins, with a record wherever one could be missing from a log. */
-async function beginGeneration({ log }: CopiedLog, { generation }: Leadership): Promise<number> {
+async function beginGeneration(
+  { log }: CopiedLog,
+  { generation }: Leadership,
+  needsRecord: boolean,
+): Promise<number> {
   const begun = log.generations.history.findLast((epoch) => epoch.generation === generation);
   if (begun !== undefined) return begun.start;
-  if (log.tail > 0) return await log.beginGeneration(generation);
+  if (log.tail > 0 || needsRecord) return await log.beginGeneration(generation);
   await log.generations.label(0, [{ generation, start: 0 }]);
   return 0;
 }

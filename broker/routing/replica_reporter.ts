@@ -3,7 +3,7 @@
 // anew at the next look.
 
 import type { Logger } from "@felix/service";
-import type { ShardReport } from "../replication/mod.ts";
+import type { ReportedShard } from "../replication/mod.ts";
 import { shardText } from "./assignment.ts";
 import type { ShardKey } from "./assignment.ts";
 import type { ControlPlane } from "./control_plane.ts";
@@ -16,12 +16,6 @@ const REPEAT_MS = 10_000;
 /** Between two requests: changes that come in a crowd are taken together. */
 const REST_MS = 100;
 const TIMEOUT_MS = 5000;
-
-/** What is to be said of a shard. */
-export interface ReportedShard {
-  readonly kind: "stream" | "cache";
-  readonly report: ShardReport;
-}
 
 /** Whom reports come from. */
 export interface Reported {
@@ -116,6 +110,8 @@ export class ReplicaReporter {
     this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
     const due = [...all].filter(([name, status]) => {
       const sent = this.#sent.get(name);
+      // A registration clears the word that a leader cannot lead, and may arrive after it.
+      if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= REPEAT_MS;
     });
     await this.#tell(due.map(([, status]) => status), signal);

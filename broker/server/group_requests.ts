@@ -2,6 +2,7 @@
 // which they came. Rules: who may not see a group learns nothing of it; a poll whose client has
 // gone claims nothing more.
 
+import { StorageError } from "@felix/storage";
 import {
   encodeMessage,
   FEATURE_GROUP_PUBLISHER,
@@ -324,10 +325,11 @@ export class GroupRequests {
   }
 
   #refusalOf(operation: string, error: unknown): Refusal {
-    if (error instanceof UnkeptError) {
+    const isDeposed = error instanceof StorageError && error.code === "stale_generation";
+    if (isDeposed || error instanceof UnkeptError) {
       // All of it can be asked again: whoever leads now takes it, or has had it.
       const message = `${operation} not served: another broker may lead the shard by now`;
-      return { code: error.code, retry: "retry", message };
+      return { code: "leadership_lost", retry: "retry", message };
     }
     if (!(error instanceof GroupRefused)) return storageRefusal(this.#context, operation, error);
     const { code, retry } = error;

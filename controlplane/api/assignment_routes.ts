@@ -48,7 +48,7 @@ function judged(state: Metadata, assignment: RoutedAssignment): RoutedAssignment
 }
 
 /** `assignment`, and how far its copies are, the leader's first. */
-function reported(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
+export function reported(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
   const { leader, replicas, generation } = assignment;
   const report = state.reports.get(shardKey(assignment));
   if (report?.generation !== generation) return assignment;

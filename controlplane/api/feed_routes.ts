@@ -6,7 +6,7 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { FeedItem } from "../state/feed.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { routed, routedChange } from "./assignment_routes.ts";
+import { reported, routed, routedChange } from "./assignment_routes.ts";
 import { AssignmentBody, CHANGES } from "../model/feed_schemas.ts";
 import { Feeds } from "./feeds.ts";
 import type { FeedOf } from "./feeds.ts";
@@ -73,7 +73,8 @@ export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     name: "shard-assignments",
     item: AssignmentBody,
     change: CHANGES.assignments,
-    rows: (state) => state.assignments.values().map((assignment) => routed(state, assignment)),
+    // A broker that starts learns here how far its replicas were, and so notices an old backup.
+    rows: (state) => state.assignments.values().map((each) => reported(state, routed(state, each))),
     feed: ({ assignmentFeed }) => assignmentFeed,
     shown: routedChange,
   });

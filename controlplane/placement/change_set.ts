@@ -11,6 +11,9 @@ import type { Pass } from "./pass.ts";
 import { canDrop, isSettled } from "./settled.ts";
 import type { Shard } from "./shard.ts";
 
+/** Wait before a damaged replica is rebuilt: unlike a missing volume, it will not come back. */
+const DAMAGED_MS = 5000;
+
 /** A newcomer, or a member whose copy is lost, and the follower that goes for it. */
 interface SetChange {
   readonly newcomer: string;
@@ -25,8 +28,10 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
   if (fleet.standing(shard, id) === "gone") {
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
-  return isHalted(shard, id) &&
-    input.nowMillis - shard.report!.halted[id]!.since_millis >= restoreAfterMs;
+  if (!isHalted(shard, id)) return false;
+  const { reason, since_millis } = shard.report!.halted[id]!;
+  const waitMs = reason === "diverged" ? Math.min(DAMAGED_MS, restoreAfterMs) : restoreAfterMs;
+  return input.nowMillis - since_millis >= waitMs;
 }
 
 function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
@@ -117,7 +122,7 @@ function planTrim(
   if (!canDrop(pass, shard, current, extra)) return null;
   const rest = without(members(current), extra);
   const holders = rest.filter((id) => id === current.leader || report.caught_up.includes(id));
-  if (shard.owner.fenced && 2 * holders.length <= rest.length) return waiting(WAITING.settling);
+  if (2 * holders.length <= rest.length) return waiting(WAITING.settling);
   const assignment = revise(current, without(replicas, extra), current.state);
   return { action: "seat", assignment };
 }
@@ -132,8 +137,10 @@ function planHalfPair(
   current: ShardAssignment,
 ): Decision | null {
   const [other, ...more] = current.replicas;
-  const isHalf = other !== undefined && more.length === 0 && isLost(pass, shard, other) &&
-    !isHalted(shard, current.leader) && isSettled(shard);
+  if (other === undefined || more.length > 0 || isHalted(shard, current.leader)) return null;
+  const isHalf = shard.owner.isQuorum
+    ? isLost(pass, shard, other) && isSettled(shard)
+    : isLost(pass, shard, other) || pass.fleet.standing(shard, other) === "gone";
   if (!isHalf) return null;
   const assignment = revise(current, [], current.state);
   return { action: "halted", assignment };

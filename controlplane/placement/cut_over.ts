@@ -1,9 +1,9 @@
 // The write that gives a stopped shard to its next leader (spec/controlplane.md §9.6 `cut_over`,
-// spec/replication.md §12.1). Rule: on a shard that a majority acknowledges the set changes by one
-// member at most, so that every majority of the new set meets every one of the old.
+// spec/replication.md §12.1). Rule: the set changes by one member at most, so that every majority
+// of the new set meets every one of the old.
 
 import type { ReplicaReport, ShardAssignment } from "../model/records.ts";
-import { chooseFollowers, furthest } from "./choose.ts";
+import { furthest } from "./choose.ts";
 import { assign, type Decision, WAITING, waiting } from "./decision.ts";
 import { isHalted, learnerOf, members } from "./evidence.ts";
 import type { Pass } from "./pass.ts";
@@ -41,17 +41,9 @@ export function followersUnder(
   current: ShardAssignment,
   leader: string,
 ): string[] {
-  const { fleet } = pass;
   const old = members(current);
-  const others = old.filter((id) => id !== leader);
-  if (leader === current.leader) return others;
-  if (shard.owner.fenced) {
-    if (old.includes(leader)) return others;
-    const leaving = leavingMember(pass, shard, current, leader);
-    return others.filter((id) => id !== leaving);
-  }
-  const live = others.filter((id) => fleet.standing(shard, id) === "live" && !isHalted(shard, id));
-  return chooseFollowers(fleet, shard, leader, shard.owner.factor - 1, live);
+  const leaving = old.includes(leader) ? leader : leavingMember(pass, shard, current, leader);
+  return old.filter((id) => id !== leaving);
 }
 
 /** Names the next leader of a shard whose old one has stopped and shipped everything. */

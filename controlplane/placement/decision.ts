@@ -30,6 +30,7 @@ export const UNPLACEABLE = {
   noNode: "no live node",
   noStorage: "no node with storage",
   allFull: "all nodes at max_shards",
+  noMajority: "too few live nodes for a quorum",
   noCaughtUp: "no caught-up replica",
   ownerGone: "owner unavailable",
 } as const;

@@ -21,7 +21,14 @@ export function currentReport(input: PlacementInput, shard: Shard): ReplicaRepor
 
 /** Whether the leader said that a copy cannot go on. */
 export function isHalted(shard: Shard, id: string): boolean {
-  return shard.report !== undefined && Object.hasOwn(shard.report.halted, id);
+  const { report } = shard;
+  return report !== undefined && Object.hasOwn(report.halted, id) && !isRestart(report, id);
+}
+
+/** Whether a report is that of a healthy leader which needs a new generation. */
+export function isRestart(report: ReplicaReport, id: string): boolean {
+  const { leader_offset, halted, offsets } = report;
+  return leader_offset === undefined && Object.hasOwn(halted, id) && Object.hasOwn(offsets, id);
 }
 
 /**

@@ -1,11 +1,11 @@
-// Chooses who leads a durable shard whose leader is gone (spec/controlplane.md §9.5). Rule: never
-// one that may lack the log; and on a shard that a majority acknowledges the set of voters stays as
-// it was, because the new leader has to find the last records among them.
+// Chooses who leads a durable shard whose leader is gone or has resigned (spec/controlplane.md
+// §9.5). Rule: the set of voters stays as it was, because the new leader has to find the last
+// records among them. Only a pair with `Leader` consistency goes on with the replica that is left.
 
 import type { ShardAssignment } from "../model/records.ts";
-import { chooseFollowers, furthest } from "./choose.ts";
+import { furthest } from "./choose.ts";
 import { assign, type Decision, UNPLACEABLE, unplaceable } from "./decision.ts";
-import { currentReport, isHalted, isHaltedNow, members } from "./evidence.ts";
+import { currentReport, isHalted, isHaltedNow, isRestart, members } from "./evidence.ts";
 import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
 
@@ -15,7 +15,7 @@ const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
 };
 
 /**
- * Who decides on a fenced shard: the seated set, and a copy that was joining if the set was even.
+ * Who votes: the seated set, and a copy that was joining if the set was even.
  * Beside an odd set its word made no majority, so that it may be dropped.
  */
 function voters(current: ShardAssignment): string[] {
@@ -24,19 +24,28 @@ function voters(current: ShardAssignment): string[] {
   return seated.length % 2 === 1 ? seated : all;
 }
 
-/** Copies that may lead after the leader, best or not. */
+/** Whether one of two replicas may go on alone, at the price of the newest acknowledged records. */
+function isLeaderPair(shard: Shard, current: ShardAssignment): boolean {
+  return !shard.owner.isQuorum && voters(current).length === 2;
+}
+
+/** Whether the leader is healthy, but has restarted and must not continue its generation. */
+function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment): boolean {
+  return report?.generation === generation && isRestart(report, leader);
+}
+
+/** Replicas that may lead after the leader, best or not. */
 function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   const report = currentReport(pass.input, shard);
-  // A leader that cannot go on, as after a restart, names nobody.
-  const needsReport = !shard.owner.fenced ||
-    pass.input.policy.promoteRequireReport && !isHaltedNow(shard, current.leader);
-  const copies = shard.owner.fenced ? voters(current) : current.replicas;
-  const serving = copies.filter((id) =>
+  // A leader that has resigned names no replica as caught up.
+  const needsReport = (isLeaderPair(shard, current) || pass.input.policy.promoteRequireReport) &&
+    !isHaltedNow(shard, current.leader);
+  const serving = voters(current).filter((id) =>
     id !== current.leader && isServing(pass, shard, id) &&
     (!needsReport || report?.caught_up.includes(id))
   );
   const well = serving.filter((id) => !isHalted(shard, id));
-  if (well.length > 0 || !shard.owner.fenced) return well;
+  if (well.length > 0) return well;
   // A copy that could not go on may do so in the next generation, which compares it anew.
   return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
 }
@@ -48,11 +57,10 @@ function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: string): b
 /** Whether a majority of the set says that it cannot reach a leader that still serves. */
 function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   const { suspects } = pass.input;
-  const isMoved = current.successor !== undefined || current.state === "draining";
-  if (suspects === undefined || !shard.owner.fenced || isMoved) return false;
+  if (suspects === undefined) return false;
   const set = members(current);
   const naming = set.filter((id) =>
-    id !== current.leader && pass.fleet.standing(shard, id) === "live" &&
+    id !== current.leader && isServing(pass, shard, id) &&
     Object.hasOwn(suspects, id) &&
     suspects[id]!.includes(current.leader)
   );
@@ -65,9 +73,10 @@ function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean 
  * lease; one that has handed everything on is followed by whom it was handed to.
  */
 function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
-  const { owner, report } = shard;
+  const { report } = shard;
   const isHandedOn = report?.drained === true && report.generation === current.generation;
-  return owner.fenced && !isHandedOn && pass.fleet.standing(shard, current.leader) === "leaving" &&
+  return !isLeaderPair(shard, current) && !isHandedOn &&
+    pass.fleet.standing(shard, current.leader) === "leaving" &&
     heirs(pass, shard, current).length > 0;
 }
 
@@ -75,24 +84,22 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
 export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
   return pass.fleet.standing(shard, current.leader) === "gone" ||
     isHaltedNow(shard, current.leader) || hasLeft(pass, shard, current) ||
-    isDeposed(pass, shard, current);
+    hasRestarted(shard, current) || isDeposed(pass, shard, current);
 }
 
 /** Gives a durable shard that lost its leader the best copy there is. */
 export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
-  const { fleet } = pass;
-  const heir = furthest(pass.fleet, shard, heirs(pass, shard, current));
+  const { leader } = current;
+  // A restarted leader has the furthest log, with records that it may not have shipped yet.
+  const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
+    ? leader
+    : furthest(pass.fleet, shard, heirs(pass, shard, current));
   if (heir === undefined) {
     const isOnly = members(current).length === 1;
     return unplaceable(isOnly ? UNPLACEABLE.ownerGone : UNPLACEABLE.noCaughtUp);
   }
-  const replicas = shard.owner.fenced ? voters(current) : chooseFollowers(
-    fleet,
-    shard,
-    heir,
-    shard.owner.factor - 1,
-    current.replicas.filter((id) => fleet.standing(shard, id) === "live" && !isHalted(shard, id)),
-  );
+  const isAlone = isLeaderPair(shard, current) && !isServing(pass, shard, leader);
+  const replicas = isAlone ? [] : voters(current);
   const assignment = assign(shard.key, current.generation, heir, replicas);
   return { action: "place", assignment };
 }

@@ -1,8 +1,8 @@
 // Places a shard that nobody holds: a new one, one that lived in the memory of a lost broker, one
-// that an operator gave up (spec/controlplane.md §9.4). Rule: a set is stored as large as it could
-// be made; only a shard without a leader has no place.
+// that an operator gave up (spec/controlplane.md §9.4). Rule: a set is as large as it can be made,
+// and for a new `Quorum` shard a broker that is down counts, so that an outage shrinks no quorum.
 
-import { chooseFollowers, chooseLeader } from "./choose.ts";
+import { chooseFollowers, chooseLeader, hasRoom } from "./choose.ts";
 import { assign, type Decision, UNPLACEABLE, unplaceable } from "./decision.ts";
 import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
@@ -20,6 +20,12 @@ export function placeAnew(pass: Pass, shard: Shard): Decision {
   const leader = chooseLeader(fleet, shard);
   if (leader === undefined) return unplaceable(whyNoPlace(pass, shard));
   const followers = chooseFollowers(fleet, shard, leader.id, shard.owner.factor - 1);
+  const live = followers.length + 1;
+  if (shard.owner.isQuorum && shard.assignment === undefined && live < shard.owner.factor) {
+    const absent = fleet.absent(shard).filter(hasRoom).slice(0, shard.owner.factor - live);
+    if (absent.length >= live) return unplaceable(UNPLACEABLE.noMajority);
+    followers.push(...absent.map(({ id }) => id));
+  }
   const generation = shard.assignment?.generation ?? 0;
   return { action: "place", assignment: assign(shard.key, generation, leader.id, followers) };
 }

@@ -123,6 +123,14 @@ export class Fleet {
     return allowed;
   }
 
+  /** Registered brokers that would take a replica of a shard if they were running, by id. */
+  absent(shard: Shard): Broker[] {
+    return [...this.#byId.values()].filter((broker) =>
+      (broker.standing === "leaving" || broker.standing === "gone") && broker.weight > 0 &&
+      broker.hasStorage && this.allows(shard.owner.region, broker.region)
+    );
+  }
+
   /** Whether a broker has the storage that a shard needs; caches do without if nobody has any. */
   suits({ owner: { storage } }: Shard, { hasStorage }: Broker): boolean {
     if (hasStorage || storage === "any") return true;

@@ -178,9 +178,10 @@ export function keepCopy(input: PlacementInput, key: ShardKey, kept: string): Re
   const canLead = (id: string) =>
     ["live", "draining"].includes(fleet.standing(shard, id)) && !isHalted(shard, id);
   if (!canLead(kept)) refuse("destination_not_live", `${kept} cannot serve it`);
-  const isServed = shard.owner.fenced
-    ? counted.filter(canLead).length > counted.length / 2
-    : canLead(current.leader);
+  // With `Leader` consistency an elected leader serves without its followers.
+  const servesAlone = !shard.owner.isQuorum && canLead(current.leader) &&
+    (!shard.owner.durable || currentReport(input, shard) !== undefined);
+  const isServed = servesAlone || counted.filter(canLead).length > counted.length / 2;
   if (isServed) refuse("not_stranded", `shard ${keyText(key)} can be served without that`);
   const assignment = assign(shard.key, current.generation, kept, []);
   const held = lastOffset(shard.report, kept);

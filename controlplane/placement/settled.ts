@@ -1,4 +1,4 @@
-// When the set of a majority's shard may change. Rule: only once a majority of the present set
+// When a durable shard's replica set may change. Rule: only once a majority of the present set
 // holds everything that its leader opened with. Two changes without that in between can leave a
 // record that was acknowledged on one broker alone (the rule of Raft's single-server changes: an
 // entry of the own term first).
@@ -52,7 +52,7 @@ export function carrySettled(
 
 /** Whether the set of a shard may change. */
 export function isSettled({ owner, assignment, report }: Shard): boolean {
-  if (!owner.fenced || assignment === undefined || members(assignment).length === 1) return true;
+  if (!owner.durable || assignment === undefined || members(assignment).length === 1) return true;
   if (report?.settled_next === assignment.generation) return true;
   if (report?.generation !== assignment.generation) return false;
   return report.settled ?? isHeld(report, assignment, report.leader_offset ?? Infinity);
@@ -70,7 +70,7 @@ export function canDrop(
 ): boolean {
   if (learnerOf(current) === id) return true;
   const rest = members(current).filter((other) => other !== id);
-  if (!shard.owner.fenced || rest.length % 2 === 1) return true;
+  if (rest.length % 2 === 1) return true;
   const serving = rest.filter((other) =>
     ["live", "draining"].includes(fleet.standing(shard, other))
   );

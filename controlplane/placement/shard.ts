@@ -34,8 +34,8 @@ export interface ShardOwner {
   readonly durable: boolean;
   /** Whether it is only for brokers that have a data directory, or rather for them. */
   readonly storage: "needed" | "preferred" | "any";
-  /** Durable and acknowledged by a majority: its set of copies changes by one at a time. */
-  readonly fenced: boolean;
+  /** Durable, and its writes are acknowledged by a majority. */
+  readonly isQuorum: boolean;
   /** Where it may be; `undefined`: anywhere. */
   readonly region: string | undefined;
 }
@@ -70,18 +70,18 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const stream of input.streams) {
     const { tenant_id, namespace, shards, durable, region } = stream;
     const copies = copiesOf(stream.replication_factor, input.copiesAwait?.stream);
-    const fenced = durable && stream.consistency === "Quorum";
+    const isQuorum = durable && stream.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: stream.stream, kind: "stream" };
     const storage = durable ? "needed" : "any";
-    yield [named, { shards, ...copies, durable, storage, fenced, region }];
+    yield [named, { shards, ...copies, durable, storage, isQuorum, region }];
   }
   for (const cache of input.caches) {
     const { tenant_id, namespace, shards } = cache;
     const copies = copiesOf(cache.replication_factor, input.copiesAwait?.cache);
-    const fenced = cache.consistency === "Quorum";
+    const isQuorum = cache.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: cache.cache, kind: "cache" };
     const rest = { durable: true, storage: "preferred", region: undefined } as const;
-    yield [named, { shards, ...copies, fenced, ...rest }];
+    yield [named, { shards, ...copies, isQuorum, ...rest }];
   }
 }
 

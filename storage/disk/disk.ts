@@ -61,7 +61,9 @@ export interface Disk {
   makeDirectory(path: string): Promise<void>;
   /** Keeps other users of the machine out of a directory, if there are any and it is its own. */
   keepPrivate?(path: string): void;
-  /** Replaces `to` by `from`. */
+  /** A text that differs between a directory and a copy of it; absent: copies cannot be told. */
+  identityOf?(path: string): string | undefined;
+  /** Replaces the file `to` by `from`, or moves the directory `from` to the unused name `to`. */
   rename(from: string, to: string): void;
   /** Removes a file; a missing one is `io`. */
   unlink(path: string): void;

@@ -231,6 +231,11 @@ export class RealDisk implements Disk {
     }
   }
 
+  identityOf(path: string): string {
+    // Not the birth time: some file systems report the last change in its place.
+    return attempt("inspecting", path, () => String(Deno.statSync(path).ino));
+  }
+
   rename(from: string, to: string): void {
     attempt("renaming", from, () => renameSync(from, to));
   }

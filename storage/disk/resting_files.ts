@@ -17,6 +17,8 @@ export class RestingFiles implements Disk {
   readonly #awake = new Set<RestingFile>();
   /** What the directory held that was looked at last, until something changes. */
   #listed: { readonly directory: string; readonly names: ReadonlySet<string> } | null = null;
+  /** Fsyncs that are running, and those that have returned. */
+  readonly syncs: { pending: number; completed: number } = { pending: 0, completed: 0 };
 
   /** Files of `disk`; at most `limit` of them are open that could be closed. */
   constructor(readonly disk: Disk, public limit: number = OPEN_FILES) {}
@@ -55,11 +57,15 @@ export class RestingFiles implements Disk {
 
   /** The same for what opens a directory. */
   async #inTurn(run: () => Promise<void>): Promise<void> {
+    this.syncs.pending++;
     try {
       await run();
     } catch (error) {
       if (!this.#makesRoom(error)) throw error;
       await run();
+    } finally {
+      this.syncs.pending--;
+      this.syncs.completed++;
     }
   }
 
@@ -104,6 +110,10 @@ export class RestingFiles implements Disk {
 
   keepPrivate(path: string): void {
     this.disk.keepPrivate?.(path);
+  }
+
+  identityOf(path: string): string | undefined {
+    return this.disk.identityOf?.(path);
   }
 
   rename(from: string, to: string): void {
@@ -237,11 +247,15 @@ class RestingFile implements DiskFile {
   async #sync(call: (file: DiskFile) => Promise<void>): Promise<void> {
     const file = this.#use();
     const changes = this.#changes;
+    const { syncs } = this.files;
     this.#busy++;
+    syncs.pending++;
     try {
       await call(file);
       this.#synced = Math.max(this.#synced, changes);
     } finally {
+      syncs.pending--;
+      syncs.completed++;
       this.#busy--;
     }
   }

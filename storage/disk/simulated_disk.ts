@@ -148,10 +148,23 @@ export class SimulatedDisk implements Disk, FileHost {
   }
 
   rename(from: string, to: string): void {
+    if (this.#directories.has(from)) return this.#moveDirectory(from, to);
     const content = this.#content(from);
     this.step("rename");
     this.#names.delete(from);
     this.#names.set(to, content);
+  }
+
+  #moveDirectory(from: string, to: string): void {
+    this.step("rename");
+    this.#directories.delete(from);
+    this.#directories.add(to);
+    for (const names of [this.#names, this.#durableNames]) {
+      for (const [path, content] of [...names].filter(([path]) => parentOf(path) === from)) {
+        names.delete(path);
+        names.set(to + path.slice(from.length), content);
+      }
+    }
   }
 
   unlink(path: string): void {

@@ -8,6 +8,7 @@ import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
+import { moveRecordedBase } from "./base_marker.ts";
 import { openLandmarks, removeLandmarksAfter } from "./landmark_state.ts";
 import type { LogState } from "./log_state.ts";
 import { openProducers, removeProducersAfter } from "./producer_state.ts";
@@ -40,6 +41,7 @@ export async function resetLog(state: LogState, base: number): Promise<void> {
     // Before the records: what is left of a history would be believed of those at `base` and on.
     await state.generations.cut(0);
     await removeAfter(state, null);
+    await moveRecordedBase(state.environment.disk, state.directory, base);
     state.active = await newActive(state, state.active.version, base);
     return null;
   });

@@ -147,7 +147,11 @@ async function untilNotCut<Page>(
       return await read();
     } catch (error) {
       if (state.cuts !== cuts) continue;
-      if (error instanceof StorageError && !state.closed) state.checkHeld(start);
+      if (error instanceof StorageError && !state.closed) {
+        state.checkHeld(start);
+        // A cut in progress removes the files that a read may be looking at.
+        if (state.restructuring === null) state.noteReadFailure(error);
+      }
       throw error;
     }
   }

@@ -19,6 +19,10 @@ export class LogState {
   condemned: Segment[] = [];
   /** Why the log takes nothing any more; cleared only by opening it again. */
   failure: StorageError | null = null;
+  /** The first read that met corruption or an I/O error. */
+  readFailure: StorageError | null = null;
+  /** Why the disk refused the latest append, if it did. */
+  writeFailure: StorageError | null = null;
   closed = false;
   /** Id of the next segment file; no id is used twice while the log is open. */
   nextId: number;
@@ -93,10 +97,25 @@ export class LogState {
     return this.failure;
   }
 
+  /** Remembers that the disk refused an append. */
+  noteWriteFailure(reason: unknown): void {
+    if (reason instanceof StorageError && ["full", "io"].includes(reason.code)) {
+      this.writeFailure = reason;
+    }
+  }
+
+  /** Remembers and reports that stored records cannot be read. */
+  noteReadFailure(reason: StorageError): void {
+    if (this.readFailure !== null || !["corruption", "io"].includes(reason.code)) return;
+    this.readFailure = reason;
+    this.environment.warn?.(`a log cannot be read: ${reason.message}`);
+  }
+
   /** Restores the file after a write of which a part may have landed. @throws {StorageError} */
   takeBack(reason: unknown): void {
     const { active, environment } = this;
     environment.counters.writeFailed(reason);
+    this.noteWriteFailure(reason);
     // Nothing has landed in a file that is busy, and it cannot be cut either.
     if (reason instanceof StorageError && reason.code === "busy") return;
     try {

@@ -3,6 +3,7 @@
 // without a gap; readers lose a segment before its file goes; the active segment stays until it has
 // been left for a new one, which a policy asks for long before the segment is full.
 
+import { moveRecordedBase } from "./base_marker.ts";
 import { removeSegment } from "./cut.ts";
 import type { LogState } from "./log_state.ts";
 import type { Segment } from "./segment.ts";
@@ -86,8 +87,13 @@ export function countBelow(state: LogState, offset: number): number {
 /** Unlinks what was put up for removal; what fails stays up for the next time. */
 export async function removeCondemned(state: LogState): Promise<number> {
   let bytes = 0;
+  let recorded = -1;
   while (state.condemned.length > 0) {
     const segment = state.condemned[0]!;
+    if (recorded < state.base) {
+      recorded = state.base;
+      await moveRecordedBase(state.environment.disk, state.directory, recorded);
+    }
     await removeSegment(state, segment);
     // A cut may have taken it meanwhile.
     state.condemned = state.condemned.filter((other) => other !== segment);

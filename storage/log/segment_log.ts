@@ -140,6 +140,23 @@ export class SegmentLog {
     return this.#state.failure;
   }
 
+  /** The first read that met corruption or an I/O error; other records may still be readable. */
+  get readFailure(): StorageError | null {
+    return this.#state.readFailure;
+  }
+
+  /** Whether `commit` waits for an fsync. */
+  get isSynced(): boolean {
+    return this.#state.environment.settings.fsync === "on_commit";
+  }
+
+  /** Why the disk refused the latest append, if it did and that has not been asked yet. */
+  takeWriteFailure(): StorageError | null {
+    const { writeFailure } = this.#state;
+    this.#state.writeFailure = null;
+    return writeFailure;
+  }
+
   /**
    * Writes `records` at consecutive offsets, in one write, without waiting for the device. The
    * answer comes at once unless a new segment has to be made first. With `at` only if that is the
@@ -330,7 +347,10 @@ export class SegmentLog {
     }
     const full = active.bytes + size > this.segmentBytes && active.next > active.base;
     if (!full && version <= active.version) return this.#write(batch);
-    return rollSegment(state, version).then(() => this.#write(batch));
+    return rollSegment(state, version).then(() => this.#write(batch), (error) => {
+      state.noteWriteFailure(error);
+      throw error;
+    });
   }
 
   #write(batch: AppendBatch): StagedAppend {
@@ -347,6 +367,7 @@ export class SegmentLog {
       state.takeBack(error);
       throw error;
     }
+    state.writeFailure = null;
     batch.addTo(active.index, first, active.bytes);
     if (first === active.base) this.#sinceMicros = now;
     active.bytes += size;

@@ -15,6 +15,7 @@ import { CacheWrite } from "./cache_writes.ts";
 import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
+import type { LogKeeper } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
@@ -65,15 +66,16 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /**
    * Builds the index of an open log, to which nobody else appends. `CorruptionError` when a record
-   * is no cache record. `replayed` is told each change on the way.
+   * is no cache record. `replayed` is told each change on the way. `keeper` commits its writes.
    */
   static async open(
     log: SegmentLog,
     environment: CacheEnvironment,
     replayed?: Replayed,
+    keeper?: LogKeeper,
   ): Promise<CacheLog> {
     const cache = new CacheLog(log, environment, replayed);
-    await cache.projection.begin();
+    await cache.projection.begin(keeper);
     return cache;
   }
 

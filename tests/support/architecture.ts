@@ -41,7 +41,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     packages: ["node:", "@std/", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
-  "broker/replication": { rooms: ["storage"], packages: [] },
+  "broker/replication": { rooms: ["storage"], packages: [], beside: ["broker/core"] },
   "broker/peers": {
     rooms: ["wire", "transport", "storage"],
     packages: ["node:"],

@@ -319,6 +319,8 @@ export class Group {
             tracker.extend(offset, attempts, visibilityMs, nowMs());
           }
         }
+        // Only generation starts or trims were claimed: there may be jobs after them.
+        if (records.length === 0 && claimed.claims.length > 0) continue;
         if (!request.gone.aborted) return records;
         tracker.takeBack(records);
         return [];

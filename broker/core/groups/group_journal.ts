@@ -3,7 +3,7 @@
 // mode promises, and on the device after `sync`; no cursor is there before what it has passed.
 
 import { CacheLog, getU64, setU64, StorageError, ValueMemory } from "@felix/storage";
-import type { CacheEnvironment, SegmentLog } from "@felix/storage";
+import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
 
 /** What became of a record that was set aside: `redriven` by an operator and not finished yet. */
 export type DeadLetterState = "dead" | "redriven";
@@ -14,6 +14,17 @@ export interface DeadLetterCause {
   readonly attempts: number;
   /** Empty = not known. */
   readonly reason: string;
+}
+
+/** The logs of a journal. */
+export type JournalLogName = "group_cursors" | "group_dead_letters";
+
+/** The leader of a replicated shard, as its journal uses it. */
+export interface JournalLeader {
+  /** Opens a log, creating it on every replica if necessary. @throws {StorageError} */
+  open(name: JournalLogName): Promise<SegmentLog>;
+  /** Commit writes at the shard's consistency. */
+  readonly keepers: Readonly<Record<JournalLogName, LogKeeper>>;
 }
 
 /** A reason is part of a key, and keys stay in memory. */
@@ -52,6 +63,7 @@ export class GroupJournal {
     cursors: SegmentLog,
     deadLetters: SegmentLog,
     environment: CacheEnvironment,
+    keepers?: JournalLeader["keepers"],
   ): Promise<GroupJournal> {
     const journal = new GroupJournal(deadLetters, cursors);
     // Everything is in the maps here: a value need not be held twice.
@@ -60,7 +72,7 @@ export class GroupJournal {
       if (value === null) journal.#cursors.delete(group);
       else if (value.length === 8) journal.#cursors.set(group, getU64(viewOf(value), 0));
       else throw damaged(cursors, `the cursor of ${group} has ${value.length} bytes`);
-    });
+    }, keepers?.group_cursors);
     journal.#deadLetterLog = await CacheLog.open(deadLetters, shared, (key, value) => {
       const at = key.lastIndexOf(SEPARATOR);
       const digits = key.slice(at + 1);
@@ -79,7 +91,7 @@ export class GroupJournal {
       }
       const state = value === null ? null : value.length === 0 ? "dead" : "redriven";
       journal.#note(key.slice(0, at), offset, state);
-    });
+    }, keepers?.group_dead_letters);
     return journal;
   }
 
@@ -159,6 +171,16 @@ export class GroupJournal {
   /** Resolves when all that was written is on the device. @throws {StorageError} */
   async sync(): Promise<void> {
     for (const log of this.#logs) await log.flush();
+  }
+
+  /** Resolves when all that was written is fsynced and on a majority. @throws {StorageError} */
+  async secure(): Promise<void> {
+    for (const log of [this.#deadLetterLog, this.#cursorLog]) await log.projection.writes.secure();
+  }
+
+  /** Holds back writes to a log until the result is called, so that a generation can start. */
+  pause(name: JournalLogName): () => void {
+    return (name === "group_cursors" ? this.#cursorLog : this.#deadLetterLog).projection.pause();
   }
 
   /** Ends what runs in the background; the logs are closed by whoever opened them. */

@@ -156,7 +156,8 @@ async function clamp(
     if (offset < tail) continue;
     warn(`${label}: a dead letter of group ${group} is past the end of the log: ${offset}`);
     await journal.setAside(group, offset, null);
+    isWrong = true;
   }
-  // A cursor that came back after another power loss would pass over records that are new by then.
-  if (isWrong) await journal.sync();
+  // A cursor that came back after a power loss or failover would skip records that are new by then.
+  if (isWrong) await journal.secure();
 }

@@ -30,9 +30,9 @@ export interface ReplicateRebuild {
   readonly base: number;
 }
 
-/** "Obey no older leader." */
+/** "Obey no older leader", or with `inSync` "you hold all that is committed". */
 export interface Fence {
-  readonly kind: typeof Kind.fence;
+  readonly kind: typeof Kind.fence | typeof Kind.inSync;
   readonly shard: ShardRef;
   readonly log: LogName;
 }
@@ -119,7 +119,7 @@ const rebuild: BodyCodec<ReplicateRebuild> = {
 };
 
 const fence: BodyCodec<Fence> = {
-  read: (body) => ({ kind: Kind.fence, shard: body.shard(), log: body.log() }),
+  read: (body, kind) => ({ kind: kind as Fence["kind"], shard: body.shard(), log: body.log() }),
   write(out, { shard, log }) {
     writeShard(out, shard);
     writeLog(out, log);
@@ -180,6 +180,7 @@ export const COPIES: readonly (readonly [Kind, BodyCodec<Copy>])[] = [
   ...Object.keys(BOOTSTRAPPED).map((kind) => [Number(kind) as Kind, bootstrap] as const),
   [Kind.replicateRebuild, rebuild],
   [Kind.fence, fence],
+  [Kind.inSync, fence],
   [Kind.replicateFetch, fetch],
   [Kind.replicateLabelledFetch, fetch],
   [Kind.replicateTimedFetch, fetch],

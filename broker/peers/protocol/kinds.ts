@@ -60,6 +60,7 @@ export const Kind = {
   proven: 1003,
   extendedForwardPublish: 1004,
   replicateExtendedRecords: 1005,
+  inSync: 1006,
 } as const;
 
 /** One of `Kind`. */

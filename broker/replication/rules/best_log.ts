@@ -11,6 +11,8 @@ export interface LogEnd {
   readonly end: number;
   /** One past the last record that it knows to be committed. */
   readonly commit: number;
+  /** It may lack records that it once confirmed: it can win an election, but decides none. */
+  readonly isUnverified?: boolean;
 }
 
 /** The log that is furthest, of those that can be compared. */

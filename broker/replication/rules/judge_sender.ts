@@ -19,6 +19,11 @@ export interface ReplicaSet {
   readonly isDraining: boolean;
 }
 
+/** The followers that count towards a majority. */
+export function votingFollowers({ followers, learners }: ReplicaSet): string[] {
+  return followers.filter((node) => !learners.includes(node));
+}
+
 /** Why a request of `sender` is refused; `null`: it is not. */
 export function judgeSender(
   set: ReplicaSet | null,

@@ -13,7 +13,6 @@ import {
 } from "@felix/storage";
 import {
   assignedShard,
-  CopyCounters,
   CopyPace,
   DEFAULT_COPY_LIMITS,
   NotLeadingError,
@@ -21,17 +20,19 @@ import {
   ReplicationDriver,
 } from "@felix/broker/replication";
 import type {
+  AssignedShard,
+  Leader,
   Leadership,
   LogAnswer,
-  LogRequest,
-  ShardReplica,
   ShardReport,
 } from "@felix/broker/replication";
+import { silentLog } from "@felix/service";
 import type { ShardAssignment } from "@felix/controlplane/metadata";
-import type { Surroundings } from "./surroundings.ts";
+import { NO_CLIENTS, writeTo } from "../../support/bare_replicas.ts";
+import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 /** The shard, as brokers name it. */
-const KEY = { tenant: "t1", namespace: "ns", name: "ledger", shard: 0 };
+const KEY = { kind: "stream", tenant: "t1", namespace: "ns", name: "ledger", shard: 0 } as const;
 
 /** One run of a broker. */
 class Process {
@@ -39,6 +40,7 @@ class Process {
   /** What waits while it is frozen; `null` when it is not. */
   backlog: (() => void)[] | null = null;
   driver: ReplicationDriver | null = null;
+  assigned: AssignedShard | null = null;
 
   /** Does something in this process, now or when it wakes. */
   run(work: () => void): void {
@@ -74,9 +76,14 @@ export class SimulatedBroker {
     return this.#process !== null;
   }
 
-  /** Its copy of the shard; `null` while there is none. */
-  get replica(): ShardReplica | null {
-    return this.#process?.driver?.replicaOf(KEY) ?? null;
+  /** Its leadership of the shard; `null` while it has none. */
+  get leader(): Leader | null {
+    return this.#process?.driver?.replicaOf(KEY)?.leader ?? null;
+  }
+
+  /** The generation at which it takes writes; `null`: it takes none. */
+  get serves(): number | null {
+    return this.leader?.isServing ? this.leader.set.generation : null;
   }
 
   /** The log of its copy. */
@@ -86,7 +93,7 @@ export class SimulatedBroker {
 
   /** What it has to say of the shard as its leader; `null`: nothing. */
   get report(): ShardReport | null {
-    return this.#process?.driver?.reports()[0] ?? null;
+    return this.#process?.driver?.reports()[0]?.report ?? null;
   }
 
   /** Starts a process on what the disk holds. */
@@ -112,14 +119,14 @@ export class SimulatedBroker {
     process.driver = new ReplicationDriver({
       self: this.id,
       storeId: this.store,
-      log: "stream",
-      counters: new CopyCounters(),
+      store,
       pace: new CopyPace(DEFAULT_COPY_LIMITS),
-      isSynced: true,
-      open: (shard) => store.openLog("streams", shard),
-      close: (shard) => store.closeLog("streams", shard),
-      discard: (shard) => store.removeLog("streams", shard),
-      askAbout: (_, leader) => (node, request) => this.#ask(process, leader, node, request),
+      server: NO_CLIENTS,
+      log: silentLog,
+      retentionOf: () => ({}),
+      assignmentOf: () => process.assigned,
+      askAbout: (_, leader, log) => (node, request) =>
+        this.#ask(process, leader, node, { ...request, log }),
       later: (delayMs, run) => {
         let isOff = false;
         world.after(delayMs, () => process.run(() => isOff || run()));
@@ -166,35 +173,34 @@ export class SimulatedBroker {
 
   /** Hears of an assignment of the shard. */
   assign(assignment: ShardAssignment): void {
-    this.#process?.driver?.assign(assignedShard(KEY, assignment, true));
+    if (this.#process === null) return;
+    this.#process.assigned = assignedShard(KEY, assignment, true);
+    void this.#process.driver?.follow(KEY);
   }
 
   /** Takes the records of a client. */
   async write(records: readonly NewRecord[]): Promise<StagedAppend> {
-    const driver = this.#process?.driver ?? null;
-    if (driver === null) throw new NotLeadingError(false);
-    return await driver.write(KEY, records);
+    return await writeTo(this.leader, records);
   }
 
   /** Asks the others whether it leads. */
   async confirm(): Promise<void> {
-    const replica = this.replica;
-    if (replica === null) throw new NotLeadingError(false);
-    await replica.confirm();
+    if (this.leader === null) throw new NotLeadingError(false);
+    await this.leader.confirm();
   }
 
   /** Answers another broker. */
-  async answer(sender: Leadership, request: LogRequest): Promise<LogAnswer> {
+  async answer(sender: Leadership, request: ShardRequest): Promise<LogAnswer> {
     const driver = this.#process?.driver ?? null;
     if (driver === null) return refusal("unavailable", "this broker has just begun");
-    return await driver.answer(sender, KEY, request);
+    return await driver.answer(sender, KEY, request, request.log);
   }
 
   #ask(
     process: Process,
     leader: Leadership,
     node: string,
-    request: LogRequest,
+    request: ShardRequest,
   ): Promise<LogAnswer | null> {
     const { promise, resolve } = Promise.withResolvers<LogAnswer | null>();
     const settle = (answer: LogAnswer | null) => process.run(() => resolve(answer));

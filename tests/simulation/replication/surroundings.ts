@@ -1,6 +1,6 @@
 // What brokers and links need of the simulated world.
 
-import type { Leadership, LogAnswer, LogRequest } from "@felix/broker/replication";
+import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "@felix/broker/replication";
 import type { Random } from "../random.ts";
 
 /** Time, chance and the others. */
@@ -15,7 +15,10 @@ export interface Surroundings {
     from: string,
     to: string,
     sender: Leadership,
-    request: LogRequest,
+    request: ShardRequest,
     settle: (answer: LogAnswer) => void,
   ): void;
 }
+
+/** A request about one log of the shard. */
+export type ShardRequest = LogRequest & { readonly log: ShardLogName };

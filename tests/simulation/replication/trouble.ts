@@ -90,7 +90,7 @@ function isWhole({ controlPlane, profile, brokers }: World): boolean {
 }
 
 function anyBroker({ brokers, random }: World): SimulatedBroker {
-  const leaders = [...brokers.values()].filter(({ replica }) => replica?.serves != null);
+  const leaders = [...brokers.values()].filter(({ serves }) => serves !== null);
   return leaders.length > 0 && random.chance(0.5)
     ? random.pick(leaders)
     : random.pick([...brokers.values()]);

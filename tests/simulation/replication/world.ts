@@ -4,7 +4,7 @@
 
 import { StorageError } from "@felix/storage";
 import { NotLeadingError } from "@felix/broker/replication";
-import type { Leadership, LogAnswer, LogRequest } from "@felix/broker/replication";
+import type { Leadership, LogAnswer } from "@felix/broker/replication";
 import { EventQueue } from "../event_queue.ts";
 import { Random } from "../random.ts";
 import type { Report } from "../report.ts";
@@ -14,7 +14,7 @@ import type { Profile } from "./profile.ts";
 import { anyRecord, plainRecord, textOf } from "./records.ts";
 import { isCrash, SimulatedBroker } from "./simulated_broker.ts";
 import { Breach, textsOf, Witness } from "./witness.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { ShardRequest, Surroundings } from "./surroundings.ts";
 
 const CLIENTS = 3;
 /** The end of a run is without trouble for this long. */
@@ -65,7 +65,7 @@ export class World implements Surroundings {
     from: string,
     to: string,
     sender: Leadership,
-    request: LogRequest,
+    request: ShardRequest,
     settle: (answer: LogAnswer) => void,
   ): void {
     const { network, brokers } = this;
@@ -180,7 +180,7 @@ export class World implements Surroundings {
     const { random, witness } = this;
     this.after(random.between(5, 300), () => {
       if (this.#isOver) return;
-      const ready = [...this.brokers.values()].filter(({ replica }) => replica?.serves != null);
+      const ready = [...this.brokers.values()].filter(({ serves }) => serves !== null);
       if (ready.length === 0) return this.#write(client);
       const broker = random.pick(ready);
       const texts = Array.from(
@@ -215,7 +215,7 @@ export class World implements Surroundings {
     this.after(this.random.between(5, 300), () => {
       this.#read();
       for (const broker of this.brokers.values()) {
-        const generation = broker.replica?.leads ?? null;
+        const generation = broker.leader?.set.generation ?? null;
         if (generation === null) continue;
         const { newest } = this.witness;
         broker.run(() =>
@@ -230,8 +230,7 @@ export class World implements Surroundings {
 
   /** Looks whether somebody has begun to take writes. */
   async #observe(): Promise<void> {
-    for (const [id, { replica, log }] of this.brokers) {
-      const serves = replica?.serves ?? null;
+    for (const [id, { serves, log }] of this.brokers) {
       if (this.#serving.get(id) === serves) continue;
       this.#serving.set(id, serves);
       if (serves !== null) await this.witness.opened(id, serves, log!);
@@ -257,18 +256,18 @@ export class World implements Surroundings {
   async #checkEnd(): Promise<void> {
     const { assignment } = this.controlPlane;
     const { leader, replicas, generation } = assignment!;
-    const { replica, log } = this.brokers.get(leader)!;
+    const { serves, leader: lead, log } = this.brokers.get(leader)!;
     const isWhole = replicas.length === this.profile.copies - 1 &&
       assignment!.joining === undefined;
     // Who was frozen may have woken only just now.
     if (!isWhole && !this.profile.troubles.includes("freeze")) {
       throw new Breach(`the shard has not all its copies at the end: ${replicas}`);
     }
-    if (replica?.serves !== generation) {
+    if (serves !== generation) {
       throw new Breach(`${leader} does not serve generation ${generation} at the end`);
     }
-    if (replica.mark !== log!.tail) {
-      throw new Breach(`a majority holds ${replica.mark} of ${log!.tail} records at the end`);
+    if (lead!.state.mark !== log!.tail) {
+      throw new Breach(`a majority holds ${lead!.state.mark} of ${log!.tail} records at the end`);
     }
     await this.witness.holdsAll(leader, log!);
     const texts = await textsOf(log!);

@@ -2,8 +2,8 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { UnkeptError } from "../core/mod.ts";
-import { NotLeadingError } from "../replication/mod.ts";
-import { CopyKeeper } from "./copy_keeper.ts";
+import { NotLeadingError } from "./replica_setup.ts";
+import { CommitTracker } from "./commit_tracker.ts";
 
 /** A keeper whose replica does what the test says, and whose time passes likewise. */
 function keeper() {
@@ -11,9 +11,9 @@ function keeper() {
   const kept: PromiseWithResolvers<void>[] = [];
   const stalls: boolean[] = [];
   const replica = {
-    kept: 7,
+    committed: () => 7,
     isQuorum: true,
-    keep() {
+    commit() {
       kept.push(Promise.withResolvers<void>());
       return kept.at(-1)!.promise;
     },
@@ -25,7 +25,7 @@ function keeper() {
     return () => void timers.splice(timers.indexOf(timer), 1);
   };
   const failed = { timed_out: 0, not_leading: 0 };
-  const keeper = new CopyKeeper(replica, later, 5000, failed);
+  const keeper = new CommitTracker(replica, "stream", later, 5000, failed);
   keeper.onStalled = () => stalls.push(keeper.isStalled);
   const elapse = () => {
     const { delayMs, run } = timers.shift()!;
@@ -35,7 +35,7 @@ function keeper() {
   return { keeper, kept, stalls, timers, elapse, failed };
 }
 
-Deno.test("copy keeper: a write is kept when the replica says so", async () => {
+Deno.test("commit tracker: a write is kept when the replica says so", async () => {
   const { keeper: its, kept, stalls, timers } = keeper();
   const done = its.commit({ next: 8 });
   kept[0]!.resolve();
@@ -43,7 +43,7 @@ Deno.test("copy keeper: a write is kept when the replica says so", async () => {
   assertEquals([its.durable, stalls, timers], [7, [], []]);
 });
 
-Deno.test("copy keeper: who waits for long is told so, and nobody else begins to", async () => {
+Deno.test("commit tracker: who waits for long is told so, and nobody else begins to", async () => {
   const { keeper: its, kept, stalls, elapse, failed } = keeper();
   const late = its.commit({ next: 8 });
   assertEquals([elapse(), elapse()], [1000, 4000]);
@@ -55,7 +55,7 @@ Deno.test("copy keeper: who waits for long is told so, and nobody else begins to
   assertEquals(stalls, [true, false], "the others answer again");
 });
 
-Deno.test("copy keeper: the verdict on a write is for whoever wants it", async () => {
+Deno.test("commit tracker: the verdict on a write is for whoever wants it", async () => {
   const { keeper: its, kept, elapse } = keeper();
   const late = its.commit({ next: 8 });
   elapse();
@@ -66,7 +66,7 @@ Deno.test("copy keeper: the verdict on a write is for whoever wants it", async (
   await new Promise((resolve) => setTimeout(resolve));
 });
 
-Deno.test("copy keeper: a lost leadership leaves it open what was kept", async () => {
+Deno.test("commit tracker: a lost leadership leaves it open what was kept", async () => {
   const { keeper: its, kept, timers, failed } = keeper();
   const lost = its.commit({ next: 8 });
   kept[0]!.reject(new NotLeadingError(true));
@@ -74,7 +74,7 @@ Deno.test("copy keeper: a lost leadership leaves it open what was kept", async (
   assertEquals([timers, failed.not_leading], [[], 1]);
 });
 
-Deno.test("copy keeper: as long as nobody says that this broker leads, it may not", async () => {
+Deno.test("commit tracker: as long as nobody says that this broker leads, it may not", async () => {
   const { keeper: its, kept, elapse, timers } = keeper();
   kept.push(Promise.withResolvers<void>());
   const cutOff = assertRejects(() => its.confirm(), UnkeptError);

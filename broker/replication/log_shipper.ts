@@ -1,7 +1,6 @@
-// One log as its leader ships it (spec/replication.md §8). Rules: a follower has one batch at a
-// time and none waits for another; where nothing but a new generation may follow a restart here,
-// what is written is sent while the own device still syncs it; what a majority holds is counted
-// from answers alone.
+// Ships one log to the followers at one generation (spec/replication.md §8). Rules: a follower has
+// one batch in flight and none waits for another; records are sent while the leader still fsyncs
+// them; the high watermark is counted from answers alone.
 
 import { StorageError } from "@felix/storage";
 import type { CopiedLog } from "./copied_log.ts";
@@ -16,10 +15,10 @@ import { quorumMark } from "./rules/quorum_mark.ts";
 const BATCH_BYTES = 1024 * 1024;
 /** Wait before a follower that did not answer is tried again, from the first time on. */
 const RETRY_MS = 50;
-const MOST_RETRY_MS = 2000;
+const MAX_RETRY_MS = 2000;
 /** The same for one that may not begin anew yet, or refused to. */
 const REBUILD_MS = 5000;
-const MOST_REBUILD_MS = 300_000;
+const MAX_REBUILD_MS = 300_000;
 
 /** A broker that holds a copy. */
 export interface FollowerName {
@@ -29,20 +28,16 @@ export interface FollowerName {
 }
 
 /** What leading a log needs. */
-export interface LeadSetup {
+export interface ShipperSetup {
   readonly copy: CopiedLog;
   /** Where its generation begins in the log. */
   readonly start: number;
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
   readonly later: Later;
-  /** One past the last record that is as safe here as the fsync mode promises. */
-  readonly kept: () => number;
-  /** One past the last record that may be sent. */
-  readonly sendable: () => number;
-  /** A majority holds everything below `mark`; `null`: nobody counts. */
-  readonly onMark: ((mark: number) => void) | null;
-  /** Whether what is removed from the begin of the log is there again behind it. */
+  /** A majority holds everything below `mark`. */
+  readonly onMark: (mark: number) => void;
+  /** Whether the log is compacted. */
   readonly isCompacted: boolean;
   /** Whether a follower may be sent records now; absent: always. */
   readonly mayShip?: (node: string) => boolean;
@@ -61,13 +56,17 @@ interface Follower extends FollowerName {
   isShipping: boolean;
   /** It stored what it was sent last: a shard is not stopped for a move to one that refuses. */
   isReached: boolean;
+  /** Its last answer was a storage error. */
+  isFailing: boolean;
+  /** It may lack records that it once confirmed. */
+  isUnverified: boolean;
   /** Where it has been told that the log begins. */
   base: number;
   /** Gives back its place among those that begin anew; `null`: it does not. */
   endRebuild: (() => void) | null;
   /** Attempts since something last went well. */
   failures: number;
-  callOff: (() => void) | null;
+  cancel: (() => void) | null;
 }
 
 interface Reading {
@@ -80,13 +79,17 @@ interface Reading {
 /** How far a follower is. */
 export type FollowerState =
   & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
-  & Partial<Pick<Follower, "endRebuild">>;
+  & Partial<Pick<Follower, "endRebuild" | "isFailing" | "isUnverified">>;
 
 /** Ships a log at one generation. Whoever promises to obey another leader ends it first. */
-export class LeadLog {
-  readonly #setup: LeadSetup;
+export class LogShipper {
+  /** Where the log ended once the generation had started. */
+  readonly inherited: number;
+  readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
   #mark = 0;
+  /** Where the log ended at the last two ticks, the earlier first. */
+  #tails: readonly [number, number];
   #ended = false;
   /** What was read last: who is level with another follower is sent the same. */
   #read: Reading | null = null;
@@ -94,23 +97,56 @@ export class LeadLog {
   #trimmed = { base: 0, until: 0 };
 
   /** Nothing is sent before the first `wake`. */
-  constructor(setup: LeadSetup) {
+  constructor(setup: ShipperSetup) {
     this.#setup = setup;
+    this.inherited = setup.copy.log.tail;
+    this.#tails = [this.inherited, this.inherited];
     this.#followers = setup.followers.map((name) => ({
       ...name,
       cursor: freshCursor(setup.start),
       isShipping: false,
       isReached: false,
+      isFailing: false,
+      isUnverified: false,
       base: 0,
       endRebuild: null,
       failures: 0,
-      callOff: null,
+      cancel: null,
     }));
   }
 
   /** One past the last record that a majority holds at this generation; 0: none. */
   get mark(): number {
     return this.#mark;
+  }
+
+  /** One past the last record that is as durable here as the fsync mode promises. */
+  get kept(): number {
+    const { log } = this.#setup.copy;
+    return log.isSynced ? log.durable : log.tail;
+  }
+
+  /** Whether a majority holds the whole log. */
+  get isCommitted(): boolean {
+    return this.#mark >= this.#setup.copy.log.tail;
+  }
+
+  /** Where the log ended one to two seconds ago: a follower that holds this much keeps up. */
+  get recentTail(): number {
+    return this.#tails[0];
+  }
+
+  /** Called once a second. */
+  tick(): void {
+    this.#tails = [this.#tails[1], this.#setup.copy.log.tail];
+  }
+
+  /** Whether a follower is known to hold every record below `offset`. */
+  holds(node: string, offset: number): boolean {
+    const cursor = this.#followers.find((each) => each.node === node)?.cursor;
+    const { base, tail } = this.#setup.copy.log;
+    // Where retention or compaction has left no record, none can be confirmed.
+    return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= offset;
   }
 
   /** How far each follower is. */
@@ -120,10 +156,47 @@ export class LeadLog {
 
   /** Whether a follower holds all that is written here. */
   isLevel(node: string): boolean {
-    const cursor = this.#followers.find((each) => each.node === node)?.cursor;
-    const { base, tail } = this.#setup.copy.log;
-    // Where compaction has left no record, none can be confirmed.
-    return cursor?.halted === null && (base === tail ? cursor.next : cursor.confirmed) >= tail;
+    return this.holds(node, this.#setup.copy.log.tail);
+  }
+
+  /**
+   * Asks a follower where its log ends, and resumes shipping if it lacks records or the commit
+   * offset. `caught_up`: it is unverified, and holds everything that was committed at the call.
+   */
+  async probe(node: string): Promise<"caught_up" | null> {
+    if (this.#ended) return null;
+    const { copy: { log }, ask, onFenced, onAnswer } = this.#setup;
+    const follower = this.#followers.find((each) => each.node === node)!;
+    const { cursor } = follower;
+    const needed = Math.max(this.#mark, this.inherited);
+    const { commit } = log.generations;
+    const answer = await ask(node, { kind: "fence" });
+    if (this.#ended) return null;
+    const code = answer?.kind === "refused" ? answer.code : null;
+    if (code === "fenced_epoch") {
+      onFenced();
+      return null;
+    }
+    const end = answer?.kind === "fenced" ? answer : null;
+    if (end !== null) follower.isUnverified = end.isUnverified === true;
+    // While records flow, their answers say more than this one.
+    if (follower.cursor === cursor && !follower.isShipping && this.isLevel(node)) {
+      if (code !== "malformed") follower.isReached = end !== null;
+      if (answer !== null) follower.isFailing = code === "storage_failed";
+      if (code === "log_conflict" || log.tail === 0 && end !== null && end.end > 0) {
+        follower.cursor = { ...cursor, halted: "diverged" };
+      } else if (end !== null && end.end < log.tail) {
+        follower.cursor = { next: end.end, confirmed: 0, halted: null };
+      } else if (end !== null && end.commit < commit && log.base < log.tail) {
+        // The commit offset travels with records, and the follower's retention waits for it.
+        follower.cursor = { ...cursor, next: log.tail - 1 };
+      }
+      this.wake();
+    }
+    onAnswer();
+    // Its last record has to be this leader's: a restored log may be long and still differ.
+    const isCurrent = needed <= log.base || end?.lastGeneration === log.generations.accepted;
+    return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
 
   /** Records were kept, or this replica has a new promise: counts again and ships what is new. */
@@ -131,7 +204,7 @@ export class LeadLog {
     if (this.#ended) return;
     this.#count();
     for (const follower of this.#followers) {
-      if (!follower.isShipping && follower.callOff === null) void this.#ship(follower);
+      if (!follower.isShipping && follower.cancel === null) void this.#ship(follower);
     }
   }
 
@@ -139,7 +212,7 @@ export class LeadLog {
   end(): void {
     this.#ended = true;
     for (const follower of this.#followers) {
-      follower.callOff?.();
+      follower.cancel?.();
       follower.endRebuild?.();
     }
   }
@@ -148,8 +221,9 @@ export class LeadLog {
     follower.isShipping = true;
     while (this.#hasMore(follower)) {
       const request = await this.#next(follower);
+      if (this.#ended) break;
       if (request === null) {
-        this.#retry(follower, RETRY_MS, MOST_RETRY_MS);
+        this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
         break;
       }
       const answer = await this.#setup.ask(follower.node, request);
@@ -164,11 +238,11 @@ export class LeadLog {
   }
 
   #hasMore(follower: Follower): boolean {
-    const { node, cursor, callOff } = follower;
-    const { sendable, mayShip } = this.#setup;
-    if (this.#ended || callOff !== null || cursor.halted === "fenced") return false;
+    const { node, cursor, cancel } = follower;
+    const { copy, mayShip } = this.#setup;
+    if (this.#ended || cancel !== null || cursor.halted === "fenced") return false;
     if (cursor.halted !== null || this.#isToTrim(follower)) return true;
-    return cursor.next < sendable() && mayShip?.(node) !== false;
+    return cursor.next < copy.log.tail && mayShip?.(node) !== false;
   }
 
   /** Whether a copy that is made waits before it gets more. */
@@ -185,16 +259,16 @@ export class LeadLog {
 
   /** Whether a follower holds what compaction has removed here, and all that is there instead. */
   #isToTrim({ cursor, base }: Follower): boolean {
-    const { copy: { log }, kept, isCompacted } = this.#setup;
+    const { copy: { log }, isCompacted } = this.#setup;
     if (!isCompacted || base >= log.base) return false;
-    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: kept() };
+    if (this.#trimmed.base < log.base) this.#trimmed = { base: log.base, until: this.kept };
     return cursor.confirmed >= this.#trimmed.until;
   }
 
   /** What to ask next; `null` when the own log cannot say or must not. */
   async #next(follower: Follower): Promise<LogRequest | null> {
     const { next, confirmed, halted } = follower.cursor;
-    const { copy, sendable, onMark } = this.#setup;
+    const { copy } = this.#setup;
     const { base, generations } = copy.log;
     if (halted === null && this.#isToTrim(follower)) return { kind: "bootstrap", base };
     if (halted !== null) {
@@ -203,10 +277,10 @@ export class LeadLog {
     }
     if (halted !== null || next < base) {
       // What nobody is known to have committed must not become the begin of another's log.
-      if (onMark !== null && base > Math.max(this.#mark, generations.floor)) return null;
+      if (base > Math.max(this.#mark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
-    const [until, isWhole] = [sendable(), confirmed === 0];
+    const [until, isWhole] = [copy.log.tail, confirmed === 0];
     const known = this.#read;
     const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole;
     const batch = isKnown ? known.batch : copy.read(next, BATCH_BYTES, { until, isWhole });
@@ -225,11 +299,14 @@ export class LeadLog {
   #take(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
     follower.isReached = answer?.kind === "stored";
+    if (answer !== null) {
+      follower.isFailing = answer.kind === "refused" && answer.code === "storage_failed";
+    }
     if (answer?.kind === "stored") {
       follower.failures = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
-      if (follower.endRebuild !== null && follower.cursor.next >= this.#setup.kept()) {
+      if (follower.endRebuild !== null && follower.cursor.next >= this.kept) {
         follower.endRebuild();
         follower.endRebuild = null;
       }
@@ -248,36 +325,33 @@ export class LeadLog {
     }
     follower.endRebuild?.();
     follower.endRebuild = null;
-    if (follower.cursor.halted === null) this.#retry(follower, RETRY_MS, MOST_RETRY_MS);
-    else this.#retry(follower, REBUILD_MS, MOST_REBUILD_MS);
+    if (follower.cursor.halted === null) this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
+    else this.#retry(follower, REBUILD_MS, MAX_REBUILD_MS);
     return false;
   }
 
-  #retry(follower: Follower, firstMs: number, mostMs: number): void {
-    const delayMs = Math.min(mostMs, firstMs * 2 ** Math.min(20, follower.failures++));
+  #retry(follower: Follower, firstMs: number, maxMs: number): void {
+    const delayMs = Math.min(maxMs, firstMs * 2 ** Math.min(20, follower.failures++));
     this.#pause(follower, delayMs);
   }
 
   #pause(follower: Follower, delayMs: number): void {
-    follower.callOff = this.#setup.later(delayMs, () => {
-      follower.callOff = null;
+    follower.cancel = this.#setup.later(delayMs, () => {
+      follower.cancel = null;
       this.wake();
     });
   }
 
   /** Finds up to where a majority holds the log. */
   #count(): void {
-    const { copy: { log }, start, kept, onMark } = this.#setup;
-    if (onMark === null) return;
-    const own = kept();
+    const { copy: { log }, start, onMark } = this.#setup;
+    const own = this.kept;
     const voters = this.#followers.filter(({ isVoter }) => isVoter);
     const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
       .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));
     const mark = quorumMark({ confirmed: [own, ...confirmed], voters: voters.length + 1, start });
     if (mark <= this.#mark) return;
     this.#mark = mark;
-    // It is written once in a while: nothing waits for it.
-    log.generations.advance(mark).catch(() => undefined);
     onMark(mark);
   }
 }

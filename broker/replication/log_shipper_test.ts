@@ -5,7 +5,7 @@ import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
 import { CopiedLog } from "./copied_log.ts";
 import { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
 import type { CopyLimits } from "./copy_pace.ts";
-import { LeadLog } from "./lead_log.ts";
+import { LogShipper } from "./log_shipper.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 
@@ -29,7 +29,7 @@ async function leadDiverged(limits: CopyLimits) {
   const pace = new CopyPace(limits);
   const anew = new Set<string>();
   const rests: number[] = [];
-  const lead = new LeadLog({
+  const lead = new LogShipper({
     copy: new CopiedLog(log),
     start: 0,
     followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
@@ -43,8 +43,6 @@ async function leadDiverged(limits: CopyLimits) {
       rests.push(delayMs);
       return () => {};
     },
-    kept: () => log.durable,
-    sendable: () => log.durable,
     isCompacted: false,
     pace,
     onMark: () => {},
@@ -72,7 +70,7 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
   const log = await store.openLog("streams", KEY);
   const copy = new FailingLog(log);
   const waiting: (() => void)[] = [];
-  const lead = new LeadLog({
+  const lead = new LogShipper({
     copy,
     start: 0,
     followers: ["silent", "prompt"].map((node) => ({ node, isVoter: true })),
@@ -85,8 +83,6 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
       waiting.push(run);
       return () => {};
     },
-    kept: () => log.durable,
-    sendable: () => log.durable,
     isCompacted: false,
     pace: new CopyPace(DEFAULT_COPY_LIMITS),
     onMark: () => {},

@@ -1,0 +1,83 @@
+// Elects this broker for every log of a shard (spec/replication.md §9.2). Rule: each log is taken
+// from the replica on which it is furthest, and the shard is led only if all of them are.
+
+import type { AskReplica } from "./environment.ts";
+import { fenceMajority } from "./fence_majority.ts";
+import type { Stragglers } from "./fence_majority.ts";
+import type { StartedLog } from "./leader.ts";
+import { EMPTY_LOG } from "./messages.ts";
+import type { Leadership, ShardLogName } from "./messages.ts";
+import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
+import { neededOf } from "./rules/best_log.ts";
+import type { ReplicaSet } from "./rules/judge_sender.ts";
+import { isGroupLog, LOGS_OF } from "./shard_logs.ts";
+import type { ShardLogs } from "./shard_logs.ts";
+import { takeLead } from "./take_lead.ts";
+
+/** Why an election was not won. */
+export type LostElection = "superseded" | "no_majority";
+
+/**
+ * Fences `voters` and starts the generation of `set` in each log; a leader that continues needs no
+ * voters. @throws {StorageError} a log of this broker cannot be written
+ */
+export async function elect(
+  { self, askAbout, later }: ReplicaSetup,
+  shard: ReplicatedShard,
+  logs: ShardLogs,
+  set: ReplicaSet,
+  voters: readonly string[],
+): Promise<StartedLog[] | LostElection> {
+  const leadership = { node: self, generation: set.generation };
+  const { isUnverified } = logs;
+  const { generations } = logs.main.log;
+  // The previous leader is usually the one that is gone.
+  const stragglers: Stragglers = { later, except: generations.leader };
+  const electFor = async (name: ShardLogName): Promise<StartedLog | LostElection | null> => {
+    const direct = askAbout(shard, leadership, name);
+    const ask = isGroupLog(name) ? toleratingOlderBrokers(direct) : direct;
+    // A learner may bring a journal from an abandoned history, which only a newer one replaces.
+    const isNeeded = name === "group_cursors" && set.learners.length > 0;
+    if (!logs.exists(name) && !isNeeded) {
+      const own = { ...EMPTY_LOG, node: self, isUnverified };
+      const ends = await fenceMajority(own, voters, neededOf(voters.length + 1), ask, stragglers);
+      if (typeof ends === "string") return ends === "failed" ? "no_majority" : ends;
+      if (ends.every(({ end }) => end === 0) && !logs.exists(name)) return null;
+    }
+    const copy = logs.all.get(name) ?? await logs.open(name);
+    const options = { isUnverified, stragglers, needsRecord: isGroupLog(name) };
+    const taken = await takeLead(copy, leadership, voters, ask, options);
+    if (taken.kind === "leads") return { name, copy, start: taken.start };
+    return taken.kind === "failed" ? "no_majority" : taken.kind;
+  };
+  const elections = LOGS_OF[shard.kind].map(electFor);
+  // No log is still being written when an error is passed on.
+  await Promise.allSettled(elections);
+  const outcomes = await Promise.all(elections);
+  if (outcomes.includes("superseded")) return "superseded";
+  if (outcomes.includes("no_majority")) return "no_majority";
+  await logs.verify();
+  const started = outcomes.filter((outcome) => outcome !== null && typeof outcome === "object");
+  const isCurrent = started.every(({ copy }) => copy.log.generations.accepts(set.generation, self));
+  return isCurrent ? started : "superseded";
+}
+
+/** Starts a generation in a group log that its election found empty. @throws {StorageError} */
+export async function startGroupLog(
+  logs: ShardLogs,
+  name: ShardLogName,
+  { node, generation }: Leadership,
+): Promise<StartedLog> {
+  const copy = await logs.open(name);
+  await copy.log.generations.accept(generation, node);
+  return { name, copy, start: await copy.log.beginGeneration(generation) };
+}
+
+/** The previous release refuses to fence group logs; the stream's ballot binds them there too. */
+function toleratingOlderBrokers(ask: AskReplica): AskReplica {
+  return async (node, request) => {
+    const answer = await ask(node, request);
+    const isOlder = answer?.kind === "refused" && answer.code === "malformed";
+    return isOlder && request.kind === "fence" ? EMPTY_LOG : answer;
+  };
+}

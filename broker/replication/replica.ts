@@ -1,0 +1,538 @@
+// The life of one shard's replica on this broker, as one state machine over all of the shard's logs
+// (spec/replication.md §9.1). Assignments, other brokers' requests and a tick drive it. Losing a
+// role takes effect at once; whatever needs the disk or the network runs one step at a time. The
+// invariants P1 to P7 are listed in README.md.
+
+import { StorageError } from "@felix/storage";
+import type { SegmentLog } from "@felix/storage";
+import { invariant } from "../core/mod.ts";
+import type { AssignedShard } from "./assigned_shard.ts";
+import { elect, startGroupLog } from "./election.ts";
+import { Leader } from "./leader.ts";
+import type { LeadState, StartedLog } from "./leader.ts";
+import { EMPTY_LOG, refusal } from "./messages.ts";
+import type { Leadership, LogAnswer, LogRequest, Refusal, ShardLogName } from "./messages.ts";
+import { labelOf } from "./replica_setup.ts";
+import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
+import { isNewer } from "./rules/is_newer.ts";
+import { judgeSender, votingFollowers } from "./rules/judge_sender.ts";
+import type { ReplicaSet } from "./rules/judge_sender.ts";
+import { isGroupLog, LOGS_OF, ShardLogs } from "./shard_logs.ts";
+import type { LogFault } from "./shard_logs.ts";
+import { reportOf, reportOfLost, reportOfRestart } from "./shard_report.ts";
+import type { ShardReport } from "./shard_report.ts";
+
+/** Back-off between elections that too few replicas answered. */
+const RETRY_MS = 200;
+const MAX_RETRY_MS = 2000;
+/** Ticks after a storage error during which a replica does not offer to lead again. */
+const FAULT_TICKS = 3;
+/** Ticks for which a deposed leader holds a moving stream's writers, to tell them its successor. */
+const HOLD_TICKS = 3;
+
+type State =
+  /** The logs are not open yet, or this broker is not in the set. */
+  | { readonly kind: "closed" }
+  /** A log is unusable, so the replica neither votes nor stores. */
+  | { readonly kind: "failed"; readonly fault: LogFault }
+  /** Stores what its leader sends. A deposed leader waits here for its next assignment. */
+  | { readonly kind: "follower"; readonly logs: ShardLogs }
+  /** Named leader: fences a majority and fetches the furthest logs. */
+  | { readonly kind: "candidate"; readonly logs: ShardLogs }
+  | { readonly kind: "leader"; readonly logs: ShardLogs; readonly leader: Leader }
+  /** Named leader at a generation that it must not lead; asks the control plane for a new one. */
+  | { readonly kind: "resigned"; readonly logs: ShardLogs }
+  /** The broker is shutting down, or the shard was deleted. Final. */
+  | { readonly kind: "stopped"; readonly logs: ShardLogs | null };
+
+const TRANSITIONS: Readonly<Record<State["kind"], readonly State["kind"][]>> = {
+  closed: ["follower", "failed", "stopped"],
+  failed: ["follower", "failed", "stopped"],
+  follower: ["candidate", "resigned", "failed", "closed", "stopped"],
+  candidate: ["candidate", "leader", "follower", "resigned", "failed", "closed", "stopped"],
+  leader: ["candidate", "follower", "resigned", "failed", "closed", "stopped"],
+  resigned: ["candidate", "follower", "resigned", "failed", "closed", "stopped"],
+  stopped: ["stopped"],
+};
+
+/** How far a broker is with a shard that it is assigned to lead. */
+export type LeadPhase = "opening" | "fencing" | "active" | "draining" | "failed";
+
+/** A replica as an operator sees it. */
+export interface CopyStanding {
+  readonly phase: LeadPhase | null;
+  /** Why its logs cannot be used. */
+  readonly failure: string | null;
+  readonly lead: LeadState | null;
+  /** Of the main log; `null` while it is not open. */
+  readonly ends: Readonly<Record<"tail" | "committed" | "acceptedGeneration", number>> | null;
+}
+
+/** This broker's replica of one shard. */
+export class Replica {
+  /** The shard, with the incarnation that its records belong to. */
+  readonly shard: ReplicatedShard;
+  readonly #setup: ReplicaSetup;
+  readonly #onChange: () => void;
+  #state: State = { kind: "closed" };
+  #assigned: AssignedShard;
+  /** The assignment that the open logs were last reconciled with. */
+  #applied: ReplicaSet | null = null;
+  /** The newest generation that it may have led before; it is elected only above it (P4). */
+  #spentGeneration = -1;
+  /** Ticks until a storage error is forgiven. */
+  #faultTicks = 0;
+  /** Writers of a stream that wait for its next leader. */
+  #hold: { readonly release: () => void; ticks: number } | null = null;
+  /** Calls of `server.leave` that have not finished. */
+  #leaving = 0;
+  #steps: Promise<void> = Promise.resolve();
+  #queuedSteps = 0;
+  #attempts = 0;
+  #cancelRetry: (() => void) | null = null;
+
+  /** Opens the logs. `onChange`: `report` may have changed. */
+  constructor(
+    setup: ReplicaSetup,
+    kind: ReplicatedShard["kind"],
+    assigned: AssignedShard,
+    onChange: () => void,
+  ) {
+    this.shard = { ...assigned.shard, kind };
+    this.#setup = setup;
+    this.#assigned = assigned;
+    this.#onChange = onChange;
+    this.#reconcile();
+  }
+
+  /** The newest replica set that it knows of. */
+  get set(): ReplicaSet {
+    return this.#assigned.set;
+  }
+
+  /** Its leadership; `null` while it has none. */
+  get leader(): Leader | null {
+    return this.#state.kind === "leader" ? this.#state.leader : null;
+  }
+
+  /** Whether the set names this broker with the data directory that it has. */
+  get isMember(): boolean {
+    const { self, storeId } = this.#setup;
+    const { set: { leader, followers }, stores } = this.#assigned;
+    return stores[self] === storeId && (leader === self || followers.includes(self));
+  }
+
+  /** Whether clients' requests are served here. */
+  get isServing(): boolean {
+    // The first follower is a learner, so a shard that had one replica is served throughout.
+    const mayServe = this.leader !== null || !this.#hasPeers || this.shard.kind === "cache";
+    return mayServe && this.#setup.server.isServed(this.shard);
+  }
+
+  /** Why it does not vote; `null`: it is healthy, or no member. */
+  get ailment(): "damaged" | "storage_error" | "unverified" | null {
+    if (!this.isMember) return null;
+    if (this.#damage !== null) return "damaged";
+    if (this.#state.kind === "failed" || this.#faultTicks > 0) return "storage_error";
+    return this.#logs?.isUnverified ? "unverified" : null;
+  }
+
+  /** How far it is as the shard's leader; `null`: it is not assigned to lead. */
+  get phase(): LeadPhase | null {
+    if (!this.#isNamedLeader) return null;
+    if (this.#logs === null) return this.#state.kind === "failed" ? "failed" : "opening";
+    if (this.leader?.set.isDraining) return "draining";
+    return this.leader?.isServing ? "active" : "fencing";
+  }
+
+  /** What an operator is shown. */
+  get standing(): CopyStanding {
+    const { phase, leader } = this;
+    const log = this.logOf();
+    return {
+      phase,
+      failure: this.#state.kind === "failed" ? this.#state.fault.error.message : null,
+      lead: leader?.state ?? null,
+      ends: log && {
+        tail: log.tail,
+        committed: leader?.committed(this.shard.kind) ?? log.generations.commit,
+        acceptedGeneration: log.generations.accepted,
+      },
+    };
+  }
+
+  /** What the control plane has to know; `null`: nothing from this broker. */
+  get report(): ShardReport | null {
+    const state = this.#state;
+    if (!this.#isNamedLeader) return null;
+    switch (state.kind) {
+      case "leader":
+        return reportOf(this.#assigned, state.leader, this.#leaving === 0);
+      case "failed":
+        return reportOfLost(this.#assigned, this.#damage === null ? "needs_bootstrap" : "diverged");
+      case "resigned":
+        return this.#faultTicks === 0
+          ? reportOfRestart(this.#assigned, state.logs.main.log.tail)
+          : reportOfLost(this.#assigned);
+      default:
+        return null;
+    }
+  }
+
+  /** One of its logs, by default the main one; `null` while that is not open. */
+  logOf(name: ShardLogName = this.shard.kind): SegmentLog | null {
+    return this.#logs?.all.get(name)?.log ?? null;
+  }
+
+  /** Takes an assignment, unless a newer one is known. */
+  assign(assigned: AssignedShard): void {
+    if (!isNewer(assigned.set, this.set)) return;
+    this.#assigned = assigned;
+    this.#attempts = 0;
+    if (!this.#isNamedLeader || this.#state.kind === "resigned") this.#stepDown();
+    if (!this.#isNamedLeader && this.#hold !== null) this.#leave();
+    this.#reconcile();
+  }
+
+  /** Answers a broker that leads the shard, or is about to. */
+  async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
+    const logs = this.#logs;
+    if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
+    const refused = judgeSender(this.set, this.#setup.self, sender, request.kind === "fence");
+    if (refused !== null) return refused;
+    // Local writers stop before the logs become the other leader's.
+    if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
+    try {
+      const answer = name === this.shard.kind
+        ? await logs.main.answer(sender, request)
+        : await answerUnderMainBallot(logs, sender, name, request);
+      if (request.kind === "in_sync" && answer.kind === "stored") await logs.verify();
+      if (answer.kind === "refused" && answer.code === "storage_failed") {
+        this.#noteFault(answer.detail);
+      }
+      const isUnverified = answer.kind === "fenced" && logs.isUnverified;
+      return isUnverified ? { ...answer, isUnverified } : answer;
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      return refusal(error.code === "closed" ? "unavailable" : "storage_failed", error.message);
+    }
+  }
+
+  /** Checks its health; called once a second. `isDiskStalled`: no fsync completes. */
+  tick(isDiskStalled: boolean): void {
+    const state = this.#state;
+    if (this.#faultTicks > 0 && --this.#faultTicks === 0) this.#onChange();
+    if (this.#hold !== null && state.kind !== "leader" && --this.#hold.ticks <= 0) this.#leave();
+    if (state.kind === "failed" && this.#queuedSteps === 0) this.#reconcile();
+    const logs = this.#logs;
+    if (logs === null || state.kind === "stopped" || this.#checkLogs(logs)) return;
+    for (const shipper of this.leader?.shippers ?? []) shipper.tick();
+    let problem = isDiskStalled ? "the disk completes no fsync" : null;
+    for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
+    if (problem !== null) {
+      this.#noteFault(problem);
+      // A leader that nobody could replace still serves reads, and retention may free its disk.
+      const isStuck = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
+      if (isStuck && this.#hasPeers) this.#resign(logs);
+    }
+    if (this.#state.kind === "follower" && this.shard.kind === "cache") {
+      this.#setup.server.follow(this.shard, logs.main.log, this.logOf("counters")!);
+    }
+  }
+
+  /** Takes no more writes, because another broker is to lead next. */
+  quiesce(): void {
+    if (this.shard.kind === "cache") this.#leave();
+    else this.#hold ??= { release: this.#setup.server.hold(this.shard), ticks: HOLD_TICKS };
+  }
+
+  /** After `quiesce`: whether the next leader will find everything that was accepted. */
+  get isQuiesced(): boolean {
+    return this.#leaving === 0 && this.leader?.isReplicated !== false;
+  }
+
+  /** Sends and writes nothing any more. The logs stay open. */
+  stop(): void {
+    this.#cancelRetry?.();
+    this.#become({ kind: "stopped", logs: this.#logs });
+  }
+
+  /** Stops; resolves when the logs are closed. */
+  async close(): Promise<void> {
+    this.stop();
+    await this.#step(async () => await this.#logs?.close());
+  }
+
+  get #logs(): ShardLogs | null {
+    return "logs" in this.#state ? this.#state.logs : null;
+  }
+
+  get #isNamedLeader(): boolean {
+    return this.set.leader === this.#setup.self && this.isMember;
+  }
+
+  /** Whether another voter holds the shard. */
+  get #hasPeers(): boolean {
+    return this.set.leader !== this.#setup.self || votingFollowers(this.set).length > 0;
+  }
+
+  /** The fault that opening the logs again would not cure. */
+  get #damage(): LogFault | null {
+    const state = this.#state;
+    return state.kind === "failed" && state.fault.error.code === "corruption" ? state.fault : null;
+  }
+
+  #become(next: State): void {
+    const before = this.#state;
+    invariant(TRANSITIONS[before.kind].includes(next.kind), "P7: only listed transitions happen");
+    this.#state = next;
+    const wasLeader = before.kind === "leader";
+    if (wasLeader) before.leader.end();
+    const isHandingOver = wasLeader && this.#hold !== null;
+    const isActive = ["follower", "candidate", "leader"].includes(next.kind);
+    if (!isActive || wasLeader && !isHandingOver) this.#leave();
+    this.#onChange();
+  }
+
+  #stepDown(): void {
+    const state = this.#state;
+    if (state.kind === "leader" || state.kind === "candidate" || state.kind === "resigned") {
+      this.#become({ kind: "follower", logs: state.logs });
+    }
+  }
+
+  #resign(logs: ShardLogs): void {
+    this.#spentGeneration = Math.max(this.#spentGeneration, this.set.generation);
+    if (this.#state.kind !== "resigned") this.#become({ kind: "resigned", logs });
+  }
+
+  #noteFault(error: string): void {
+    if (this.#faultTicks === 0) {
+      const fields = { code: "replica_storage_error", shard: labelOf(this.shard), error };
+      this.#setup.log.error("replica cannot use its disk", fields);
+    }
+    this.#faultTicks = FAULT_TICKS;
+  }
+
+  /** Fails the replica if one of its logs has; answers whether it did. */
+  #checkLogs(logs: ShardLogs): boolean {
+    const fault = logs.fault(this.#hasPeers);
+    if (fault === null) return false;
+    this.#fail(fault);
+    void this.#step(() => logs.close());
+    // Only opening a log again tells what it holds.
+    this.#reconcile();
+    return true;
+  }
+
+  #fail(fault: LogFault): void {
+    this.#become({ kind: "failed", fault });
+    if (this.#damage === null) return this.#noteFault(fault.error.message);
+    this.#setup.log.error("replica is damaged; it does not vote until it has been rebuilt", {
+      code: "replica_damaged",
+      shard: labelOf(this.shard),
+      error: fault.error.message,
+    });
+  }
+
+  #leave(): void {
+    this.#leaving++;
+    void this.#setup.server.leave(this.shard).finally(() => {
+      if (--this.#leaving === 0) this.#onChange();
+    });
+    this.#release();
+  }
+
+  #release(): void {
+    this.#hold?.release();
+    this.#hold = null;
+  }
+
+  #refuseClosed(sender: Leadership, { kind }: LogRequest): Refusal {
+    const { self, storeId } = this.#setup;
+    const { set, stores } = this.#assigned;
+    const refused = stores[self] === storeId && judgeSender(set, self, sender, kind === "fence");
+    if (refused) return refused;
+    // The leader then reports this replica as halted. A learner is about to be rebuilt anyway.
+    const isVoter = sender.generation === set.generation && !set.learners.includes(self);
+    if (this.#state.kind !== "failed" || !isVoter) {
+      return refusal("unavailable", "this broker has no open replica of the shard");
+    }
+    return this.#damage === null
+      ? refusal("storage_failed", "this broker cannot open its replica")
+      : refusal("log_conflict", "this broker's replica is damaged");
+  }
+
+  /** Runs `work` after every earlier step. */
+  #step(work: () => Promise<void>): Promise<void> {
+    this.#queuedSteps++;
+    const step = this.#steps.then(work).finally(() => this.#queuedSteps--);
+    this.#steps = step.catch(() => {});
+    // A promise of its own, so that an error which no caller handles is not swallowed.
+    return step.then();
+  }
+
+  /** Opens, closes or elects, as the newest assignment requires. */
+  #reconcile(): void {
+    this.#cancelRetry?.();
+    void this.#step(async () => {
+      const { pace } = this.#setup;
+      if (this.#logs === null && this.#mayOpen) await pace.opening.run(() => this.#open());
+      const logs = this.#logs;
+      if (logs === null || this.#state.kind === "stopped") return;
+      if (!this.isMember) {
+        this.#become({ kind: "closed" });
+        await logs.close();
+      } else if (this.#applied !== this.set) await pace.settling.run(() => this.#apply(logs));
+    });
+  }
+
+  get #mayOpen(): boolean {
+    // P5: while it counts towards a majority, a replica that lacks records is worse than none.
+    const mayRebuild = this.#damage === null || this.set.learners.includes(this.#setup.self);
+    return this.isMember && mayRebuild && this.#state.kind !== "stopped";
+  }
+
+  async #open(): Promise<void> {
+    if (!this.#mayOpen) return;
+    const before = this.#state;
+    const { generation } = this.set;
+    const logs = new ShardLogs(this.#setup, this.shard);
+    try {
+      if (this.#damage !== null) await logs.setAside(this.#damage.name);
+      await logs.openAll(this.#assigned.reported?.[this.#setup.self] ?? 0, this.#hasPeers);
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      if (this.#state === before) this.#fail(logs.fault(true) ?? { name: this.shard.kind, error });
+    }
+    if (this.#state !== before) return await logs.close();
+    // P4: followers may hold records of its last generation that did not survive here.
+    const { accepted, leader } = logs.main.log.generations;
+    const led = accepted > 0 || leader !== null ? accepted : -1;
+    this.#spentGeneration = Math.max(led, logs.isUnverified ? generation : -1);
+    this.#applied = null;
+    this.#become({ kind: "follower", logs });
+  }
+
+  async #apply(logs: ShardLogs): Promise<void> {
+    const { set } = this;
+    const isCurrent = (): boolean =>
+      this.#logs === logs && this.set === set && this.#state.kind !== "stopped";
+    try {
+      if (isCurrent()) await holdRetention(logs, set, this.#setup.self);
+      if (!isCurrent()) return;
+      if (!this.#isNamedLeader || await this.#lead(logs, set)) this.#applied = set;
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      if (!isCurrent() || this.#checkLogs(logs)) return;
+      this.#noteFault(error.message);
+      if (this.#isNamedLeader && this.#hasPeers) this.#resign(logs);
+    }
+    if (!isCurrent() || this.#applied === set) return;
+    this.#cancelRetry?.();
+    const delayMs = Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** this.#attempts++);
+    this.#cancelRetry = this.#setup.later(delayMs, () => this.#reconcile());
+  }
+
+  /** Leads as `set` says, or finds that it must not; false: to be tried again. */
+  async #lead(logs: ShardLogs, set: ReplicaSet): Promise<boolean> {
+    const before = this.leader?.set;
+    if (before?.generation === set.generation) {
+      this.leader!.raise(set);
+      return true;
+    }
+    if (set.generation <= this.#spentGeneration && set.followers.length > 0) {
+      this.#resign(logs);
+      return true;
+    }
+    // No other broker can have led between two consecutive generations.
+    const isNext = before?.generation === set.generation - 1;
+    if (!isNext || before.isDraining && !set.isDraining) this.#become({ kind: "candidate", logs });
+    if (!isNext && this.#hold !== null) this.#leave();
+    const state = this.#state;
+    const voters = state.kind === "leader" ? [] : votingFollowers(set);
+    const resumes = LOGS_OF[this.shard.kind].map((name) =>
+      this.#setup.server.pause(this.shard, name)
+    );
+    try {
+      const outcome = await elect(this.#setup, this.shard, logs, set, voters);
+      if (this.#state !== state) return true;
+      if (outcome === "no_majority") return false;
+      if (outcome === "superseded") this.#stepDown();
+      else this.#begin(logs, set, outcome);
+      return true;
+    } finally {
+      for (const resume of resumes) resume();
+    }
+  }
+
+  #begin(logs: ShardLogs, set: ReplicaSet, started: readonly StartedLog[]): void {
+    const isFresh = set.generation > this.#spentGeneration || set.followers.length === 0;
+    invariant(isFresh, "P4: a generation is led once");
+    invariant(!logs.isUnverified, "P6: a leader holds everything that was committed");
+    this.#spentGeneration = set.generation;
+    const leader = this.leader ?? this.#newLeader(logs, set);
+    if (this.leader === null) this.#become({ kind: "leader", logs, leader });
+    leader.begin(set, started);
+    if (set.isDraining) this.quiesce();
+    this.#onChange();
+  }
+
+  #newLeader(logs: ShardLogs, set: ReplicaSet): Leader {
+    const { server } = this.#setup;
+    const leader: Leader = new Leader(this.#setup, this.shard, set, {
+      onServing: () => {
+        if (!leader.isServing) return this.#leave();
+        server.serve(this.shard, leader);
+        this.#release();
+      },
+      onProgress: this.#onChange,
+      onDeposed: () => {
+        if (this.leader === leader) this.#stepDown();
+      },
+      start: (name) =>
+        this.#step(async () => {
+          if (this.leader !== leader || leader.has(name)) return;
+          const resume = server.pause(this.shard, name);
+          const leadership = { node: this.#setup.self, generation: leader.set.generation };
+          const started = await startGroupLog(logs, name, leadership).finally(resume);
+          if (this.leader === leader) leader.add(started);
+        }),
+    });
+    return leader;
+  }
+}
+
+/** Answers for a log beside the main one. A group log that does not exist yet is empty. */
+async function answerUnderMainBallot(
+  logs: ShardLogs,
+  sender: Leadership,
+  name: ShardLogName,
+  request: LogRequest,
+): Promise<LogAnswer> {
+  const isObeyed = (): boolean => logs.main.log.generations.accepts(sender.generation, sender.node);
+  if (request.kind === "fence" && !logs.all.has(name)) {
+    const promise = await logs.main.answer(sender, request);
+    if (promise.kind !== "fenced") return promise;
+    if (!logs.all.has(name)) return EMPTY_LOG;
+  }
+  const copy = logs.all.get(name) ?? await logs.open(name);
+  const answer = isObeyed() ? await copy.answer(sender, request) : null;
+  if (answer !== null && isObeyed()) return answer;
+  // The sender's own next generation may have overtaken this request on another log.
+  return logs.main.log.generations.leader === sender.node
+    ? refusal("stale_route", "the sender leads at a newer generation")
+    : refusal("fenced_epoch", "another leader was accepted");
+}
+
+/** Keeps retention from records that a `Quorum` shard has not committed. */
+async function holdRetention(logs: ShardLogs, set: ReplicaSet, self: string): Promise<void> {
+  const { isQuorum, leader, followers } = set;
+  for (const [name, { log: { generations, base } }] of logs.all) {
+    if (isGroupLog(name)) continue;
+    // No majority can come to hold what retention removed before it had to wait for one.
+    const isRaised = isQuorum && leader === self && generations.floor === Infinity;
+    if (isRaised) await generations.advance(base);
+    await generations.hold(isQuorum && followers.length > 0);
+  }
+}

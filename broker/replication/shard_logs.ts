@@ -1,0 +1,188 @@
+// The open logs of one replica (spec/replication.md §10.4, §14). Rules: a log is checked for lost
+// data before it is opened; a log that is replaced is set aside, never deleted.
+
+import { RecordKind, StorageError } from "@felix/storage";
+import type { Epoch, LogKind, SegmentLog } from "@felix/storage";
+import { CopiedLog } from "./copied_log.ts";
+import type { GroupLogName, ShardLogName } from "./messages.ts";
+import { labelOf } from "./replica_setup.ts";
+import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
+
+/** The logs of a shard. The first is its main log, whose ballot binds the others too. */
+export const LOGS_OF: Readonly<Record<ReplicatedShard["kind"], readonly ShardLogName[]>> = {
+  stream: ["stream", "group_cursors", "group_dead_letters"],
+  cache: ["cache", "counters"],
+};
+
+const KIND_OF: Readonly<Record<ShardLogName, LogKind>> = {
+  stream: "streams",
+  group_cursors: "groups",
+  group_dead_letters: "dead-letters",
+  cache: "caches",
+  counters: "counters",
+};
+
+/** Whether a log belongs to consumer groups: it is created at first use, and empty until then. */
+export function isGroupLog(name: ShardLogName): name is GroupLogName {
+  return name === "group_cursors" || name === "group_dead_letters";
+}
+
+/** A log that cannot be used as it is. */
+export interface LogFault {
+  readonly name: ShardLogName;
+  readonly error: StorageError;
+}
+
+/** The logs of one shard on this broker, from one opening to the next. */
+export class ShardLogs {
+  /** The replica may lack records that it once confirmed, so an election cannot rely on it. */
+  isUnverified = false;
+  readonly #setup: ReplicaSetup;
+  readonly #shard: ReplicatedShard;
+  readonly #open = new Map<ShardLogName, CopiedLog>();
+  #openFault: LogFault | null = null;
+  #isClosed = false;
+
+  /** Opens nothing yet. */
+  constructor(setup: ReplicaSetup, shard: ReplicatedShard) {
+    this.#setup = setup;
+    this.#shard = shard;
+  }
+
+  /** The stream's or cache's own log; only after `openAll`. */
+  get main(): CopiedLog {
+    return this.#open.get(this.#shard.kind)!;
+  }
+
+  /** The logs that are open. */
+  get all(): ReadonlyMap<ShardLogName, CopiedLog> {
+    return this.#open;
+  }
+
+  /**
+   * Why the logs have to be closed; `null`: they are healthy. Without `hasPeers` no other replica
+   * could replace an unreadable record, so the rest stays in use.
+   */
+  fault(hasPeers: boolean): LogFault | null {
+    for (const [name, { log, divergence }] of this.#open) {
+      const error = log.failure ?? (hasPeers ? log.readFailure ?? divergence : null);
+      if (error !== null) return { name, error };
+    }
+    return this.#openFault;
+  }
+
+  /** Whether a log is on disk, or should be. */
+  exists(name: ShardLogName): boolean {
+    const { store } = this.#setup;
+    return !isGroupLog(name) || this.#open.has(name) || store.has(KIND_OF[name], this.#shard) ||
+      store.replicas.has(this.#directoryOf(name));
+  }
+
+  /**
+   * Opens every log that exists. `reportedTail`: how far the control plane knows the main log to
+   * have been. @throws {StorageError}
+   */
+  async openAll(reportedTail: number, hasPeers: boolean): Promise<void> {
+    for (const name of LOGS_OF[this.#shard.kind]) {
+      if (this.exists(name)) await this.open(name, hasPeers);
+    }
+    const { tail } = this.main.log;
+    if (tail < reportedTail) {
+      await this.#distrust(this.#shard.kind, `it ends at ${tail}, and had reached ${reportedTail}`);
+    }
+  }
+
+  /** Opens a log, creating it if necessary. @throws {StorageError} */
+  async open(name: ShardLogName, hasPeers = true): Promise<CopiedLog> {
+    const { store, retentionOf } = this.#setup;
+    const known = this.#open.get(name);
+    if (known !== undefined) return known;
+    const directory = this.#directoryOf(name);
+    try {
+      const loss = await store.replicas.findLostTail(directory);
+      if (loss !== null) await this.#distrust(name, loss);
+      if (this.#isClosed) throw new StorageError("closed", `${directory}: the replica is closed`);
+      const retention = name === "stream" ? retentionOf(this.#shard) : {};
+      const log = await store.openLog(KIND_OF[name], this.#shard, retention);
+      if (hasPeers) store.replicas.checkBase(directory, log.base);
+      const { accepted, history, isLost } = log.generations;
+      if (isLost || accepted > 0 && history.length === 0 && log.tail > log.base) {
+        await recoverHistory(log);
+        if (log.generations.history.length === 0) await this.#distrust(name, "its history is lost");
+      }
+      await store.replicas.register(directory, log);
+      if (!this.#open.has(name)) this.#open.set(name, new CopiedLog(log, name !== "stream"));
+      return this.#open.get(name)!;
+    } catch (error) {
+      if (error instanceof StorageError && error.code === "corruption") {
+        this.#openFault = { name, error };
+      }
+      throw error;
+    }
+  }
+
+  /** The replica holds everything that is committed. @throws {StorageError} */
+  async verify(): Promise<void> {
+    if (!this.isUnverified) return;
+    for (const [name, { log }] of this.#open) {
+      await log.flush();
+      await this.#setup.store.replicas.markVerified(this.#directoryOf(name));
+    }
+    this.isUnverified = false;
+    this.#setup.log.info("replica is in sync and votes again", { shard: labelOf(this.#shard) });
+  }
+
+  /** Moves a damaged log out of the way, before `openAll`. @throws {StorageError} */
+  async setAside(name: ShardLogName): Promise<void> {
+    const { store, log } = this.#setup;
+    if (!store.has(KIND_OF[name], this.#shard)) return;
+    log.warn("damaged log set aside; the replica is rebuilt from its leader", {
+      code: "log_set_aside",
+      shard: labelOf(this.#shard),
+      directory: await store.setAside(KIND_OF[name], this.#shard),
+      hint: "delete the directory once the shard is fully replicated",
+    });
+  }
+
+  /** Closes every log. What one could not write any more is missing when it is opened again. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    for (const name of LOGS_OF[this.#shard.kind]) {
+      await this.#setup.store.closeLog(KIND_OF[name], this.#shard).catch((error) => {
+        if (!(error instanceof StorageError)) throw error;
+      });
+    }
+  }
+
+  async #distrust(name: ShardLogName, reason: string): Promise<void> {
+    const directory = this.#directoryOf(name);
+    await this.#setup.store.replicas.markUnverified(directory);
+    if (this.isUnverified) return;
+    this.isUnverified = true;
+    this.#setup.log.warn("replica may lack records; it does not vote until it has caught up", {
+      code: "replica_unverified",
+      shard: labelOf(this.#shard),
+      directory,
+      reason,
+    });
+  }
+
+  #directoryOf(name: ShardLogName): string {
+    return this.#setup.store.directoryOf(KIND_OF[name], this.#shard);
+  }
+}
+
+/** Rebuilds a lost generation history from the generation-start records that the log still has. */
+async function recoverHistory(log: SegmentLog): Promise<void> {
+  const epochs: Epoch[] = [];
+  for (let from = log.base; from < log.tail;) {
+    const { records, next } = await log.read(from);
+    for (const { kind, payload, offset } of records) {
+      if (kind !== RecordKind.generationStart) continue;
+      const generation = new DataView(payload.buffer, payload.byteOffset).getBigUint64(0);
+      epochs.push({ generation: Number(generation), start: offset });
+    }
+    from = next;
+  }
+  if (epochs.length > 0) await log.generations.label(log.base, epochs);
+}

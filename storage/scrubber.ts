@@ -1,0 +1,63 @@
+// Reads open logs in the background, so that corruption in old segments is found while another
+// replica can still replace them (spec/storage.md §10.6). Rule: a step stays within its byte
+// budget, give or take one record; what it finds shows as the log's `readFailure`.
+
+import { RECORD_HEADER_BYTES } from "./format/record.ts";
+import type { SegmentLog } from "./log/segment_log.ts";
+import { StorageError } from "./storage_error.ts";
+
+/** Time between the end of one pass over a log and the start of the next. */
+const PAUSE_MS = 3_600_000;
+const PAGE_BYTES = 256 * 1024;
+/** Least that a read is charged, so that many tiny logs are throttled too. */
+const MIN_READ_BYTES = 16 * 1024;
+
+interface Pass {
+  next: number;
+  readonly until: number;
+  /** When the last page was read. */
+  readMs: number;
+}
+
+/** Remembers how far each log has been verified. */
+export class Scrubber {
+  readonly #passes = new WeakMap<SegmentLog, Pass>();
+
+  /** Verifies about `budgetBytes` more of `logs`, the log that has waited longest first. */
+  async step(logs: readonly SegmentLog[], budgetBytes: number, nowMs: number): Promise<void> {
+    const due = logs.map((log) => ({ log, pass: this.#passOf(log, nowMs) }))
+      .filter(({ log, pass }) => pass.next < pass.until && log.readFailure === null)
+      .sort((one, other) => one.pass.readMs - other.pass.readMs);
+    let leftBytes = budgetBytes;
+    for (const { log, pass } of due) {
+      while (pass.next < pass.until) {
+        if (leftBytes <= 0) return;
+        pass.readMs = nowMs;
+        const bytes = await verifyPage(log, pass, Math.min(PAGE_BYTES, leftBytes));
+        leftBytes -= Math.max(MIN_READ_BYTES, bytes);
+      }
+    }
+  }
+
+  #passOf(log: SegmentLog, nowMs: number): Pass {
+    const known = this.#passes.get(log);
+    if (known && (known.next < known.until || nowMs - known.readMs < PAUSE_MS)) return known;
+    const pass = { next: log.base, until: log.tail, readMs: nowMs };
+    this.#passes.set(log, pass);
+    return pass;
+  }
+}
+
+/** Advances `pass`; resolves to the bytes read. */
+async function verifyPage(log: SegmentLog, pass: Pass, maxBytes: number): Promise<number> {
+  const from = Math.max(pass.next, log.base);
+  try {
+    const { records, next } = await log.readRun(from, { maxBytes, until: pass.until });
+    pass.next = next > from ? next : pass.until;
+    return records.body.length + records.length * RECORD_HEADER_BYTES;
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    if (error.code !== "trimmed" && error.code !== "busy") pass.next = pass.until;
+    return 0;
+  }
+}

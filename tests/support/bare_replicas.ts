@@ -1,0 +1,28 @@
+// Stands in for the catalog in tests of replication alone.
+
+import { NotLeadingError } from "@felix/broker/replication";
+import type { Leader, ShardLogName, ShardServer } from "@felix/broker/replication";
+import type { NewRecord, StagedAppend } from "@felix/storage";
+
+/** Serves no client. */
+export const NO_CLIENTS: ShardServer = {
+  serve: () => {},
+  leave: () => Promise.resolve(),
+  hold: () => () => {},
+  pause: () => () => {},
+  follow: () => {},
+  isServed: () => false,
+};
+
+/** Stages records and commits them, as the broker's core does. @throws {NotLeadingError} */
+export async function writeTo(
+  leader: Leader | null,
+  records: readonly NewRecord[],
+  name: ShardLogName = "stream",
+): Promise<StagedAppend> {
+  if (!leader?.isServing) throw new NotLeadingError(false);
+  const log = name === "stream" ? leader.logOf(name) : await leader.open(name);
+  const staged = await log.stage(records);
+  await leader.commit(name, staged.next);
+  return staged;
+}
