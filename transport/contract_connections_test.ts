@@ -11,6 +11,7 @@ import {
   bytesOf,
   connect,
   eachEngine,
+  eachTransport,
   failureOf,
   listen,
   pause,
@@ -49,7 +50,7 @@ eachEngine("a connection comes from the address that it was told to", async (tra
   }, { client: { localHostname: "127.0.1.7" } });
 });
 
-eachEngine("close carries its code and reason to the other side", async (transport) => {
+eachTransport("close carries its code and reason to the other side", async (transport) => {
   for (const closer of ["client", "server"] as const) {
     await withPair(transport, async ({ client, server }) => {
       const [near, far] = closer === "client" ? [client, server] : [server, client];
@@ -66,7 +67,7 @@ eachEngine("close carries its code and reason to the other side", async (transpo
   }
 });
 
-eachEngine(
+eachTransport(
   "the end of a connection ends its streams with connection_closed",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -96,22 +97,25 @@ eachEngine(
     }),
 );
 
-eachEngine("closing the listener closes its connections with the given code", async (transport) => {
-  const listener = await listen(transport);
-  const [server, client] = await Promise.all([
-    acceptOne(listener),
-    connect(transport, listener.port),
-  ]);
-  const accepting = listener.accept();
-  await Promise.all([listener.close(0, "broker shutting down"), listener.close(1, "ignored")]);
-  assertEquals(await accepting, null);
-  assertEquals(await listener.accept(), null);
-  const reason = "broker shutting down";
-  assertEquals({ ...await client.closed }, { by: "peer", applicationCode: 0, reason });
-  assertEquals({ ...await server.closed }, { by: "local", applicationCode: 0, reason });
-});
+eachTransport(
+  "closing the listener closes its connections with the given code",
+  async (transport) => {
+    const listener = await listen(transport);
+    const [server, client] = await Promise.all([
+      acceptOne(listener),
+      connect(transport, listener.port),
+    ]);
+    const accepting = listener.accept();
+    await Promise.all([listener.close(0, "broker shutting down"), listener.close(1, "ignored")]);
+    assertEquals(await accepting, null);
+    assertEquals(await listener.accept(), null);
+    const reason = "broker shutting down";
+    assertEquals({ ...await client.closed }, { by: "peer", applicationCode: 0, reason });
+    assertEquals({ ...await server.closed }, { by: "local", applicationCode: 0, reason });
+  },
+);
 
-eachEngine(
+eachTransport(
   "a listener that stopped accepting keeps its connections",
   (transport) =>
     withPair(transport, async ({ client, server, listener }) => {
@@ -132,7 +136,7 @@ eachEngine(
     }),
 );
 
-eachEngine("a refused connection fails at once, the next one may come in", async (transport) => {
+eachTransport("a refused connection fails at once, the next one may come in", async (transport) => {
   const listener = await listen(transport);
   const refusing = listener.accept().then((incoming) => {
     incoming?.refuse();

@@ -1,11 +1,11 @@
-// The contract of streams, held by both engines: bytes both ways, half close, cancel, reset, many
+// The contract of streams, held by all engines: bytes both ways, half close, cancel, reset, many
 // streams in a row, and the limits on how many there may be.
 
 import { assert, assertEquals, assertLess } from "@std/assert";
 import type { ByteStream, Connection } from "./mod.ts";
 import {
   bytesOf,
-  eachEngine,
+  eachTransport,
   failureOf,
   pattern,
   pause,
@@ -35,7 +35,7 @@ async function opened(from: Connection, to: Connection): Promise<[ByteStream, By
   return [near, far];
 }
 
-eachEngine(
+eachTransport(
   "streams in both directions carry bytes from either side",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -55,7 +55,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "one-way streams carry bytes from either side",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -70,7 +70,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "a read returns a view of the memory it was given",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -89,7 +89,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "one half ends while the other goes on",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -107,7 +107,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "a stream that is opened and ended without a byte arrives as an end",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -121,7 +121,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "cancel reaches the writer as stream_stopped",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -142,7 +142,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "cancel ends a waiting read, and the writer learns of it",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -160,7 +160,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "reset ends the stream: as a reset where the engine can, else as an end",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -181,7 +181,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "a thousand streams one after the other leak no credit",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -197,7 +197,7 @@ eachEngine(
     }, { server: { maxBidirectionalStreams: 16 } }),
 );
 
-eachEngine(
+eachTransport(
   "cancelled and reset streams give their credit back",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -217,7 +217,7 @@ eachEngine(
     }, { server: { maxBidirectionalStreams: 8 } }),
 );
 
-eachEngine(
+eachTransport(
   "one more stream than the peer allows waits for one to end",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -241,7 +241,7 @@ eachEngine(
     }, { server: { maxBidirectionalStreams: 3 } }),
 );
 
-eachEngine(
+eachTransport(
   "one-way streams have a limit of their own",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -265,7 +265,7 @@ eachEngine(
     }, { client: { maxUnidirectionalStreams: 2 } }),
 );
 
-eachEngine(
+eachTransport(
   "transfers of many sizes arrive byte for byte",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -283,7 +283,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "many streams at once do not mix",
   (transport) =>
     withPair(transport, async ({ client, server }) => {
@@ -309,7 +309,7 @@ eachEngine(
     }),
 );
 
-eachEngine(
+eachTransport(
   "a reader that pauses stops its writer, and loses nothing",
   (transport) =>
     withPair(transport, async ({ client, server }) => {

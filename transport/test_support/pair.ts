@@ -12,6 +12,7 @@ import type {
   ReceiveStream,
   Transport,
 } from "../mod.ts";
+import { MemoryNetwork } from "../memory.ts";
 import { certificates } from "./certificates.ts";
 
 /** Both engines; the contract holds for each. */
@@ -27,6 +28,24 @@ export function eachEngine(name: string, fn: (transport: Transport) => Promise<v
       fn: () => fn(transport),
     });
   }
+}
+
+/** Like `eachEngine`, and in memory too: for tests that need neither TLS nor a UDP socket. */
+export function eachTransport(name: string, fn: (transport: Transport) => Promise<void>): void {
+  eachEngine(name, fn);
+  Deno.test(`memory: ${name}`, async () => {
+    using timers = new DisposableStack();
+    await fn(new MemoryNetwork().transport({
+      address: "127.0.0.1",
+      nowMs: () => performance.now(),
+      latencyMs: () => 0,
+      after(delayMs, task) {
+        if (timers.disposed) return;
+        if (delayMs === 0) timers.adopt(setImmediate(task), clearImmediate);
+        else timers.adopt(setTimeout(task, delayMs), clearTimeout);
+      },
+    }));
+  });
 }
 
 /** A listener on a free port of loopback with the test certificate. */

@@ -1,0 +1,171 @@
+// One end of an in-memory connection. Packets arrive in order; lost ones are retransmitted until
+// the idle timeout, so a short partition only delays and a long one ends the connection.
+
+import type { ConnectionSettings } from "../defaults.ts";
+import { endedError } from "../ended.ts";
+import type { ByteStream, CloseInfo, Connection } from "../transport.ts";
+import { Inbox } from "./inbox.ts";
+import { MemoryStream } from "./memory_stream.ts";
+
+const RETRANSMIT_MS = 200;
+
+/** A process on an in-memory network. */
+export interface MemoryHost {
+  /** Its IP address. */
+  readonly address: string;
+  /** Monotonic milliseconds. */
+  nowMs(): number;
+  /** Runs `task` in this process after `delayMs`: later if it is paused, never if it has died. */
+  after(delayMs: number, task: () => void): void;
+  /** Milliseconds that a packet sent now takes to reach `to`; `null` if it is lost. */
+  latencyMs(to: MemoryHost): number | null;
+}
+
+/** One side of a connection. */
+export interface Endpoint {
+  readonly host: MemoryHost;
+  readonly port: number;
+  readonly settings: ConnectionSettings;
+}
+
+type Kind = "maxBidirectionalStreams" | "maxUnidirectionalStreams";
+
+/** The streams of one kind. */
+class Streams {
+  readonly incoming = new Inbox<ByteStream>();
+  /** One item for each stream opened here that the peer has finished with. */
+  readonly credits = new Inbox<true>();
+  opened = 0;
+}
+
+/** A connection of the in-memory engine. */
+export class MemoryConnection implements Connection {
+  readonly peerCertificate = null;
+  readonly #local: Endpoint;
+  readonly #closed = Promise.withResolvers<CloseInfo>();
+  readonly #kinds: Record<Kind, Streams> = {
+    maxBidirectionalStreams: new Streams(),
+    maxUnidirectionalStreams: new Streams(),
+  };
+  readonly #open = new Set<MemoryStream>();
+  readonly #unsent: (() => void)[] = [];
+  readonly #inFlight: (() => void)[][] = [];
+  #peer: MemoryConnection = this;
+  #heardMs = 0;
+  #end: CloseInfo | null = null;
+
+  private constructor(local: Endpoint) {
+    this.#local = local;
+  }
+
+  /** Both ends of a new connection, in the order of the arguments. */
+  static pair(client: Endpoint, server: Endpoint): [MemoryConnection, MemoryConnection] {
+    const [near, far] = [new MemoryConnection(client), new MemoryConnection(server)];
+    near.#peer = far;
+    far.#peer = near;
+    const shortest = (name: "keepAliveMs" | "idleTimeoutMs") =>
+      Math.min(client.settings[name], server.settings[name]);
+    for (const end of [near, far]) {
+      end.#heardMs = end.#local.host.nowMs();
+      end.#keepAlive(shortest("keepAliveMs"), shortest("idleTimeoutMs"));
+    }
+    return [near, far];
+  }
+
+  get remoteAddress(): string {
+    const { host, port } = this.#peer.#local;
+    return `${host.address}:${port}`;
+  }
+
+  get closed(): Promise<CloseInfo> {
+    return this.#closed.promise;
+  }
+
+  openBidirectional(): Promise<ByteStream> {
+    return this.#openStream("maxBidirectionalStreams");
+  }
+
+  openUnidirectional(): Promise<ByteStream> {
+    return this.#openStream("maxUnidirectionalStreams");
+  }
+
+  acceptBidirectional(): Promise<ByteStream | null> {
+    return this.#kinds.maxBidirectionalStreams.incoming.take();
+  }
+
+  acceptUnidirectional(): Promise<ByteStream | null> {
+    return this.#kinds.maxUnidirectionalStreams.incoming.take();
+  }
+
+  close(applicationCode = 0, reason = ""): void {
+    this.send(() => this.#peer.#finish({ by: "peer", applicationCode, reason }));
+    this.#finish({ by: "local", applicationCode, reason });
+  }
+
+  /** Runs `packet` in the peer's process when it arrives there. */
+  send(packet: () => void): void {
+    if (this.#end === null && this.#unsent.push(packet) === 1) this.#transmit();
+  }
+
+  #transmit(): void {
+    if (this.#end !== null) return;
+    const [{ host }, peer] = [this.#local, this.#peer];
+    const latencyMs = host.latencyMs(peer.#local.host);
+    if (latencyMs === null) return host.after(RETRANSMIT_MS, () => this.#transmit());
+    this.#inFlight.push(this.#unsent.splice(0));
+    peer.#local.host.after(latencyMs, () => {
+      peer.#heardMs = peer.#local.host.nowMs();
+      for (const packet of this.#inFlight.shift()!) if (peer.#end === null) packet();
+    });
+  }
+
+  #keepAlive(everyMs: number, idleTimeoutMs: number): void {
+    const { host } = this.#local;
+    const leftMs = Math.floor(this.#heardMs + idleTimeoutMs - host.nowMs());
+    if (leftMs <= 0) this.#finish({ by: "lost", applicationCode: 0, reason: "timed out" });
+    if (this.#end !== null) return;
+    this.send(() => {});
+    host.after(Math.min(everyMs, leftMs), () => this.#keepAlive(everyMs, idleTimeoutMs));
+  }
+
+  async #openStream(kind: Kind): Promise<ByteStream> {
+    const [streams, peer] = [this.#kinds[kind], this.#peer];
+    if (++streams.opened > peer.#local.settings[kind]) await streams.credits.take();
+    if (this.#end !== null) throw endedError(this.#end);
+    const isOneWay = kind === "maxUnidirectionalStreams";
+    // As in QUIC, the peer learns of a stream with its first packet.
+    let isAnnounced = false;
+    const near: MemoryStream = new MemoryStream({
+      send: (packet) =>
+        this.send(() => {
+          if (!isAnnounced) {
+            isAnnounced = true;
+            peer.#open.add(far);
+            peer.#kinds[kind].incoming.put(far);
+          }
+          packet(far);
+        }),
+      release: () => this.#open.delete(near),
+    }, isOneWay ? "write" : "both");
+    const far: MemoryStream = new MemoryStream({
+      send: (packet) => peer.send(() => packet(near)),
+      release: () => {
+        if (peer.#open.delete(far)) peer.send(() => streams.credits.put(true));
+      },
+    }, isOneWay ? "read" : "both");
+    this.#open.add(near);
+    return near;
+  }
+
+  #finish(end: CloseInfo): void {
+    if (this.#end !== null) return;
+    this.#end = end;
+    this.#closed.resolve(end);
+    const error = endedError(end);
+    for (const stream of this.#open) stream.fail(error);
+    for (const { incoming, credits } of Object.values(this.#kinds)) {
+      incoming.close();
+      credits.close();
+    }
+  }
+}

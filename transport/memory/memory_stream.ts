@@ -1,0 +1,126 @@
+// One end of an in-memory stream. It affects the other end only through packets of its connection,
+// and a writer stays at most one window and one write ahead of its reader.
+
+import { finishedError } from "../ended.ts";
+import { type ByteStream, TransportError } from "../transport.ts";
+
+const WINDOW_BYTES = 1024 * 1024;
+
+/** What a stream needs from its connection. */
+export interface StreamCarrier {
+  /** Runs `packet` on the other end of the stream when it arrives there. */
+  send(packet: (remote: MemoryStream) => void): void;
+  /** Called when both halves have ended; may be repeated. */
+  release(): void;
+}
+
+/** A stream of the in-memory engine. */
+export class MemoryStream implements ByteStream {
+  readonly #carrier: StreamCarrier;
+  readonly #received: Uint8Array[] = [];
+  #hasReceivedEnd = false;
+  #isReading: boolean;
+  #isWriting: boolean;
+  #readFailure: TransportError | null = null;
+  #writeFailure: TransportError | null = null;
+  #creditBytes = WINDOW_BYTES;
+  /** Read, and not yet returned to the writer as credit. */
+  #consumedBytes = 0;
+  #lastWrite: Promise<void> = Promise.resolve();
+  readonly #waiters: (() => void)[] = [];
+
+  constructor(carrier: StreamCarrier, halves: "read" | "write" | "both") {
+    this.#carrier = carrier;
+    this.#isReading = halves !== "write";
+    this.#isWriting = halves !== "read";
+  }
+
+  async read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer> | null> {
+    for (;;) {
+      if (this.#readFailure !== null) throw this.#readFailure;
+      if (this.#received.length > 0) return this.#fill(into);
+      if (this.#hasReceivedEnd) break;
+      await this.#nextChange();
+    }
+    this.#isReading = false;
+    this.#changed();
+    return null;
+  }
+
+  cancel(): void {
+    if (!this.#isReading) return;
+    this.#isReading = false;
+    this.#readFailure = finishedError();
+    this.#send((remote) => {
+      remote.#writeFailure ??= new TransportError("stream_stopped", "the peer stopped reading");
+      remote.#isWriting = false;
+    });
+    this.#changed();
+  }
+
+  write(bytes: Uint8Array): Promise<void> {
+    if (!this.#isWriting) return Promise.reject(this.#writeFailure ?? finishedError());
+    return this.#lastWrite = this.#lastWrite.then(async () => {
+      while (this.#creditBytes <= 0 && this.#writeFailure === null) await this.#nextChange();
+      if (this.#writeFailure !== null) throw this.#writeFailure;
+      if (bytes.length === 0) return;
+      const copy = new Uint8Array(bytes);
+      this.#creditBytes -= copy.length;
+      this.#send((remote) => remote.#received.push(copy));
+    });
+  }
+
+  finish(): Promise<void> {
+    if (this.#writeFailure !== null) return Promise.reject(this.#writeFailure);
+    if (!this.#isWriting) return Promise.resolve();
+    this.#isWriting = false;
+    return this.#lastWrite.then(() => {
+      this.#send((remote) => remote.#hasReceivedEnd = true);
+      this.#changed();
+    });
+  }
+
+  reset(): void {
+    this.finish().catch(() => {});
+  }
+
+  /** Fails both halves because the connection has ended. */
+  fail(error: TransportError): void {
+    this.#readFailure ??= error;
+    this.#writeFailure ??= error;
+    this.#changed();
+  }
+
+  #fill(into: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
+    let length = 0;
+    while (length < into.length && this.#received.length > 0) {
+      const chunk = this.#received.shift()!;
+      const part = chunk.subarray(0, into.length - length);
+      into.set(part, length);
+      length += part.length;
+      if (part.length < chunk.length) this.#received.unshift(chunk.subarray(part.length));
+    }
+    const consumedBytes = this.#consumedBytes += length;
+    if (consumedBytes >= WINDOW_BYTES / 2) {
+      this.#consumedBytes = 0;
+      this.#send((remote) => remote.#creditBytes += consumedBytes);
+    }
+    return into.subarray(0, length);
+  }
+
+  #send(packet: (remote: MemoryStream) => void): void {
+    this.#carrier.send((remote) => {
+      packet(remote);
+      remote.#changed();
+    });
+  }
+
+  #nextChange(): Promise<void> {
+    return new Promise((resolve) => this.#waiters.push(resolve));
+  }
+
+  #changed(): void {
+    for (const wake of this.#waiters.splice(0)) wake();
+    if (!this.#isReading && !this.#isWriting) this.#carrier.release();
+  }
+}
