@@ -1,7 +1,7 @@
 // Runs the simulations from the command line: the consensus, or with `replication` the copies of a
 // shard, with one seed or many on every core; a seed that fails is printed with the command that
 // repeats it. `--mutants` takes the safeguards away. `--crashes` cuts the power of every log at
-// every point, twice.
+// every point, twice. `cluster` simulates whole brokers, and has flags of its own.
 // deno-lint-ignore-file no-console -- a command that prints what came of it
 
 import { parseArgs } from "node:util";
@@ -9,6 +9,11 @@ import { simulateMany } from "./many_seeds.ts";
 import { survivors } from "./mutation.ts";
 import { SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
+
+if (Deno.args[0] === "cluster") {
+  const { main } = await import("./cluster/main.ts");
+  Deno.exit(await main(Deno.args.slice(1)));
+}
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -24,7 +29,7 @@ const { values, positionals } = parseArgs({
 });
 const subject = (positionals[0] ?? "raft") as Subject;
 if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
-  console.error(`What is simulated is one of ${Object.keys(SUBJECTS).join(", ")}`);
+  console.error(`What is simulated is one of cluster, ${Object.keys(SUBJECTS).join(", ")}`);
   Deno.exit(2);
 }
 if (values.crashes) {

@@ -84,6 +84,9 @@ const PURE = [
 /** What test support may use behind doors, to do in its own process what entries do in theirs. */
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
+/** The cluster simulation assembles both servers in one process, as their entry points do. */
+const SIMULATED_SERVERS = /^tests\/simulation\/cluster\/(broker|control_plane)\.ts$/;
+
 const IMPURE = new RegExp(
   [
     /\bDeno\s*\./,
@@ -131,7 +134,7 @@ function allows(packages: readonly string[], specifier: string): boolean {
 function judgeFile(from: string, to: string): string | null {
   const room = roomOf(from);
   const target = roomOf(to);
-  if (target === room) return null;
+  if (target === room || SIMULATED_SERVERS.test(from)) return null;
   if (target !== null && PARTS.includes(target) && target.startsWith(`${room}/`)) return null;
   if (from.startsWith("tests/support/") && ENTRY_PARTS.some((part) => to.startsWith(part))) {
     return null;

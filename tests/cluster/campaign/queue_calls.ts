@@ -16,10 +16,21 @@ const OF_GROUP = { object: QUEUE, shard: 0, group: GROUP } as const;
 
 /** Asks for records and settles them; how many came, `null`: nobody knows. */
 export async function work(caller: Caller, isDraining: boolean): Promise<number | null> {
-  const { name, client, recorder, random, lostPolls } = caller;
+  const claims = await claimJobs(caller, BATCH);
+  if (claims === null) return null;
+  for (const claim of claims) {
+    const dice = isDraining ? 0 : caller.random.next();
+    if (dice < 0.85) await settle(caller, claim, dice < 0.7 ? "ack" : "nack");
+  }
+  return claims.length;
+}
+
+/** Polls once; `null` if the poll failed. */
+export async function claimJobs(caller: Caller, maxRecords: number): Promise<Claim[] | null> {
+  const { name, client, recorder, lostPolls } = caller;
   const group = client.stream(QUEUE).group(GROUP);
   const call = { kind: "poll", client: name, ...OF_GROUP, claims: [] } as const;
-  const options = { maxRecords: BATCH, waitMs: WAIT_MS, visibilityMs: VISIBILITY_MS };
+  const options = { maxRecords, waitMs: WAIT_MS, visibilityMs: VISIBILITY_MS };
   const poll = () => group.poll({ ...options, timeoutMs: CALL_MS });
   const invokedMs = performance.now();
   lostPolls.count = 0;
@@ -34,12 +45,7 @@ export async function work(caller: Caller, isDraining: boolean): Promise<number 
   for (let lost = 0; lost < lostPolls.count; lost++) {
     recorder.note({ ...call, invokedMs, completedMs: performance.now(), outcome: "unknown" });
   }
-  if (done === null) return null;
-  for (const claim of done.answer) {
-    const dice = isDraining ? 0 : random.next();
-    if (dice < 0.85) await settle(caller, claim, dice < 0.7 ? "ack" : "nack");
-  }
-  return done.answer.length;
+  return done?.answer ?? null;
 }
 
 async function settle(caller: Caller, claim: Claim, how: "ack" | "nack"): Promise<void> {

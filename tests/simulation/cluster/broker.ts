@@ -1,0 +1,127 @@
+// A real broker on a simulated machine, started through the production path. Like a service
+// manager, the machine restarts a broker that exits on its own.
+
+import type { RequestActions } from "@felix/service";
+import { createCertificateAuthority } from "@felix/transport/certificates";
+import { loadConfig, type LoadedConfig } from "../../../broker/config/load.ts";
+import type { BrokerHost } from "../../../broker/process/host.ts";
+import { runBroker } from "../../../broker/process/run.ts";
+import { MAX_ATTEMPTS } from "../../cluster/campaign/queue_calls.ts";
+import { poll } from "../../support/poll.ts";
+import { CONTROL_PLANE_URL, type SimulatedControlPlane } from "./control_plane.ts";
+import type { Profile } from "./profile.ts";
+import { SimulatedProcess } from "./scheduler.ts";
+import { traceLog } from "./trace_log.ts";
+import { DATA_DIRECTORY, Volume } from "./volume.ts";
+
+/** Only its expiry date is read. */
+const CERTIFICATE = await createCertificateAuthority("Simulation");
+const RESTART_MS = 2000;
+const SHUTDOWN_MS = 60_000;
+
+/** One broker across its restarts. */
+export class SimulatedBroker {
+  readonly id: string;
+  readonly volume: Volume;
+  /** Its latest process. */
+  process: SimulatedProcess;
+  readonly #plane: SimulatedControlPlane;
+  readonly #profile: Profile;
+  #shouldRun = false;
+  #stopRequest = new AbortController();
+
+  constructor(index: number, plane: SimulatedControlPlane, profile: Profile) {
+    this.id = `b${index}`;
+    this.volume = new Volume(profile.syncMs);
+    this.process = new SimulatedProcess(plane.process.scheduler, this.id, `192.0.2.${10 + index}`);
+    this.process.kill();
+    this.#plane = plane;
+    this.#profile = profile;
+  }
+
+  /** Where clients connect. */
+  get address(): string {
+    return `${this.process.address}:5000`;
+  }
+
+  /** Starts it unless it is running. */
+  start(): void {
+    this.#shouldRun = true;
+    const { scheduler, address, isDead } = this.process;
+    if (!isDead) return;
+    const process = this.process = new SimulatedProcess(scheduler, this.id, address);
+    this.#stopRequest = new AbortController();
+    process.after(0, async () => {
+      const code = await this.#run();
+      if (process.isDead) return;
+      scheduler.trace(this.id, `exited with status ${code}`);
+      process.kill();
+      scheduler.events.after(RESTART_MS, () => this.#shouldRun ? this.start() : undefined);
+    });
+  }
+
+  /** SIGKILL. */
+  kill(): void {
+    this.#shouldRun = false;
+    if (!this.process.isDead) this.process.scheduler.trace(this.id, "killed");
+    this.process.kill();
+  }
+
+  /** SIGTERM; resolves when it has exited. */
+  async stop(): Promise<void> {
+    this.#shouldRun = false;
+    this.process.after(0, () => this.#stopRequest.abort());
+    await poll(() => this.process.isDead, { what: `exit of ${this.id}`, deadlineMs: SHUTDOWN_MS });
+  }
+
+  #run(): Promise<number> {
+    const env = {
+      FELIX_NODE_ID: this.id,
+      FELIX_NODE_TOKEN: this.#plane.operatorToken,
+      FELIX_NODE_ADVERTISE_ADDR: `${this.process.address}:5001`,
+      FELIX_QUIC_BIND: this.address,
+      FELIX_CONTROLPLANE_URL: CONTROL_PLANE_URL,
+      FELIX_DURABLE_STORAGE_DIR: DATA_DIRECTORY,
+      FELIX_DURABLE_FSYNC_MODE: this.#profile.fsync,
+      FELIX_DURABLE_SEGMENT_BYTES: `${this.#profile.segmentBytes}`,
+      FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
+    };
+    const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
+    const staleMaxSeconds = settings.jwksStaleMaxSeconds;
+    const prepared = {
+      tls: CERTIFICATE,
+      peerTls: { ...CERTIFICATE, ca: CERTIFICATE.cert },
+      keySource: { kind: "controlplane", url: CONTROL_PLANE_URL, staleMaxSeconds },
+      keyServerCa: null,
+      catalog: null,
+    } as const;
+    return runBroker(settings, prepared, traceLog(this.process), this.#host());
+  }
+
+  #host(): BrokerHost {
+    const { process, volume: { disk } } = this;
+    const transport = process.scheduler.network.transport(process);
+    const { signal } = this.#stopRequest;
+    const handle = (actions: RequestActions): void => {
+      if (signal.aborted) actions.stop("SIGTERM");
+      else signal.addEventListener("abort", () => actions.stop("SIGTERM"));
+    };
+    return {
+      disk: this.volume.mount(),
+      clientTransport: transport,
+      peerTransport: transport,
+      fetch: this.#plane.fetch,
+      readText: (path) =>
+        disk.fileSize(path) === null ? null : new TextDecoder().decode(disk.bytes(path)),
+      replaceText: (path, text) => {
+        const [draft, bytes] = [`${path}.tmp`, new TextEncoder().encode(text)];
+        if (disk.fileSize(draft) !== null) disk.unlink(draft);
+        disk.open(draft, "create").write(bytes, 0, bytes.length, 0);
+        disk.rename(draft, path);
+      },
+      listenToRequests: () => ({ toldToStop: signal, handle, close: () => {} }),
+      listenToProbes: () =>
+        Promise.resolve({ address: "none", port: 0, stop: () => Promise.resolve(0) }),
+    };
+  }
+}

@@ -1,0 +1,111 @@
+// The real control plane (REST API, state machine, leader loops) on its memory store, and the
+// `fetch` by which simulated processes reach it.
+
+import { CertificateWatch } from "@felix/service";
+import { ACTIONS } from "../../../controlplane/auth/permissions.ts";
+import { LeaderLoops } from "../../../controlplane/leader/leader_loops.ts";
+import { assemble, type Assembly } from "../../../controlplane/process/assemble.ts";
+import { readSettings } from "../../../controlplane/process/settings.ts";
+import { MemoryStore } from "../../../controlplane/store/memory_store.ts";
+import { currentProcess, type Scheduler, SimulatedProcess } from "./scheduler.ts";
+import { traceLog } from "./trace_log.ts";
+
+export const TENANT = "t1";
+export const CONTROL_PLANE_URL = "http://controlplane.invalid";
+
+const BOOTSTRAP = `/internal/bootstrap/tenants/${TENANT}`;
+const BOOTSTRAP_TOKEN = "bootstrap-token-of-a-simulated-cluster";
+const RETRANSMIT_MS = 500;
+const ENVIRONMENT: Readonly<Record<string, string>> = {
+  FELIX_BOOTSTRAP_ENABLED: "true",
+  FELIX_BOOTSTRAP_DEV_TOKENS: "true",
+  FELIX_BOOTSTRAP_TOKEN: BOOTSTRAP_TOKEN,
+  FELIX_EXCHANGE_TOKEN_TTL_SECONDS: "86400",
+};
+
+/** A control plane of one instance. */
+export class SimulatedControlPlane {
+  readonly process: SimulatedProcess;
+  /** For operators and brokers. */
+  operatorToken = "";
+  clientToken = "";
+  #assembly: Assembly | null = null;
+
+  constructor(scheduler: Scheduler) {
+    this.process = new SimulatedProcess(scheduler, "controlplane", "192.0.2.100");
+  }
+
+  /** Starts it, and creates the tenant and its tokens. */
+  async start(): Promise<void> {
+    this.process.after(0, () => {
+      const log = traceLog(this.process);
+      const { signal } = new AbortController();
+      this.#assembly = assemble({
+        settings: readSettings((name) => ENVIRONMENT[name], () => null),
+        store: new MemoryStore(() => Date.now()),
+        name: "memory",
+        log,
+        audit: () => {},
+        certificates: new CertificateWatch(log),
+      }, { draining: signal, closing: signal });
+      new LeaderLoops(this.#assembly.loops);
+    });
+    await this.ask("POST", `${BOOTSTRAP}/initialize`, {
+      display_name: TENANT,
+      idp_issuers: [],
+      initial_admin_principals: ["operator"],
+      policies: ACTIONS.map((action) => ({
+        subject: "role:tenant-admin",
+        object: /^(tenant\.manage|node\.)/.test(action) ? "cluster:*" : `tenant:${TENANT}`,
+        action,
+      })),
+    });
+    this.operatorToken = await this.#token("felix-controlplane");
+    this.clientToken = await this.#token("felix-broker");
+  }
+
+  /** Sends an operator's request; rejects unless it succeeds. */
+  async ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {
+    const response = await this.fetch(CONTROL_PLANE_URL + path, {
+      method,
+      headers: {
+        authorization: `Bearer ${this.operatorToken}`,
+        "x-felix-bootstrap-token": BOOTSTRAP_TOKEN,
+        "content-type": "application/json",
+      },
+      body: body === undefined ? null : JSON.stringify(body),
+    });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
+    return JSON.parse(text || "null");
+  }
+
+  /** Carries a request of the calling process there, and the response back. */
+  readonly fetch: typeof fetch = async (input, init) => {
+    const caller = currentProcess()!;
+    const { signal, ...rest } = (init ?? {}) as RequestInit;
+    signal?.throwIfAborted();
+    const { promise, resolve, reject } = Promise.withResolvers<Response>();
+    const send = (from: SimulatedProcess, to: SimulatedProcess, arrive: () => void): void => {
+      if (signal?.aborted) return;
+      const latencyMs = from.latencyMs(to);
+      if (latencyMs === null) from.after(RETRANSMIT_MS, () => send(from, to, arrive));
+      else to.after(latencyMs, arrive);
+    };
+    send(caller, this.process, async () => {
+      const request = new Request(input, rest);
+      const app = this.#assembly![request.url.includes(BOOTSTRAP) ? "bootstrap" : "api"]!;
+      const response = await app.fetch(request, { remoteAddr: { hostname: caller.address } });
+      send(this.process, caller, () => resolve(response));
+    });
+    const abort = () => reject(signal!.reason);
+    signal?.addEventListener("abort", abort);
+    return await promise.finally(() => signal?.removeEventListener("abort", abort));
+  };
+
+  async #token(audience: string): Promise<string> {
+    const body = { principal: "operator", audience };
+    const answer = await this.ask<{ felix_token: string }>("POST", `${BOOTSTRAP}/dev-token`, body);
+    return answer.felix_token;
+  }
+}

@@ -1,0 +1,260 @@
+// Every fault by name: how it begins, how it heals, and what the cluster promises under it.
+
+import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
+import { sleep } from "../../support/poll.ts";
+import type { Random } from "../random.ts";
+import type { SimulatedBroker } from "./broker.ts";
+import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import { eventually, ignoreFailedCall } from "./liveness.ts";
+
+/** What a fault acts on. */
+export interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly target: SimulatedBroker;
+  readonly random: Random;
+  /** An earlier snapshot of the target's disk. */
+  readonly backup: SimulatedDisk;
+  /** Adds a detail to the timeline. */
+  readonly note: (text: string) => void;
+}
+
+type Heal = () => unknown;
+
+/** One kind of fault. */
+export interface Fault {
+  begin(scene: Scene): Heal | Promise<Heal>;
+  /** With three replicas or more, every shard is served while it lasts. */
+  readonly isTolerated?: true;
+  /** It loses no acknowledged write, even with `Leader` consistency. */
+  readonly isGraceful?: true;
+  /** It loses what was not fsynced. */
+  readonly cutsPower?: true;
+  /** It needs three replicas or more, all in sync, and no other fault at the same time. */
+  readonly destroysData?: true;
+}
+
+const TABLE = {
+  crash: {
+    isTolerated: true,
+    async begin(scene) {
+      await crash(scene);
+      return () => scene.target.start();
+    },
+  },
+  restart: {
+    isTolerated: true,
+    isGraceful: true,
+    async begin({ target }) {
+      await target.stop();
+      return () => target.start();
+    },
+  },
+  "power-loss": {
+    isTolerated: true,
+    cutsPower: true,
+    begin: (scene) => cutPower(scene, [scene.target]),
+  },
+  blackout: { cutsPower: true, begin: (scene) => cutPower(scene, scene.cluster.brokers) },
+  pause: {
+    isTolerated: true,
+    begin({ target: { process } }) {
+      process.pause();
+      return () => process.resume();
+    },
+  },
+  isolate: {
+    isTolerated: true,
+    begin: (scene) =>
+      partition(scene, (...ends) => ends.includes(scene.target.id) && !ends.includes("clients")),
+  },
+  "one-way": {
+    isTolerated: true,
+    begin(scene) {
+      const { cluster, target, random, note } = scene;
+      const peers = cluster.brokers.map(({ id }) => id).filter((id) => id !== target.id);
+      const sides = [[target.id], random.chance(0.5) ? peers : [random.pick(peers)]];
+      const [senders, receivers] = random.chance(0.5) ? sides : sides.reverse();
+      note(`drops packets from ${senders} to ${receivers}`);
+      return partition(scene, (from, to) => senders!.includes(from) && receivers!.includes(to));
+    },
+  },
+  "lost-replies": {
+    begin: (scene) => partition(scene, (from, to) => from === scene.target.id && to === "clients"),
+  },
+  "control-plane": {
+    begin(scene) {
+      const { cluster, target, random, note } = scene;
+      const ids = (random.chance(0.5) ? cluster.brokers : [target]).map(({ id }) => id);
+      note(`unreachable from ${ids}`);
+      const { name } = cluster.plane.process;
+      return partition(
+        scene,
+        (...ends) => ends.includes(name) && ids.some((id) => ends.includes(id)),
+      );
+    },
+  },
+  "clock-jump": {
+    begin({ cluster, target, random, note }) {
+      const { process } = random.chance(0.25) ? cluster.plane : target;
+      process.wallOffsetMs = random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]);
+      note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
+      return () => process.wallOffsetMs = 0;
+    },
+  },
+  "slow-disk": {
+    begin({ target: { volume }, random, note }) {
+      volume.slowMs = random.pick([50, 300, 2000]);
+      note(`${volume.slowMs} ms`);
+      return () => volume.slowMs = 0;
+    },
+  },
+  "hung-disk": {
+    isTolerated: true,
+    begin({ target: { volume } }) {
+      volume.isHung = true;
+      return () => volume.isHung = false;
+    },
+  },
+  "failing-disk": {
+    isTolerated: true,
+    begin({ cluster, target, random, note }) {
+      target.volume.failureRate = random.pick([0.05, 1]);
+      note(`failure rate ${target.volume.failureRate}`);
+      return async () => {
+        target.volume.failureRate = 0;
+        // An unreplicated log whose fsync has failed is only promised to recover on a restart.
+        if (cluster.profile.replicas === 1) await target.stop().then(() => target.start());
+      };
+    },
+  },
+  "full-disk": {
+    isTolerated: true,
+    begin({ target: { volume: { disk } }, random }) {
+      const usedBytes = disk.paths().reduce((sum, path) => sum + disk.fileSize(path)!, 0);
+      disk.capacityBytes = usedBytes + random.below(500);
+      return () => disk.capacityBytes = Infinity;
+    },
+  },
+  "bit-rot": {
+    destroysData: true,
+    begin(scene) {
+      flipBit(scene);
+      return () => {};
+    },
+  },
+  "flip-file": whileDown(flipBit),
+  "cut-file": whileDown((scene) => {
+    const { disk, path, bytes, position } = pickByte(scene);
+    disk.setBytes(path, bytes.slice(0, position));
+  }),
+  "delete-file": whileDown((scene) => {
+    const { disk, path } = pickByte(scene);
+    disk.unlink(path);
+  }),
+  "restore-backup": whileDown(({ target, backup }) => target.volume.disk = backup),
+  move: {
+    isTolerated: true,
+    isGraceful: true,
+    async begin({ cluster, random, note }) {
+      const assignments = await cluster.assignments();
+      const { tenant_id, namespace, stream, shard, kind, leader } = random.pick(assignments);
+      const destination = random.pick(cluster.brokers.filter(({ id }) => id !== leader)).id;
+      note(`${stream} from ${leader} to ${destination}`);
+      const move = { tenant_id, namespace, stream, shard, kind, destination };
+      await cluster.plane.ask("POST", "/v1/shard-moves", move).catch((error) => note(`${error}`));
+      return () => {};
+    },
+  },
+  drain: {
+    isTolerated: true,
+    isGraceful: true,
+    async begin({ cluster: { plane }, target, note }) {
+      const path = `/v1/nodes/${target.id}`;
+      await plane.ask("POST", `${path}/drain`).catch((error) => note(`${error}`));
+      const activate = () =>
+        plane.ask("PATCH", path, { lifecycle: "live" }).then(() => null, String);
+      return () => eventually("a drained broker cannot be activated", activate);
+    },
+  },
+  recreate: { isTolerated: true, isGraceful: true, begin: recreate },
+} satisfies Record<string, Fault>;
+
+/** Name of a fault. */
+export type FaultName = keyof typeof TABLE;
+
+/** All faults. */
+export const FAULTS: Readonly<Record<FaultName, Fault>> = TABLE;
+
+/** Kills the target between two disk operations, or after a moment if it makes too few. */
+async function crash({ target, random }: Scene): Promise<void> {
+  let operations = random.below(12);
+  target.volume.beforeChange = () => operations-- === 0 && target.kill();
+  for (let waits = random.below(100); waits > 0 && !target.process.isDead; waits--) await sleep(3);
+  target.volume.beforeChange = null;
+  target.kill();
+}
+
+async function cutPower(scene: Scene, brokers: readonly SimulatedBroker[]): Promise<Heal> {
+  await crash(scene);
+  for (const broker of brokers) {
+    const shape = scene.random.pick(CRASH_SHAPES);
+    scene.note(`unsynced on ${broker.id}: names ${shape.names}, data ${shape.data}`);
+    broker.kill();
+    broker.volume.disk = broker.volume.disk.afterCrash(shape);
+  }
+  return () => brokers.forEach((broker) => broker.start());
+}
+
+function partition({ cluster }: Scene, drops: (from: string, to: string) => boolean): Heal {
+  cluster.scheduler.partitions.add(drops);
+  return () => cluster.scheduler.partitions.delete(drops);
+}
+
+function whileDown(damage: (scene: Scene) => void): Fault {
+  return {
+    destroysData: true,
+    async begin(scene) {
+      const { target, random } = scene;
+      await (random.chance(0.5) ? crash(scene) : target.stop());
+      damage(scene);
+      target.volume.disk = target.volume.snapshot();
+      return () => target.start();
+    },
+  };
+}
+
+/** A byte of any file; half of the time a segment, since most files are small metadata. */
+function pickByte({ target: { volume: { disk } }, random, note }: Scene) {
+  const files = disk.paths().filter((path) => disk.fileSize(path)! > 0);
+  const segments = files.filter((path) => path.endsWith(".log"));
+  const path = random.pick(random.chance(0.5) && segments.length > 0 ? segments : files);
+  const bytes = disk.bytes(path);
+  const position = random.below(bytes.length);
+  note(`${path}, byte ${position} of ${bytes.length}`);
+  return { disk, path, bytes, position };
+}
+
+function flipBit(scene: Scene): void {
+  const { disk, path, bytes, position } = pickByte(scene);
+  bytes[position]! ^= 1 << scene.random.below(8);
+  disk.open(path, "write").write(bytes, position, position + 1, position);
+}
+
+/** A stream that is created again under its old name has none of its old records. */
+async function recreate({ cluster, random }: Scene): Promise<Heal> {
+  const marker = `before ${performance.now()}`;
+  const old = await cluster.connect().catch(ignoreFailedCall);
+  const ack = await old?.stream(SCRATCH).publish(marker).catch(ignoreFailedCall);
+  await cluster.deleteStream(SCRATCH);
+  await sleep(random.pick([0, 100, 3000]));
+  await cluster.createStream(SCRATCH);
+  return async () => {
+    if (old === null) return;
+    await using client = old;
+    await eventually("a recreated stream", async () => {
+      await client.stream(SCRATCH).publish("after");
+      const { records } = await client.stream(SCRATCH).read();
+      return ack && records.some((record) => record.text() === marker) ? "has old records" : null;
+    });
+  };
+}

@@ -1,0 +1,94 @@
+// Replaces this thread's timers, clocks and randomness with those of the calling simulated process,
+// so that production code runs unchanged and deterministically. It cannot be undone: only the
+// simulation's own worker calls it. Imports from `node:timers` and `node:crypto` are not replaced.
+
+import { currentProcess } from "./scheduler.ts";
+
+const START_WALL_MS = Date.UTC(2025, 0, 1);
+
+/** Virtualizes time and randomness, and disables the real `fetch`. */
+export function virtualizeGlobals(): void {
+  virtualizeTimers();
+  virtualizeClocks();
+  virtualizeCrypto();
+  Math.random = () => currentProcess()!.scheduler.random.next();
+  globalThis.fetch = () => Promise.reject(new TypeError("a simulation has no real network"));
+}
+
+class Timer {
+  isCancelled = false;
+
+  unref(): this {
+    return this;
+  }
+}
+
+function virtualizeTimers(): void {
+  const start = (task: () => void, delayMs: number, repeats: boolean): Timer => {
+    const [process, timer] = [currentProcess()!, new Timer()];
+    const schedule = () =>
+      process.after(delayMs, () => {
+        if (repeats) schedule();
+        task();
+      }, () => timer.isCancelled);
+    schedule();
+    return timer;
+  };
+  const starter =
+    (repeats: boolean) => (task: (...args: unknown[]) => void, ms = 0, ...args: unknown[]) =>
+      start(() => task(...args), ms >= 1 && ms < 2 ** 31 ? ms : 1, repeats);
+  const cancel = (timer: unknown): void => {
+    if (timer instanceof Timer) timer.isCancelled = true;
+  };
+  Object.assign(globalThis, {
+    setTimeout: starter(false),
+    setInterval: starter(true),
+    setImmediate: (task: () => void) => start(task, 0.01, false),
+    clearTimeout: cancel,
+    clearInterval: cancel,
+    clearImmediate: cancel,
+  });
+  Object.assign(Deno, { unrefTimer: () => {} });
+  AbortSignal.timeout = (delayMs) => {
+    const controller = new AbortController();
+    start(() => controller.abort(new DOMException("timed out", "TimeoutError")), delayMs, false);
+    return controller.signal;
+  };
+}
+
+function virtualizeClocks(): void {
+  performance.now = () => currentProcess()?.nowMs() ?? 0;
+  Date.now = () =>
+    Math.floor(START_WALL_MS + performance.now() + (currentProcess()?.wallOffsetMs ?? 0));
+  globalThis.Date = new Proxy(Date, {
+    construct: (real, args) => Reflect.construct(real, args.length > 0 ? args : [Date.now()]),
+  });
+}
+
+function virtualizeCrypto(): void {
+  crypto.getRandomValues = (array) => {
+    const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+    for (let at = 0; at < bytes.length; at++) bytes[at] = Math.random() * 256;
+    return array;
+  };
+  crypto.randomUUID = () => {
+    const hex = (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes)).toHex();
+    return `${hex(4)}-${hex(2)}-${hex(2)}-${hex(2)}-${hex(6)}`;
+  };
+  // These finish on another thread. Virtual time stands still until they have.
+  for (const name of ["importKey", "sign", "verify", "digest"] as const) {
+    const real = crypto.subtle[name];
+    const ordered = (...args: unknown[]) => {
+      const process = currentProcess()!;
+      const result = Reflect.apply(real, crypto.subtle, args);
+      const settled = Promise.allSettled([result]);
+      return new Promise((resolve) =>
+        process.scheduler.events.after(0, async () => {
+          await settled;
+          process.after(0.05, () => resolve(result));
+        })
+      );
+    };
+    Object.assign(crypto.subtle, { [name]: ordered });
+  }
+}

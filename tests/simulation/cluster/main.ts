@@ -1,0 +1,77 @@
+// `deno task sim cluster`: runs seeds of the cluster simulation and prints every one that fails.
+// README.md in this directory describes the flags.
+// deno-lint-ignore-file no-console -- a command that prints its results
+
+import { parseArgs } from "node:util";
+import { type FaultName, FAULTS } from "./faults.ts";
+import { formatProfile, parseProfile, profileOf } from "./profile.ts";
+import type { Task } from "./simulation.ts";
+import { Simulator } from "./simulator.ts";
+
+/** Runs the command and returns its exit code. */
+export async function main(args: string[]): Promise<number> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      seed: { type: "string" },
+      seeds: { type: "string" },
+      seconds: { type: "string" },
+      faults: { type: "string" },
+      profile: { type: "string" },
+      jobs: { type: "string", default: `${navigator.hardwareConcurrency}` },
+      twice: { type: "boolean", default: false },
+      history: { type: "boolean", default: false },
+    },
+  });
+  const names = Object.keys(FAULTS);
+  const faults = values.faults === "none" ? [] : values.faults?.split(",") ?? names;
+  if (!faults.every((name): name is FaultName => names.includes(name))) {
+    console.error(`--faults takes none, or some of ${names}`);
+    return 2;
+  }
+  const first = Number(values.seed ?? 1);
+  const count = Number(values.seeds ?? (values.seed === undefined ? 50 : 1));
+  const [seconds, jobs] = [Number(values.seconds ?? 30), Number(values.jobs)];
+  if (![first, count, seconds, jobs].every((value) => Number.isInteger(value) && value > 0)) {
+    console.error("--seed, --seeds, --seconds and --jobs take positive integers");
+    return 2;
+  }
+  const profile = parseProfile(values.profile ?? "");
+  const isTraced = values.seed !== undefined && values.seeds === undefined;
+  const output = values.history ? "history" : isTraced ? "logs" : "none";
+  const flags = (["seconds", "faults", "profile"] as const)
+    .map((name) => values[name] === undefined ? "" : ` --${name} ${values[name]}`).join("");
+
+  const failed: number[] = [];
+  const total = { simulatedMs: 0, operations: 0 };
+  let next = first;
+  await Promise.all(Array.from({ length: jobs }, async () => {
+    using simulator = new Simulator();
+    while (next < first + count) {
+      const seed = next++;
+      const task: Task = { seed, seconds, faults, profile, output };
+      const outcome = await simulator.run(task);
+      const violations = [...outcome.violations];
+      if (values.twice && (await simulator.run(task)).digest !== outcome.digest) {
+        violations.push("the seed does not replay");
+      }
+      total.simulatedMs += outcome.simulatedMs;
+      total.operations += outcome.operations;
+      if (violations.length > 0) failed.push(seed);
+      else if (!isTraced) continue;
+      console.log([
+        `seed ${seed}: ${formatProfile(profileOf(seed, profile))} (trace ${outcome.digest})`,
+        ...outcome.timeline,
+        ...violations.map((violation) => `  FAILED ${seed}: ${violation}`),
+        `  Replay: deno task sim cluster --seed ${seed}${flags}\n`,
+      ].join("\n"));
+    }
+  }));
+  console.log(
+    `${count - failed.length} of ${count} seeds passed; ${total.operations} operations in ` +
+      `${Math.round(total.simulatedMs / 1000)} simulated seconds, ` +
+      `${Math.round(performance.now() / 1000)} real seconds`,
+  );
+  if (failed.length > 0) console.log(`Failed: ${failed.sort((a, b) => a - b).join(" ")}`);
+  return failed.length === 0 ? 0 : 1;
+}

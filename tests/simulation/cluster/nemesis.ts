@@ -1,0 +1,85 @@
+// Injects faults in rounds. A round begins on a fully replicated cluster, applies one fault or two
+// overlapping ones, heals them, and ends when every shard is served and in sync again.
+
+import { sleep } from "../../support/poll.ts";
+import type { Random } from "../random.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { type FaultName, FAULTS } from "./faults.ts";
+import { eventually } from "./liveness.ts";
+import { replicaDifference } from "./replicas.ts";
+import type { Workload } from "./workload.ts";
+
+/** From the first fault of a round to the recovery. */
+export interface Round {
+  readonly faults: readonly FaultName[];
+  readonly startMs: number;
+  endMs: number;
+}
+
+/** The source of faults in one run. */
+export class Nemesis {
+  readonly rounds: Round[] = [];
+  readonly timeline: string[] = [];
+  readonly #cluster: SimulatedCluster;
+  readonly #workload: Workload;
+  readonly #random: Random;
+
+  constructor(cluster: SimulatedCluster, workload: Workload, random: Random) {
+    this.#cluster = cluster;
+    this.#workload = workload;
+    this.#random = random;
+  }
+
+  /** Begins rounds for `seconds`, with those of `faults` that apply to the profile. */
+  async run(faults: readonly FaultName[], seconds: number): Promise<void> {
+    const { replicas } = this.#cluster.profile;
+    const usable = faults.filter((name) => replicas >= 3 || !FAULTS[name].destroysData);
+    await this.#recover("before any fault");
+    if (usable.length === 0) return await sleep(seconds * 1000);
+    const endMs = performance.now() + seconds * 1000;
+    while (performance.now() < endMs) await this.#round(usable);
+  }
+
+  async #round(usable: readonly FaultName[]): Promise<void> {
+    const [cluster, random] = [this.#cluster, this.#random];
+    const backups = new Map(cluster.brokers.map((broker) => [broker, broker.volume.snapshot()]));
+    await sleep(random.between(500, 4000));
+    const faults = [random.pick(usable), random.pick(usable)];
+    if (random.chance(0.7) || faults.some((name) => FAULTS[name].destroysData)) faults.pop();
+    const round = { faults, startMs: performance.now(), endMs: Infinity };
+    this.rounds.push(round);
+    const targets = [...cluster.brokers];
+    const heals = [];
+    for (const name of faults) {
+      const target = targets.splice(random.below(targets.length), 1)[0]!;
+      this.#note(`${name} ${target.id}`);
+      const note = (text: string) => this.#note(`  ${text}`);
+      const backup = backups.get(target)!;
+      heals.push(await FAULTS[name].begin({ cluster, target, random, backup, note }));
+      await sleep(random.next() * random.pick([100, 1000, 5000, 5000, 25_000]));
+    }
+    const isTolerated = faults.length === 1 && FAULTS[faults[0]!].isTolerated;
+    if (isTolerated && cluster.profile.replicas >= 3 && random.chance(0.5)) {
+      await this.#workload.probe(`no progress during ${faults}`);
+      this.#note("every shard is served");
+    }
+    this.#note("heal");
+    await Promise.all(heals.map((heal) => heal()));
+    await this.#recover(`after ${faults.join(" and ")}`);
+    round.endMs = performance.now();
+    this.#note("recovered");
+  }
+
+  async #recover(when: string): Promise<void> {
+    const cluster = this.#cluster;
+    await this.#workload.probe(`no progress ${when}`);
+    await eventually(
+      `not fully replicated ${when}`,
+      async () => await cluster.problem() ?? await replicaDifference(cluster, false),
+    );
+  }
+
+  #note(text: string): void {
+    this.timeline.push(this.#cluster.scheduler.trace("FAULT", text));
+  }
+}

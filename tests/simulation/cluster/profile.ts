@@ -1,0 +1,50 @@
+// The configuration that a seed runs with. Everything not named here has its production default.
+
+import type { FsyncMode } from "@felix/storage";
+import { Random } from "../random.ts";
+
+/** The shape of a cluster and of all its streams and caches. */
+export interface Profile {
+  readonly brokers: number;
+  readonly replicas: number;
+  readonly consistency: "Leader" | "Quorum";
+  readonly fsync: FsyncMode;
+  /** Small segments put sealed files on the disks. */
+  readonly segmentBytes: number;
+  /** Typical one-way network latency. */
+  readonly latencyMs: number;
+  /** Typical duration of an fsync. */
+  readonly syncMs: number;
+}
+
+/** The profile of `seed`, with the `fixed` members overriding its choices. */
+export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
+  const random = new Random(Math.imul(seed, 7919));
+  const profile: Profile = {
+    brokers: random.pick([3, 3, 4, 5]),
+    replicas: random.pick([1, 2, 3, 3, 3, 3, 5]),
+    consistency: random.pick(["Quorum", "Quorum", "Leader"]),
+    fsync: random.pick(["on_commit", "on_commit", "periodic", "none"]),
+    segmentBytes: random.pick([2048, 16_384, 256 * 2 ** 20]),
+    latencyMs: random.pick([0.2, 2, 10]),
+    syncMs: random.pick([0.5, 4, 15]),
+    ...fixed,
+  };
+  return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };
+}
+
+/** A profile as `name=value,...`. */
+export function formatProfile(profile: Profile): string {
+  return Object.entries(profile).map((pair) => pair.join("=")).join(",");
+}
+
+/** Parses some or all of what `formatProfile` writes. */
+export function parseProfile(text: string): Partial<Profile> {
+  return Object.fromEntries(
+    text.split(",").filter(Boolean).map((pair) => {
+      const [name = "", value] = pair.split("=");
+      if (!(name in profileOf(0))) throw new RangeError(`a profile has no ${name}`);
+      return [name, Number.isNaN(Number(value)) ? value : Number(value)];
+    }),
+  );
+}

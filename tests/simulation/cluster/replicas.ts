@@ -1,0 +1,106 @@
+// Compares the replicas of every shard by opening snapshots of the brokers' disks.
+
+import { crc32, LogStore, shardDirectoryName, StorageError } from "@felix/storage";
+import type { LogKind, SimulatedDisk } from "@felix/storage";
+import { sleep } from "../../support/poll.ts";
+import { NAMESPACE, SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import { TENANT } from "./control_plane.ts";
+import { DATA_DIRECTORY } from "./volume.ts";
+
+/** The replicated logs of each kind of shard. */
+const LOGS: Readonly<Record<"stream" | "cache", readonly LogKind[]>> = {
+  stream: ["streams", "groups", "dead-letters"],
+  cache: ["caches", "counters"],
+};
+const CATCH_UP_MS = 500;
+
+interface Contents {
+  readonly base: number;
+  readonly tail: number;
+  /** Kind and checksum by offset. */
+  readonly records: ReadonlyMap<number, string>;
+}
+
+const keyOf = (name: string) => ({ tenant: TENANT, namespace: NAMESPACE, name, shard: 0 });
+
+/**
+ * The first difference between a leader's logs and its followers' a moment later; `null` if there
+ * is none. Unless the cluster `isIdle`, followers may have further records by then.
+ */
+export async function replicaDifference(
+  cluster: SimulatedCluster,
+  isIdle: boolean,
+): Promise<string | null> {
+  const snapshots = () => new Map(cluster.brokers.map(({ id, volume }) => [id, volume.snapshot()]));
+  const assignments = await cluster.assignments();
+  const before = snapshots();
+  await sleep(CATCH_UP_MS);
+  const after = snapshots();
+  for (const { kind, stream, leader, replicas } of assignments) {
+    if (stream === SCRATCH) continue;
+    for (const log of LOGS[kind]) {
+      const expected = await readLog(before.get(leader)!, log, stream);
+      if (typeof expected === "string") return `${log}/${stream} on leader ${leader} ${expected}`;
+      for (const follower of replicas.filter((id) => id !== leader)) {
+        const actual = await readLog(after.get(follower)!, log, stream);
+        const found = typeof actual === "string" ? actual : compare(expected, actual, log, isIdle);
+        if (found !== null) return `${log}/${stream} on ${follower} (leader ${leader}) ${found}`;
+      }
+    }
+  }
+  return null;
+}
+
+/** Names a file of `stream` on any broker; `null` if there is none. */
+export function anyFileOf({ brokers }: SimulatedCluster, stream: string): string | null {
+  const directory = shardDirectoryName(keyOf(stream));
+  for (const { id, volume } of brokers) {
+    const path = volume.disk.paths().find((path) => path.includes(directory));
+    if (path !== undefined) return `${id} has ${path}`;
+  }
+  return null;
+}
+
+function compare(leader: Contents, follower: Contents, log: LogKind, isIdle: boolean) {
+  if (follower.tail < leader.tail || isIdle && follower.tail > leader.tail) {
+    return `ends at ${follower.tail}, not ${leader.tail}`;
+  }
+  // The other logs are compacted, and their replicas need not drop a prefix at the same time.
+  if (log === "streams" && follower.base !== leader.base) {
+    return `begins at ${follower.base}, not ${leader.base}`;
+  }
+  for (let at = Math.max(leader.base, follower.base); at < leader.tail; at++) {
+    if (leader.records.get(at) !== follower.records.get(at)) return `differs at offset ${at}`;
+  }
+  return null;
+}
+
+/** The contents of a log, or why it cannot be read. A missing log is empty. */
+async function readLog(disk: SimulatedDisk, kind: LogKind, name: string) {
+  const store = await LogStore.open({
+    disk,
+    root: DATA_DIRECTORY,
+    nowMicros: () => 0,
+    owner: null,
+  });
+  const pattern = new RegExp(`^${store.directoryOf(kind, keyOf(name))}(?:\\.(\\d+))?/`);
+  const match = disk.paths().map((path) => pattern.exec(path)).find(Boolean);
+  const records = new Map<number, string>();
+  if (!match) return { base: 0, tail: 0, records };
+  try {
+    const incarnation = match[1] === undefined ? {} : { incarnation: Number(match[1]) };
+    const log = await store.openLog(kind, { ...keyOf(name), ...incarnation });
+    for (let next = log.base; next < log.tail;) {
+      const page = await log.read(next);
+      if (page.next <= next) return `cannot be read past ${next}`;
+      for (const { offset, kind, payload } of page.records) {
+        records.set(offset, `${kind} ${crc32(payload, 0, payload.length)}`);
+      }
+      next = page.next;
+    }
+    return { base: log.base, tail: log.tail, records };
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error;
+    return `is damaged: ${error.message}`;
+  }
+}

@@ -1,0 +1,125 @@
+// Virtual time and the simulated processes that share it. One event runs at a time, followed by all
+// of its microtasks; the async context says which process the running code belongs to.
+
+import { MemoryNetwork } from "@felix/transport/memory";
+import type { MemoryHost } from "@felix/transport/memory";
+import { AsyncLocalStorage } from "node:async_hooks";
+import { createHash } from "node:crypto";
+import { setImmediate } from "node:timers";
+import { EventQueue } from "../event_queue.ts";
+import { Random } from "../random.ts";
+
+const context = new AsyncLocalStorage<SimulatedProcess>();
+
+/** The process that the calling code runs in; `undefined` outside a simulation. */
+export const currentProcess = (): SimulatedProcess | undefined => context.getStore();
+
+/** The clock, randomness, network and trace of one run. */
+export class Scheduler {
+  readonly events = new EventQueue();
+  readonly network = new MemoryNetwork();
+  readonly random: Random;
+  /** Each one says whether it drops packets from one named process to another. */
+  readonly partitions = new Set<(from: string, to: string) => boolean>();
+  /** The process that ran last, and so the source of an unhandled rejection. */
+  lastProcess: SimulatedProcess | null = null;
+  /** Broken promises found so far. */
+  readonly violations: string[] = [];
+  readonly #latencyMs: number;
+  readonly #digest = createHash("sha256");
+  readonly #print: (line: string) => void;
+
+  constructor(seed: number, latencyMs: number, print: (line: string) => void) {
+    this.random = new Random(~seed);
+    this.#latencyMs = latencyMs;
+    this.#print = print;
+  }
+
+  /** Adds a line to the trace, and returns it with its virtual time in milliseconds. */
+  trace(source: string, text: string): string {
+    const line = `${this.events.now.toFixed(1).padStart(9)} ${source} ${text}`;
+    this.#digest.update(line);
+    this.#print(line);
+    return line;
+  }
+
+  /** Fails the run. */
+  violated(what: string): void {
+    this.trace("VIOLATION", what);
+    this.violations.push(what);
+  }
+
+  /** Ends the trace and returns its digest, which also covers `history`. */
+  digest(history: Iterable<string>): string {
+    for (const part of history) this.#digest.update(part);
+    return this.#digest.update(`${this.events.count}`).digest("hex").slice(0, 16);
+  }
+
+  /** Latency of one packet, now and then a long one; `null` if it is lost. */
+  latencyMs(from: string, to: string): number | null {
+    for (const drops of this.partitions) if (drops(from, to)) return null;
+    return this.#latencyMs * this.random.between(0.5, this.random.chance(0.01) ? 20 : 1.5);
+  }
+}
+
+/** A process that can be paused and killed. */
+export class SimulatedProcess implements MemoryHost {
+  /** How far its wall clock is ahead. */
+  wallOffsetMs = 0;
+  #state: "running" | "paused" | "dead" = "running";
+  readonly #backlog: (() => void)[] = [];
+
+  constructor(readonly scheduler: Scheduler, readonly name: string, readonly address: string) {}
+
+  get isDead(): boolean {
+    return this.#state === "dead";
+  }
+
+  nowMs(): number {
+    return this.scheduler.events.now;
+  }
+
+  after(delayMs: number, task: () => void, isCancelled?: () => boolean): void {
+    this.scheduler.events.after(delayMs, () => {
+      if (this.#state === "dead" || isCancelled?.()) return;
+      if (this.#state === "paused") {
+        return void this.#backlog.push(() => this.after(0, task, isCancelled));
+      }
+      this.scheduler.lastProcess = this;
+      try {
+        context.run(this, task);
+      } catch (error) {
+        this.uncaught(error);
+      }
+      return new Promise((resolve) => setImmediate(resolve));
+    });
+  }
+
+  latencyMs(to: SimulatedProcess): number | null {
+    return this.isDead ? null : this.scheduler.latencyMs(this.name, to.name);
+  }
+
+  /** Reports an error that would end a real process. */
+  uncaught(error: unknown): void {
+    if (this.isDead) return;
+    const text = error instanceof Error ? error.stack : String(error);
+    this.scheduler.violated(`uncaught error in ${this.name}: ${text}`);
+  }
+
+  /** Holds back its timers and packets, as SIGSTOP does. */
+  pause(): void {
+    if (this.#state === "running") this.#state = "paused";
+  }
+
+  resume(): void {
+    if (this.#state !== "paused") return;
+    this.#state = "running";
+    for (const schedule of this.#backlog.splice(0)) schedule();
+  }
+
+  /** From now on it runs no event and sends no packet. */
+  kill(): void {
+    this.#state = "dead";
+    this.scheduler.network.release(this);
+  }
+}

@@ -1,0 +1,115 @@
+// One run of the cluster simulation: start, load and faults, healing, verdict. It needs the globals
+// of `globals.ts`, and its outcome depends on nothing but its task.
+
+import { describeHistory } from "../../history/report.ts";
+import { PollTimeout, sleep } from "../../support/poll.ts";
+import { Random } from "../random.ts";
+import { SCRATCH, SimulatedCluster } from "./cluster.ts";
+import type { FaultName } from "./faults.ts";
+import { eventually, Stalled } from "./liveness.ts";
+import { Nemesis } from "./nemesis.ts";
+import { type Profile, profileOf } from "./profile.ts";
+import { anyFileOf, replicaDifference } from "./replicas.ts";
+import { Scheduler, SimulatedProcess } from "./scheduler.ts";
+import { judgeHistory, lossPeriods, type Period } from "./verdict.ts";
+import { Workload } from "./workload.ts";
+
+/** What to simulate. */
+export interface Task {
+  readonly seed: number;
+  /** Virtual seconds during which new faults begin. */
+  readonly seconds: number;
+  readonly faults: readonly FaultName[];
+  /** Overrides the seed's choices. */
+  readonly profile: Partial<Profile>;
+  /** What to print: nothing, the processes' logs, or also every client call. */
+  readonly output: "none" | "logs" | "history";
+}
+
+/** The result of a run. */
+export interface Outcome {
+  readonly timeline: readonly string[];
+  /** Empty if the seed passed. */
+  readonly violations: readonly string[];
+  readonly simulatedMs: number;
+  /** Client calls that succeeded. */
+  readonly operations: number;
+  /** Of the trace and the history. */
+  readonly digest: string;
+}
+
+const ASSIGNMENT_POLL_MS = 500;
+/** Outside a round, a new leader serves within this time of its assignment. */
+const HAND_OVER_MS = 3000;
+/** A run that goes on for this long after its faults has a call that never returns. */
+const OVERTIME_MS = 600_000;
+
+/** Runs one seed. */
+export async function simulate(task: Task, print: (line: string) => void): Promise<Outcome> {
+  const profile = profileOf(task.seed, task.profile);
+  const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
+  const { events, violations } = scheduler;
+  const cluster = new SimulatedCluster(scheduler, profile);
+  const workload = new Workload(cluster);
+  const nemesis = new Nemesis(cluster, workload, new Random(task.seed));
+  const changes: Period[] = [];
+  let isDrained = false;
+  let isOver = false;
+  new SimulatedProcess(scheduler, "clients", "192.0.2.200").after(0, async () => {
+    await cluster.start();
+    void watchAssignments(cluster, changes);
+    await workload.start();
+    await nemesis.run(task.faults, task.seconds);
+    await workload.finish();
+    isDrained = true;
+    await workload.checkReaders();
+    await eventually("replicas differ at the end", () => replicaDifference(cluster, true));
+    await cluster.deleteStream(SCRATCH);
+    await eventually("a deleted stream leaves files", () => anyFileOf(cluster, SCRATCH));
+    isOver = true;
+  });
+  const onRejection = (event: PromiseRejectionEvent): void => {
+    event.preventDefault();
+    const { reason } = event;
+    const isStall = reason instanceof Stalled || reason instanceof PollTimeout;
+    if (isStall) scheduler.violated(reason.message);
+    else scheduler.lastProcess!.uncaught(reason);
+  };
+  addEventListener("unhandledrejection", onRejection);
+  while (!isOver && violations.length === 0) {
+    await events.runUntil(events.now + 10);
+    if (events.now > task.seconds * 1000 + OVERTIME_MS) scheduler.violated("the run does not end");
+  }
+  removeEventListener("unhandledrejection", onRejection);
+
+  const history = workload.recorder.history();
+  const losses = lossPeriods(profile, nemesis.rounds);
+  violations.push(...judgeHistory(history, [...changes, ...nemesis.rounds], losses, isDrained));
+  if (losses.length === 0) violations.push(...workload.signsOfLoss);
+  if (task.output === "history") print([...workload.recorder.text()].join(""));
+  print(describeHistory(history));
+  return {
+    timeline: nemesis.timeline,
+    violations,
+    simulatedMs: events.now,
+    operations: history.filter((entry) => "outcome" in entry && entry.outcome === "ok").length,
+    digest: scheduler.digest(workload.recorder.text()),
+  };
+}
+
+/** Traces every changed assignment, and adds the time around it to `changes`. */
+async function watchAssignments(cluster: SimulatedCluster, changes: Period[]): Promise<never> {
+  const known = new Map<string, string>();
+  for (let startMs = 0;; await sleep(ASSIGNMENT_POLL_MS)) {
+    const askedMs = performance.now();
+    for (const assignment of await cluster.assignments()) {
+      const { stream, generation, leader, replicas, state, successor, joining } = assignment;
+      const text = JSON.stringify({ generation, leader, replicas, state, successor, joining });
+      if (known.get(stream) === text) continue;
+      if (known.has(stream)) changes.push({ startMs, endMs: performance.now() + HAND_OVER_MS });
+      known.set(stream, text);
+      cluster.scheduler.trace("ASSIGNMENT", `${stream} ${text}`);
+    }
+    startMs = askedMs;
+  }
+}

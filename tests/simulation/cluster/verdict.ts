@@ -1,0 +1,91 @@
+// Judges the history of a run, holding each configuration to what it promises under the faults that
+// actually happened.
+
+import { GROUP, OBJECTS, QUEUE } from "../../cluster/campaign/ground.ts";
+import { MAX_ATTEMPTS, VISIBILITY_MS } from "../../cluster/campaign/queue_calls.ts";
+import { violationsOf } from "../../history/checker.ts";
+import type { Entry, History } from "../../history/entry.ts";
+import { lineOf } from "../../history/text.ts";
+import { RULES, type Violation } from "../../history/violation.ts";
+import { STREAMS } from "./cluster.ts";
+import { FAULTS } from "./faults.ts";
+import type { Round } from "./nemesis.ts";
+import type { Profile } from "./profile.ts";
+
+/** A period of virtual time. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** On a healthy cluster a write is replicated, and periodically fsynced, within this time. */
+const EXPOSURE_MS = 1000;
+/** Acks, dead letters and cursors survive a change of leader. Claims do not. */
+const DURABLE_GROUP_RULES = ["Q4", "Q6", "Q7"];
+
+/** The periods in which an acknowledged write is not promised to survive. */
+export function lossPeriods(profile: Profile, rounds: readonly Round[]): Period[] {
+  const { consistency, replicas, fsync } = profile;
+  return rounds.flatMap(({ faults, startMs, endMs }) => {
+    const losesUnsynced = fsync !== "on_commit" && faults.some((name) => FAULTS[name].cutsPower);
+    if (losesUnsynced && fsync === "none") return { startMs: 0, endMs };
+    const isGraceful = faults.length === 1 && FAULTS[faults[0]!].isGraceful;
+    const losesUnreplicated = consistency === "Leader" && replicas > 1 && !isGraceful;
+    return losesUnsynced || losesUnreplicated ? { startMs: startMs - EXPOSURE_MS, endMs } : [];
+  });
+}
+
+/**
+ * The first violation of each rule. `changes`: when leaders may have changed. `losses`: from
+ * `lossPeriods`. `isDrained`: the consumers emptied the queue.
+ */
+export function judgeHistory(
+  history: History,
+  changes: readonly Period[],
+  losses: readonly Period[],
+  isDrained: boolean,
+): string[] {
+  const leaderships = STREAMS.flatMap((object) =>
+    changes.map(({ startMs: assignedMs, endMs: openedMs }, generation): Entry => (
+      { kind: "leadership", object, shard: 0, broker: "", generation, assignedMs, openedMs }
+    ))
+  );
+  const group: Entry = {
+    kind: "group",
+    object: QUEUE,
+    shard: 0,
+    group: GROUP,
+    start: 0,
+    visibilityMs: VISIBILITY_MS,
+    maxAttempts: MAX_ATTEMPTS,
+    drained: isDrained,
+  };
+  const only = (rules: readonly string[], entries: History) =>
+    violationsOf(entries).filter(({ rule }) => rules.includes(rule));
+  if (losses.length === 0) {
+    const ofQueue = history.filter(({ object }) => object === QUEUE);
+    return describe([
+      ...violationsOf([...history, ...leaderships, group]),
+      ...only(DURABLE_GROUP_RULES, [...ofQueue, group]),
+    ]);
+  }
+  // Offsets may have been reused, so the rules that identify a record by its offset do not apply.
+  // What was acknowledged outside those periods must still be in the log, and be delivered.
+  const weak = OBJECTS.map((object): Entry => ({ kind: "leader only", object }));
+  const unsubscribed = history.filter(({ kind }) => kind !== "handed");
+  const promised = history.filter((entry) =>
+    entry.kind !== "append" ||
+    !losses.some(({ startMs, endMs }) => entry.completedMs >= startMs && entry.invokedMs <= endMs)
+  );
+  return describe([
+    ...violationsOf([...unsubscribed, ...leaderships, ...weak]),
+    ...only(["R1", "Q5"], [...promised, group]),
+  ]);
+}
+
+function describe(violations: readonly Violation[]): string[] {
+  return [...Map.groupBy(violations, ({ rule }) => rule).values()].map(([first]) => {
+    const { rule, what, piece } = first!;
+    return [`${rule} (${RULES[rule]}): ${what}`, ...piece.slice(0, 6).map(lineOf)].join("\n    ");
+  });
+}

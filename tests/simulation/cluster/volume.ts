@@ -1,0 +1,75 @@
+// A broker's disk across its restarts, with latency and faults. Unsynced data survives a crash of
+// the process and stays unsynced; a process that has died changes nothing.
+
+import { SimulatedCrash, StorageError } from "@felix/storage";
+import { type Disk, type DiskFile, SimulatedDisk } from "@felix/storage";
+import { sleep } from "../../support/poll.ts";
+import { currentProcess } from "./scheduler.ts";
+
+/** The data directory of every broker. */
+export const DATA_DIRECTORY = "/data";
+
+/** One broker's disk. */
+export class Volume {
+  /** Replace it only while the broker is down. */
+  disk = new SimulatedDisk();
+  /** Added to every sync and asynchronous read. */
+  slowMs = 0;
+  /** Syncs and asynchronous reads do not return. */
+  isHung = false;
+  /** Probability that a write, sync or directory change fails with EIO. */
+  failureRate = 0;
+  /** Called before each change that the broker makes. */
+  beforeChange: (() => void) | null = null;
+  readonly #syncMs: number;
+
+  constructor(syncMs: number) {
+    this.#syncMs = syncMs;
+  }
+
+  /** An independent copy of all files as they are now. */
+  snapshot(): SimulatedDisk {
+    const copy = this.disk.afterCrash({ names: "kept", data: "lost" });
+    for (const path of this.disk.paths()) copy.setBytes(path, this.disk.bytes(path));
+    return copy;
+  }
+
+  /** The disk as the calling process sees it. */
+  mount(): Disk {
+    const { disk } = this;
+    const process = currentProcess()!;
+    const wait = async (typicalMs: number): Promise<void> => {
+      const delayMs = (typicalMs + this.slowMs) * (0.5 + Math.random());
+      await new Promise<void>((resolve) => process.after(delayMs, resolve));
+      while (this.isHung) await sleep(100);
+    };
+    // In order, so that a late sync never replaces durable contents with older ones.
+    let lastSync: Promise<unknown> = Promise.resolve();
+    disk.beforeSync = async () => {
+      await (lastSync = Promise.all([lastSync, wait(this.#syncMs)]).then(() => {}));
+    };
+    disk.beforeOperation = () => {
+      if (currentProcess() !== process) return;
+      this.beforeChange?.();
+      if (process.isDead) throw new SimulatedCrash("write");
+      if (Math.random() < this.failureRate) throw new StorageError("io", "simulated EIO");
+    };
+    const withSlowReads = (file: DiskFile): DiskFile => {
+      const read = file.read.bind(file);
+      file.read = (buffer, position) => read(buffer, position).finally(() => wait(0.1));
+      return file;
+    };
+    return {
+      open: (path, mode) => withSlowReads(disk.open(path, mode)),
+      list: (path) => disk.list(path),
+      fileSize: (path) => disk.fileSize(path),
+      makeDirectory: (path) => disk.makeDirectory(path),
+      rename: (from, to) => disk.rename(from, to),
+      unlink: (path) => disk.unlink(path),
+      removeDirectory: (path) => disk.removeDirectory(path),
+      syncDirectory: (path) => wait(this.#syncMs).then(() => disk.syncDirectory(path)),
+      lock: () => ({ release: () => {} }),
+      holder: () => "",
+    };
+  }
+}
