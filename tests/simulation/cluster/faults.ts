@@ -200,7 +200,7 @@ async function cutPower(scene: Scene, brokers: readonly SimulatedBroker[]): Prom
     const shape = scene.random.pick(CRASH_SHAPES);
     scene.note(`unsynced on ${broker.id}: names ${shape.names}, data ${shape.data}`);
     broker.kill();
-    broker.volume.disk = broker.volume.disk.afterCrash(shape);
+    broker.volume.losePower(shape);
   }
   return () => brokers.forEach((broker) => broker.start());
 }
@@ -225,7 +225,8 @@ function whileDown(damage: (scene: Scene) => void): Fault {
 
 /** A byte of any file; half of the time a segment, since most files are small metadata. */
 function pickByte({ target: { volume: { disk } }, random, note }: Scene) {
-  const files = disk.paths().filter((path) => disk.fileSize(path)! > 0);
+  // Replicas of the scratch stream are not compared, so damage to it could accumulate unnoticed.
+  const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH));
   const segments = files.filter((path) => path.endsWith(".log"));
   const path = random.pick(random.chance(0.5) && segments.length > 0 ? segments : files);
   const bytes = disk.bytes(path);

@@ -1,6 +1,7 @@
 // Injects faults in rounds. A round begins on a fully replicated cluster, applies one fault or two
 // overlapping ones, heals them, and ends when every shard is served and in sync again.
 
+import { LISTS } from "../../cluster/campaign/ground.ts";
 import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedCluster } from "./cluster.ts";
@@ -43,7 +44,8 @@ export class Nemesis {
   async #round(usable: readonly FaultName[]): Promise<void> {
     const [cluster, random] = [this.#cluster, this.#random];
     const backups = new Map(cluster.brokers.map((broker) => [broker, broker.volume.snapshot()]));
-    await sleep(random.between(500, 4000));
+    await sleep(random.between(500, 3000));
+    const busyLeader = random.chance(0.35) ? await this.#loadOneStream() : null;
     const faults = [random.pick(usable), random.pick(usable)];
     if (random.chance(0.7) || faults.some((name) => FAULTS[name].destroysData)) faults.pop();
     const round = { faults, startMs: performance.now(), endMs: Infinity };
@@ -51,7 +53,8 @@ export class Nemesis {
     const targets = [...cluster.brokers];
     const heals = [];
     for (const name of faults) {
-      const target = targets.splice(random.below(targets.length), 1)[0]!;
+      const target = targets.find(({ id }) => id === busyLeader) ?? random.pick(targets);
+      targets.splice(targets.indexOf(target), 1);
       this.#note(`${name} ${target.id}`);
       const note = (text: string) => this.#note(`  ${text}`);
       const backup = backups.get(target)!;
@@ -68,6 +71,15 @@ export class Nemesis {
     await this.#recover(`after ${faults.join(" and ")}`);
     round.endMs = performance.now();
     this.#note("recovered");
+  }
+
+  /** Puts a stream under heavy load that lasts into the next fault; returns its leader. */
+  async #loadOneStream(): Promise<string> {
+    const [list, leadMs] = [this.#random.pick(LISTS), this.#random.pick([100, 500, 2200])];
+    const assignments = await this.#cluster.assignments();
+    this.#workload.burst(list, leadMs + 300);
+    await sleep(leadMs);
+    return assignments.find(({ stream }) => stream === list)!.leader;
   }
 
   async #recover(when: string): Promise<void> {

@@ -1,8 +1,9 @@
 // A broker's disk across its restarts, with latency and faults. Unsynced data survives a crash of
 // the process and stays unsynced; a process that has died changes nothing.
 
-import { SimulatedCrash, StorageError } from "@felix/storage";
-import { type Disk, type DiskFile, SimulatedDisk } from "@felix/storage";
+import { SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
+import type { CrashShape, Disk, DiskFile } from "@felix/storage";
+import { dirname } from "node:path";
 import { sleep } from "../../support/poll.ts";
 import { currentProcess } from "./scheduler.ts";
 
@@ -32,6 +33,14 @@ export class Volume {
     const copy = this.disk.afterCrash({ names: "kept", data: "lost" });
     for (const path of this.disk.paths()) copy.setBytes(path, this.disk.bytes(path));
     return copy;
+  }
+
+  /** Keeps only what survives a power loss. */
+  losePower(shape: CrashShape): void {
+    const disk = this.disk.afterCrash(shape);
+    // An unsynced unlink is undone even if its directory is gone, which no file system does.
+    for (const path of disk.paths()) if (disk.list(dirname(path)) === null) disk.unlink(path);
+    this.disk = disk.afterCrash({ names: "kept", data: "kept" });
   }
 
   /** The disk as the calling process sees it. */

@@ -1,7 +1,7 @@
 // The clients of a simulated cluster. They live through all faults, record what they see, and must
 // each make progress once the cluster has healed.
 
-import { CursorError } from "@felix/client/errors";
+import { CursorError, SubscriptionLostError } from "@felix/client/errors";
 import * as cache from "../../cluster/campaign/cache_calls.ts";
 import { CACHE, CALL_MS, GROUP, LISTS, QUEUE, recorded } from "../../cluster/campaign/ground.ts";
 import type { Caller } from "../../cluster/campaign/ground.ts";
@@ -9,7 +9,7 @@ import { append, Follower, Producers, read } from "../../cluster/campaign/list_c
 import * as queue from "../../cluster/campaign/queue_calls.ts";
 import { judge, noteFinalLog } from "../../cluster/replication/noted_calls.ts";
 import { Recorder } from "../../history/recorder.ts";
-import { sleep, within } from "../../support/poll.ts";
+import { poll, sleep, within } from "../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, type SimulatedCluster, STREAMS } from "./cluster.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
@@ -57,10 +57,7 @@ export class Workload {
         this.#readerEnded(`the subscription to ${follower.list}`, error);
       });
     }
-    this.#watch(observer).catch((error) => error).then((error) => {
-      this.#watched = null;
-      this.#readerEnded("the cache watch", error);
-    });
+    void this.#keepWatching(observer);
     for (let index = 0; index < WRITERS; index++) {
       const writer = await this.#connect(`writer${index}`);
       const producers = new Producers(writer);
@@ -83,6 +80,17 @@ export class Workload {
     const caller = await this.#connect("probe");
     await this.#progress(caller, what);
     await caller.client.close({ drainMs: 0 });
+  }
+
+  /** Publishes back to back for `durationMs`, so that followers lag when a fault hits. */
+  burst(list: string, durationMs: number): void {
+    const endMs = performance.now() + durationMs;
+    const loop = async () => {
+      while (performance.now() < endMs) {
+        await Promise.all([this.#append(this.#writers[0]!, list), sleep(4)]);
+      }
+    };
+    this.#loops.push(loop());
   }
 
   /** Stops the load, checks that every client makes progress, and records the final logs. */
@@ -216,9 +224,24 @@ export class Workload {
     return await queue.listDeadLetters(caller) ? null : "dead letters cannot be listed";
   }
 
+  /** A watch gives up when an outage outlasts its resume deadline; applications then reopen it. */
+  async #keepWatching(caller: Caller): Promise<void> {
+    for (;;) {
+      const error = await this.#watch(caller).catch((error) => error);
+      if (!(error instanceof SubscriptionLostError)) {
+        this.#watched = null;
+        return this.#readerEnded("the cache watch", error);
+      }
+      this.#cluster.scheduler.trace("clients", `${error}`);
+      this.#watched = new Map();
+    }
+  }
+
   /** Follows the cache; returns why the watch ended. */
   async #watch({ client }: Caller): Promise<unknown> {
-    for await (const item of await client.cache(CACHE).watch({ prefix: "", retained: true })) {
+    const open = () => client.cache(CACHE).watch({ prefix: "", retained: true });
+    const watch = await poll(open, { what: "a watch", everyMs: 1000, deadlineMs: Infinity });
+    for await (const item of watch) {
       if (item.type === "change") this.#watched!.set(item.key, item.text());
       if (item.type === "shardClosed") return item.error;
     }

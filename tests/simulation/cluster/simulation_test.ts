@@ -1,0 +1,53 @@
+// The cluster simulation replays exactly, some of its seeds pass, and its verdict excuses only the
+// losses that a configuration allows.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { History } from "../../history/entry.ts";
+import { type FaultName, FAULTS } from "./faults.ts";
+import { type Profile, profileOf } from "./profile.ts";
+import type { Task } from "./simulation.ts";
+import { Simulator } from "./simulator.ts";
+import { judgeHistory, lossPeriods } from "./verdict.ts";
+
+function task(seed: number): Task {
+  const faults = Object.keys(FAULTS) as FaultName[];
+  return { seed, seconds: 10, faults, profile: {}, output: "none" };
+}
+
+Deno.test("a seed replays exactly, whatever ran before it", async () => {
+  using fresh = new Simulator();
+  using used = new Simulator();
+  const [first, other] = [await fresh.run(task(3)), await used.run(task(7))];
+  assert(first.timeline.length > 0 && first.digest !== other.digest);
+  assertEquals(await used.run(task(3)), first);
+});
+
+Deno.test("a cluster keeps its promises under faults", async () => {
+  using simulator = new Simulator();
+  for (const seed of [8, 9, 11]) {
+    const { violations, operations } = await simulator.run(task(seed));
+    assertEquals(violations, [], `deno task sim cluster --seed ${seed} --seconds 10`);
+    assert(operations > 100);
+  }
+});
+
+Deno.test("a lost write is excused only near a fault that its configuration does not cover", () => {
+  const verdict = (fixed: Partial<Profile>, fault: FaultName, atMs: number): string => {
+    const shard = { object: "history-0", shard: 0 };
+    const call = { client: "writer", invokedMs: atMs, completedMs: atMs, outcome: "ok" } as const;
+    const history: History = [
+      { kind: "append", ...shard, ...call, value: "lost" },
+      { kind: "log", ...shard, base: 0, end: 0 },
+    ];
+    const safest = { replicas: 3, consistency: "Quorum", fsync: "on_commit" } as const;
+    const rounds = [{ faults: [fault], startMs: 5000, endMs: 6000 }];
+    const losses = lossPeriods(profileOf(1, { ...safest, ...fixed }), rounds);
+    return judgeHistory(history, rounds, losses, false).join();
+  };
+  assertEquals(verdict({ consistency: "Leader" }, "crash", 4900), "");
+  assertEquals(verdict({ fsync: "periodic" }, "blackout", 4900), "");
+  assertMatch(verdict({}, "blackout", 4900), /^R1 /);
+  assertMatch(verdict({ fsync: "none" }, "crash", 4900), /^R1 /);
+  assertMatch(verdict({ consistency: "Leader" }, "move", 4900), /^R1 /);
+  assertMatch(verdict({ consistency: "Leader" }, "crash", 1000), /^R1 /);
+});
