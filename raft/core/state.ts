@@ -102,8 +102,11 @@ export interface MemberState {
   leaderHeardMs: number;
   /** Everything up to here is committed. */
   commit: number;
-  /** What the leader says is committed; this member's log may not reach as far. */
-  leaderCommit: number;
+  /**
+   * The leader's commit index; this member's log may not reach as far. `null`: unknown, because a
+   * snapshot showed that the last reported value is stale.
+   */
+  leaderCommit: number | null;
   electionDueMs: number;
   candidacy: Candidacy | null;
   leadership: Leadership | null;

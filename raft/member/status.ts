@@ -98,9 +98,8 @@ export function whyNotReady(
   if (rejoin !== null) return "the member lost its volume and catches up";
   if (leader === 0) return "no leader is known";
   if (![...voters, ...learners].some(({ id }) => id === memberId)) return "removed from the group";
-  if (Math.max(commit, leaderCommit) - replica.applied > readyMaxLag) {
-    return "the member lags behind";
-  }
+  const committed = role === "leader" ? commit : Math.max(commit, leaderCommit ?? Infinity);
+  if (committed - replica.applied > readyMaxLag) return "the member lags behind";
   const silentMs = nowMs - leaderHeardMs;
   if (role !== "leader" && silentMs > 2 * timing.electionMaxMs) return "the leader is silent";
   return null;
