@@ -308,8 +308,8 @@ eachEngine("a renewed certificate is for new connections, open ones go on", asyn
   const renewed = await issueCertificate(otherAuthority, { names: ["localhost"] });
   const options = { client: { keepAliveMs: 100 } };
   await withPair(transport, async ({ listener, client, server: far }) => {
-    assertEquals(thrown(() => listener.renewCertificate("none", "none")), "bad_certificate");
-    listener.renewCertificate(renewed.cert, renewed.key);
+    assertEquals(thrown(() => listener.renewCertificate!("none", "none")), "bad_certificate");
+    listener.renewCertificate!(renewed.cert, renewed.key);
     const accepting = acceptAll(listener);
     const { port } = listener;
     assertEquals((await failureOf(connect(transport, port))).code, "handshake_failed");
@@ -318,7 +318,7 @@ eachEngine("a renewed certificate is for new connections, open ones go on", asyn
     const stream = await client.openBidirectional();
     await stream.write(bytesOf("still here"));
     assertEquals(textOf(await readExactly((await far.acceptBidirectional())!, 10)), "still here");
-    listener.renewCertificate(server.cert, server.key);
+    listener.renewCertificate!(server.cert, server.key);
     const last = await connect(transport, port);
     listener.stopAccepting();
     for (const connection of [next, last, ...await accepting]) {

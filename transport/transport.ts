@@ -94,9 +94,10 @@ export interface Listener {
   accept(): Promise<IncomingConnection | null>;
   /**
    * Presents another certificate from the next handshake on; open connections go on as they are.
+   * Optional for custom transports; see {@link RenewableListener}.
    * @throws {TransportError} `bad_certificate`: the one before stays
    */
-  renewCertificate(cert: string, key: string): void;
+  renewCertificate?(cert: string, key: string): void;
   /** Stops accepting; connections already accepted go on. Idempotent. */
   stopAccepting(): void;
   /** Closes the socket; connections still open end with `applicationCode` and `reason`. */
@@ -175,6 +176,18 @@ export interface Transport {
    * `unsupported`
    */
   connect(options: ConnectOptions): Promise<Connection>;
+}
+
+/** A listener that can replace its certificate while it runs. */
+export interface RenewableListener extends Listener {
+  /** Uses this certificate for new handshakes. @throws {TransportError} `bad_certificate` */
+  renewCertificate(cert: string, key: string): void;
+}
+
+/** A transport whose listeners can replace their certificate. Every built-in engine is one. */
+export interface RenewableTransport extends Transport {
+  /** Binds and listens; fails like {@link Transport.listen}. */
+  listen(options: ListenOptions): Promise<RenewableListener>;
 }
 
 /** Stable codes of `TransportError`. */

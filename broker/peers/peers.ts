@@ -127,7 +127,7 @@ export class Peers {
    * @throws {TransportError} `bad_certificate`: the one before stays
    */
   renewCertificate(cert: string, key: string): void {
-    this.#listener.renewCertificate(cert, key);
+    this.#listener.renewCertificate!(cert, key);
   }
 
   /** Ends every connection; who waits for an answer is told that there is none. */

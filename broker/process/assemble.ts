@@ -174,7 +174,7 @@ export async function listen(
     return {
       broker,
       renewCertificate: ({ cert, key }) => {
-        for (const listener of listeners) listener.renewCertificate(cert, key);
+        for (const listener of listeners) listener.renewCertificate!(cert, key);
       },
     };
   } catch (error) {

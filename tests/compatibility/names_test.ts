@@ -1,11 +1,13 @@
-// Settings, commands, flags and metrics of the release: `released/names.txt` has a name a line, and
-// behind it what belongs to it.
+// Settings, commands, flags and metrics of each release: `released/*/names.txt` has one name per
+// line, followed by its keys, flags or type.
 
 import { assertEquals } from "@std/assert";
 import { todaysNames } from "./names.ts";
 
-Deno.test("every name of the release is still there", async () => {
-  const released = await Deno.readTextFile(new URL("released/names.txt", import.meta.url));
+Deno.test("every name of every release is still there", async () => {
+  const folder = new URL("released/", import.meta.url);
+  const released = [...Deno.readDirSync(folder)]
+    .map(({ name }) => Deno.readTextFileSync(new URL(`${name}/names.txt`, folder))).join("");
   const today = await todaysNames();
   const missing = released.trim().split("\n").filter((line) => {
     const [name, words] = line.split(":");

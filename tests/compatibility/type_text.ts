@@ -38,6 +38,7 @@ export class TypeText {
       case "tuple":
         return `[${each(value).join(", ")}]`;
       case "typeOperator":
+        if (value.operator === "readonly") return `readonly ${this.type(value.tsType)}`;
         return `${value.operator} ${enclosed(this.type(value.tsType))}`;
       case "parenthesized":
         return `(${this.type(value)})`;
@@ -45,6 +46,9 @@ export class TypeText {
         return `...${this.type(value)}`;
       case "optional":
         return `${enclosed(this.type(value))}?`;
+      // Computed types are not compared.
+      case "mapped":
+      case "conditional":
       case "this":
         return "any";
       case "typeQuery":

@@ -1,14 +1,24 @@
-// `deno run -A tests/compatibility/write_surface.ts`: writes down in `released/` what every door
-// gives to programs, and the names that it answers to. Run it when a version is released, never to
-// make a check pass. Code that passed the check still has what the release before it had, so what
-// is written then contains that one too.
+// `deno run -A tests/compatibility/write_surface.ts RELEASE`: records the public types and names of
+// every entry point in `released/RELEASE/`. Run it when a version is released, never to make a
+// check pass. The folders of earlier releases stay.
 
 import { todaysNames } from "./names.ts";
 import { type Described, TypeText } from "./type_text.ts";
 
 const ROOT = new URL("../../", import.meta.url);
-const RELEASED = new URL("released/", import.meta.url);
 const COLUMNS = 100;
+/** Interfaces that programs implement and pass to another package: no new required members. */
+const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage", "Disk"], [
+  "@felix/client/tokens",
+  "TokenProvider",
+]]);
+/** Entry points that exist only for this repository's servers and tests. */
+const INTERNAL = new Set([
+  "@felix/service",
+  "@felix/broker/peers",
+  "@felix/broker/replication",
+  "@felix/controlplane/metadata",
+]);
 
 /** Doors by name, from the rooms' `deno.json`, with their files. */
 async function doors(): Promise<[string, string][]> {
@@ -23,7 +33,7 @@ async function doors(): Promise<[string, string][]> {
       found.push([name + door.slice(1), room + file.slice(1)]);
     }
   }
-  return found;
+  return found.filter(([name]) => !INTERNAL.has(name));
 }
 
 async function symbolsOf(file: string): Promise<Described[]> {
@@ -57,6 +67,7 @@ class Door {
       if (resolution === null) return names.has(name) ? `now.${name}` : name;
       // What only Felix makes is what it makes today: another door's things, instances of classes.
       const { specifier } = resolution;
+      if (INTERNAL.has(specifier ?? "")) return "any";
       if (specifier?.startsWith("@felix/")) return `import("${specifier}").${name}`;
       if (!names.has(name)) return "any";
       return this.#classes.has(name) ? `now.${name}` : name;
@@ -103,7 +114,9 @@ class Door {
         : "";
       return `${start} Kept<${now}, ${parent}${text.members(instanceOf(def))}>;`;
     }
-    const parents = (def.extends ?? []).map((each: Described) => `${text.type(each)} & `).join("");
+    // The members of a parent that is not exported are unknown, and so is what `Omit` leaves.
+    const parents = (def.extends ?? [])
+      .map((each: Described) => `${text.type(each).replace(/^Omit<any,.*/, "any")} & `).join("");
     // Where a door gives nothing but types, they are what a program reads.
     const how = this.#values.size === 0 ? "Kept" : "Named";
     return `${start} ${how}<${now}, ${parents}${text.members(def)}>;`;
@@ -151,10 +164,14 @@ function wrapped(line: string): string {
   return [...lines, rest].join("\n");
 }
 
-async function main(): Promise<void> {
-  await Deno.mkdir(RELEASED, { recursive: true });
+async function main(release: string | undefined): Promise<void> {
+  if (release === undefined) throw new TypeError("usage: write_surface.ts RELEASE");
+  const folder = new URL(`released/${release}/`, import.meta.url);
+  await Deno.mkdir(folder, { recursive: true });
   for (const [door, file] of await doors()) {
     const lines = new Door(await symbolsOf(file), await import(new URL(file, ROOT).href)).lines();
+    const own = IMPLEMENTED.get(door);
+    if (own !== undefined) lines.push(`type Own${own} = Kept<${own}, now.${own}>;`);
     const name = door.slice("@felix/".length).replaceAll("/", "_");
     const text = [
       "// deno-fmt-ignore-file",
@@ -163,15 +180,15 @@ async function main(): Promise<void> {
       "// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.",
       "",
       `import type * as now from "${door}";`,
-      `import type { Grown, Kept, Named } from "../kept.ts";`,
+      `import type { Grown, Kept, Named } from "../../kept.ts";`,
       "",
       ...lines.map(wrapped),
       "",
     ];
-    await Deno.writeTextFile(new URL(`${name}.ts`, RELEASED), text.join("\n"));
+    await Deno.writeTextFile(new URL(`${name}.ts`, folder), text.join("\n"));
   }
   const names = [...await todaysNames()].map(([name, what]) => [`${name}:`, ...what].join(" "));
-  await Deno.writeTextFile(new URL("names.txt", RELEASED), `${names.sort().join("\n")}\n`);
+  await Deno.writeTextFile(new URL("names.txt", folder), `${names.sort().join("\n")}\n`);
 }
 
-if (import.meta.main) await main();
+if (import.meta.main) await main(Deno.args[0]);

@@ -7,7 +7,7 @@ import { formatAddress } from "../address.ts";
 import {
   type Connection,
   type IncomingConnection,
-  type Listener,
+  type RenewableListener,
   TransportError,
 } from "../transport.ts";
 import { NativeConnection } from "./native_connection.ts";
@@ -19,7 +19,7 @@ const CLOSE_GRACE_MS = 20;
 type Listen = (cert: string, key: string) => Deno.QuicListener;
 
 /** A listening socket of the built-in engine. */
-export class NativeListener implements Listener {
+export class NativeListener implements RenewableListener {
   readonly address: string;
   readonly port: number;
   readonly #endpoint: Deno.QuicEndpoint;

@@ -10,16 +10,16 @@ import {
   type CommonOptions,
   type Connection,
   type ConnectOptions,
-  type Listener,
   type ListenOptions,
-  type Transport,
+  type RenewableListener,
+  type RenewableTransport,
   TransportError,
 } from "../transport.ts";
 import { NativeConnection } from "./native_connection.ts";
 import { NativeListener } from "./native_listener.ts";
 
 /** Deno's built-in QUIC. Needs `--unstable-net` and `--allow-net`. */
-export const nativeTransport: Transport = {
+export const nativeTransport: RenewableTransport = {
   name: "native",
   canReset: false,
   canVerifyClients: false,
@@ -46,7 +46,7 @@ function assertAvailable(): void {
 }
 
 // deno-lint-ignore require-await -- failures must reject, not throw
-async function listen(options: ListenOptions): Promise<Listener> {
+async function listen(options: ListenOptions): Promise<RenewableListener> {
   assertAvailable();
   if (options.clientCa !== undefined) {
     throw new TransportError("unsupported", "the native engine cannot verify client certificates");

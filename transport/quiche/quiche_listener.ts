@@ -9,8 +9,8 @@ import { connectionSettings, DEFAULT_HANDSHAKE_TIMEOUT_MS } from "../defaults.ts
 import {
   type Connection,
   type IncomingConnection,
-  type Listener,
   type ListenOptions,
+  type RenewableListener,
   TransportError,
 } from "../transport.ts";
 import type { Host, Quiche, QuicheConfig, QuicheNative } from "./binding.ts";
@@ -44,7 +44,7 @@ interface Waiting {
 }
 
 /** A listening socket of the quiche engine. */
-export class QuicheListener implements Listener {
+export class QuicheListener implements RenewableListener {
   readonly #quiche: Quiche;
   #config: QuicheConfig;
   readonly #options: ListenOptions;

@@ -11,9 +11,9 @@ import { messageOf } from "../ended.ts";
 import {
   type Connection,
   type ConnectOptions,
-  type Listener,
   type ListenOptions,
-  type Transport,
+  type RenewableListener,
+  type RenewableTransport,
   TransportError,
 } from "../transport.ts";
 import { loadQuiche } from "./binding.ts";
@@ -24,15 +24,15 @@ import { QuicheListener } from "./quiche_listener.ts";
 import { type BindUdp, bindUdp } from "./udp_socket.ts";
 
 /** quiche over the binding that `@matrixai/quic` ships. Needs `--allow-ffi` and `--allow-net`. */
-export const quicheTransport: Transport = createQuicheTransport(bindUdp);
+export const quicheTransport: RenewableTransport = createQuicheTransport(bindUdp);
 
 /** The engine on a given kind of UDP socket. */
-export function createQuicheTransport(bind: BindUdp): Transport {
+export function createQuicheTransport(bind: BindUdp): RenewableTransport {
   return {
     name: "quiche",
     canReset: true,
     canVerifyClients: true,
-    async listen(options: ListenOptions): Promise<Listener> {
+    async listen(options: ListenOptions): Promise<RenewableListener> {
       const quiche = await loadQuiche();
       const config = listenConfiguration(quiche, options);
       return await QuicheListener.open(quiche, config, options, bind);

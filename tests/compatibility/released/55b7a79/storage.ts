@@ -4,31 +4,32 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/storage";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
-type Disk = Named<now.Disk, { open: (path: string, mode: OpenMode) => DiskFile;
+type Disk = Named<now.Disk, { open: (path: string, mode: OpenMode, isHint?: boolean) => DiskFile;
   list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; rename: (from: string, to: string) => void;
-  unlink: (path: string) => void; removeDirectory: (path: string) => void;
-  syncDirectory: (path: string) => Promise<void>;
+  makeDirectory: (path: string) => Promise<void>; keepPrivate?: (path: string) => void;
+  rename: (from: string, to: string) => void; unlink: (path: string) => void;
+  removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
   lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
 type DiskFile = Named<now.DiskFile, {
   write: (bytes: Uint8Array, start: number, end: number, position: number) => number;
   read: (buffer: Uint8Array, position: number) => Promise<number>;
   readSync: (buffer: Uint8Array, position: number) => number; size: () => number;
-  truncate: (length: number) => void; syncData: () => Promise<void>; sync: () => Promise<void>;
-  close: () => void }>;
+  truncate: (length: number) => void; syncData: () => Promise<void>; syncDataNow?: () => boolean;
+  sync: () => Promise<void>; close: () => void }>;
 type DiskLock = Named<now.DiskLock, { release: () => void }>;
 type OpenMode = Grown<now.OpenMode, "read" | "write" | "create">;
 type RealDisk = Kept<now.RealDisk, { open: (path: string, mode: OpenMode) => DiskFile;
   list: (path: string) => string[] | null; fileSize: (path: string) => number | null;
-  makeDirectory: (path: string) => Promise<void>; rename: (from: string, to: string) => void;
-  unlink: (path: string) => void; removeDirectory: (path: string) => void;
-  syncDirectory: (path: string) => Promise<void>;
+  makeDirectory: (path: string) => Promise<void>; keepPrivate: (path: string) => void;
+  rename: (from: string, to: string) => void; unlink: (path: string) => void;
+  removeDirectory: (path: string) => void; syncDirectory: (path: string) => Promise<void>;
   lock: (path: string, owner: string) => DiskLock | null; holder: (path: string) => string }>;
 type SimulatedCrash = Kept<now.SimulatedCrash, Error & { name: string; operation: DiskOperation }>;
 type SimulatedDisk = Kept<now.SimulatedDisk, { capacityBytes: any; maxWriteBytes: any;
-  beforeSync: ((() => Promise<void>)) | null; operations: number; crashed: boolean;
+  beforeSync: ((() => Promise<void>)) | null; onSync: (((isNow: boolean) => void)) | null;
+  beforeOperation: ((() => void)) | null; operations: number; crashed: boolean;
   crashAfter: (operations: number) => void; fail: (fault: Fault) => void;
   afterCrash: (shape: CrashShape) => now.SimulatedDisk; bytes: (path: string) => Uint8Array;
   setBytes: (path: string, bytes: Uint8Array) => void; paths: () => string[];
@@ -54,41 +55,57 @@ type CommitBodyFault = Grown<now.CommitBodyFault,
 type CommitOperation = Grown<now.CommitOperation, { op: "put"; key: string;
   value: Uint8Array } | { op: "delete"; key: string }>;
 type Epoch = Named<now.Epoch, { generation: number; start: number }>;
+type RecordExtension = Named<now.RecordExtension, { publisher: string | null; block: Uint8Array }>;
 type RecordKind = Named<now.RecordKind, (typeof now.RecordKind)[keyof typeof now.RecordKind]>;
 type BatchTag = Named<now.BatchTag, { producerId: bigint; sequence: bigint; length: number }>;
 type LogRecord = Named<now.LogRecord, { offset: number; timestampMicros: number; kind: RecordKind;
-  tag: BatchTag | null; payload: Uint8Array }>;
-type NewRecord = Named<now.NewRecord, { payload: Uint8Array; kind?: RecordKind; tag?: BatchTag }>;
+  tag: BatchTag | null; payload: Uint8Array; extension?: Uint8Array }>;
+type NewRecord = Named<now.NewRecord, { payload: Uint8Array; kind?: RecordKind; tag?: BatchTag;
+  extension?: Uint8Array; timestampMicros?: number }>;
+type RecordRun = Kept<now.RecordRun, { length: number; body: Uint8Array;
+  times: Float64Array | null; kinds: (readonly RecordKind[]) | null; tags: readonly BatchTag[];
+  extensions: (readonly (Uint8Array | null)[]) | null; size: number; extensionBytes: number;
+  version: number; [Symbol.iterator]: () => Generator<NewRecord, void, void>;
+  without: (count: number) => now.RecordRun;
+  encode: (bytes: Uint8Array, view: DataView, first: number, nowMicros: number) => number }>;
 type ShardKey = Named<now.ShardKey, { tenant: string; namespace: string; name: string;
-  shard: number }>;
+  shard: number; incarnation?: number }>;
+type TrimBody = Named<now.TrimBody, { before: number; headers: Uint8Array | null }>;
+type Trim = Named<now.Trim, TrimBody & { offset: number }>;
 type EncodeBuffer = Kept<now.EncodeBuffer, { take: (size: number) => any }>;
-type BodyShape = Named<now.BodyShape, { maxRecords: number; maxBytes: number }>;
+type BodyShape = Named<now.BodyShape, { maxRecords: number; maxBytes: number; isTimed?: boolean }>;
 type LogBody = Named<now.LogBody, { first: number; count: number; payloadBytes: number;
-  storage: Uint8Array }>;
+  timestampMicros: number; storage: Uint8Array; publisher?: string; blocks?: Uint8Array }>;
 type BodyPage = Named<now.BodyPage, { bodies: readonly LogBody[]; next: number }>;
 type LogPage = Named<now.LogPage, { records: LogRecord[]; next: number }>;
 type ReadLimits = Named<now.ReadLimits, { maxBytes?: number; maxRecords?: number; until?: number }>;
-type Generations = Kept<now.Generations, { state: any; history: readonly Epoch[]; accepted: number;
-  commit: number; of: (offset: number) => number | null;
-  accept: (generation: number) => Promise<void>; advance: (commit: number) => Promise<void>;
-  label: (from: number, epochs: readonly Epoch[]) => Promise<void>;
-  cut: (offset: number) => Promise<void>; close: () => Promise<void>;
+type RunPage = Named<now.RunPage, { records: now.RecordRun; next: number }>;
+type Generations = Kept<now.Generations, { state: any; history: readonly Epoch[]; isLost: boolean;
+  isStale: boolean; accepted: number; leader: string | null; commit: number; floor: number;
+  of: (offset: number) => number | null;
+  accepts: (generation: number, leader?: string | null) => boolean;
+  accept: (generation: number, leader?: string | null) => Promise<void>;
+  hold: (holds: boolean) => Promise<void>; advance: (commit: number) => Promise<void>;
+  label: (from: number, epochs: readonly Epoch[]) => Promise<void>; forget: () => void;
+  settle: () => Promise<void>; cut: (offset: number) => Promise<void>; close: () => Promise<void>;
   checkCut: (offset: number) => void }>;
 type OpenSegments = Kept<now.OpenSegments, { disk: Disk; limit: number; size: number;
   use: <Result>(path: string, read: (open: any) => Promise<Result>) => Promise<Result>;
   drop: (path: string) => void }>;
 type RetentionPolicy = Named<now.RetentionPolicy, { maxBytes?: number; maxAgeMicros?: number }>;
-type SegmentLog = Kept<now.SegmentLog, { recovery: Pick<RecoveryPlan, "removals" | "cuts">;
-  label: string; tail: number; base: number; durable: number; readable: number;
-  producers: now.ProducerTable | null; generations: now.Generations; bytes: number;
+type SegmentLog = Kept<now.SegmentLog, { segmentBytes: number; isFollowing: boolean;
+  recovery: Pick<RecoveryPlan, "removals" | "cuts">; label: string; tail: number; base: number;
+  newestMicros: number; durable: number; readable: number; producers: now.ProducerTable | null;
+  landmarks: Readonly<Pick<any, "trim" | "commit">>; generations: now.Generations; bytes: number;
   segments: number; failure: now.StorageError | null;
-  stage: (records: readonly NewRecord[], at?: number) => StagedAppend | Promise<StagedAppend>;
+  stage: (records: any, at?: number) => StagedAppend | Promise<StagedAppend>;
   stageBody: (body: Uint8Array, count: number,
   at?: number) => StagedAppend | Promise<StagedAppend>;
-  commit: (argument0: Pick<StagedAppend, "next">) => Promise<void>;
-  append: (records: readonly NewRecord[], at?: number) => Promise<StagedAppend>;
+  commit: (argument0: Pick<StagedAppend, "next">, isAlone?: boolean) => Promise<void>;
+  settled: () => Promise<void>; append: (records: any, at?: number) => Promise<StagedAppend>;
   flush: () => Promise<number>; read: (start: number, limits?: ReadLimits) => Promise<LogPage>;
   readBodies: (start: number, limits: ReadLimits, shape: BodyShape) => Promise<BodyPage>;
+  readRun: (start: number, limits?: ReadLimits) => Promise<RunPage>;
   nextChange: () => Promise<void>; roll: () => Promise<number>;
   trimBefore: (offset: number) => Promise<void>;
   retain: (policy: RetentionPolicy, nowMicros: number) => Promise<number>;
@@ -99,7 +116,8 @@ type StagedAppend = Named<now.StagedAppend, { first: number; next: number }>;
 type FsyncMode = Grown<now.FsyncMode, "none" | "periodic" | "on_commit">;
 type LogEnvironment = Named<now.LogEnvironment, { disk: Disk; settings: LogSettings;
   nowMicros: () => number; encodeBuffer: now.EncodeBuffer; openSegments: now.OpenSegments;
-  counters: now.StorageCounters; warn?: (what: string) => void }>;
+  counters: now.StorageCounters; pace?: any; plans?: Map<string, any>;
+  warn?: (what: string) => void }>;
 type LogSettings = Named<now.LogSettings, { fsync: FsyncMode; segmentBytes: number;
   indexSpacingBytes: number; maxRecordsPerRead: number; verifyAllOnOpen: boolean;
   repairChecksumTail: boolean }>;
@@ -108,13 +126,15 @@ type StorageCounters = Kept<now.StorageCounters, { appendedRecords: number; appe
   segmentRollFailures: number; indexWriteFailures: number; readRecords: number; readBytes: number;
   retentionSegmentsDeleted: number; retentionBytesReclaimed: number; retentionFailures: number;
   recoveryTruncatedBytes: number; recoveryAbandonedRolls: number; recoveryIndexRebuilds: number;
-  producerStateRebuilds: number; producerWriteFailures: number }>;
+  producerStateRebuilds: number; producerWriteFailures: number; fullWrites: number;
+  writeFailed: (reason: unknown) => void }>;
 type CacheEntry = Kept<now.CacheEntry, { value: Uint8Array | null; newer: now.CacheEntry | null;
   older: now.CacheEntry | null; key: string; offset: number; version: number; expiresAtMs: number;
   bytes: number; expired: (nowMs: number) => boolean }>;
-type CacheLog = Kept<now.CacheLog, { staged: Map<string, any>; size: number; label: string;
-  frontier: number; base: number; watches: number; compactions: number; sizes: { logBytes: number;
-  liveBytes: number }; find: (key: string, nowMs: number) => now.CacheEntry | null;
+type CacheLog = Kept<now.CacheLog, { projection: any; staged: Map<string, any>; size: number;
+  label: string; frontier: number; base: number; watches: number; compactions: number;
+  sizes: { logBytes: number; liveBytes: number };
+  find: (key: string, nowMs: number) => now.CacheEntry | null;
   entryOf: (key: string) => now.CacheEntry | undefined;
   entries: () => IterableIterator<now.CacheEntry>;
   valueOf: (entry: now.CacheEntry) => Uint8Array | Promise<Uint8Array>;
@@ -140,7 +160,7 @@ type CacheChange = Named<now.CacheChange, { key: string; value: Uint8Array | nul
   expiresAtMs: number }>;
 type CacheWatch = Kept<now.CacheWatch, { resumeOffset: number; resnapshot: boolean;
   currentValues: number; onReady: ((() => void)) | null; onClose: ((() => void)) | null;
-  behind: boolean; missed: number | null; ended: boolean; queued: number;
+  behind: boolean; missed: number | null; ended: boolean; restart: number | null; queued: number;
   take: () => CacheChange | undefined; fetch: () => Promise<void>;
   offer: (change: CacheChange) => void; matches: (key: string) => boolean; end: () => void;
   close: () => void }>;
@@ -152,15 +172,25 @@ type WatchStart = Grown<now.WatchStart, { kind: "live" } | { kind: "retained";
 type CacheCondition = Grown<now.CacheCondition, "absent" | { version: number }>;
 type WriteResult = Named<now.WriteResult, { applied: boolean; version: number | null;
   value: Uint8Array | null }>;
-type CounterLog = Kept<now.CounterLog, { size: number; compactions: number;
+type CommitState = Kept<now.CommitState, {
+  get: (key: string, until: number) => Promise<StateValue> }>;
+type StateValue = Named<now.StateValue, { value: Uint8Array | null; version: number | null;
+  asOf: number | null }>;
+type CounterLog = Kept<now.CounterLog, { projection: any; size: number; compactions: number;
   get: (key: string) => bigint | null; getInOrder: (key: string) => Promise<bigint | null>;
   add: (key: string, delta: bigint) => Promise<bigint | null>; compacted: () => Promise<void>;
   close: () => Promise<void>; copyBelow: (cut: number,
   spend: (bytes: number) => Promise<void>) => Promise<void>; holdsBelow: (cut: number) => boolean;
   readersGone: () => Promise<unknown> }>;
+type LogKeeper = Named<now.LogKeeper, {
+  commit: (staged: Pick<StagedAppend, "next">) => Promise<void>;
+  secure: (next: number) => Promise<void> }>;
 type CompactionEnvironment = Named<now.CompactionEnvironment, { pace: now.Pace;
   onCompactionFailed: (label: string, error: unknown) => void; compactionFloorBytes?: number }>;
 type Pace = Kept<now.Pace, { spend: (bytes: number, signal: AbortSignal) => Promise<void> }>;
+type UseOrder<Entry extends { newer: Entry | null;
+  older: Entry | null }> = Kept<now.UseOrder<Entry>, { oldest: Entry | null;
+  use: (entry: Entry) => void; add: (entry: Entry) => void; remove: (entry: Entry) => void }>;
 type ValueMemory = Kept<now.ValueMemory, { bytes: number; budgetBytes: number;
   hold: (entry: now.CacheEntry, value: Uint8Array) => void; use: (entry: now.CacheEntry) => void;
   drop: (entry: now.CacheEntry) => void }>;
@@ -196,25 +226,29 @@ type FormatKind = Grown<now.FormatKind,
   "RecordHeaderChecksum" | "RecordFlags" | "RecordTooLarge" | "RecordChecksum" |
   "OffsetOutOfOrder">;
 type StorageCode = Grown<now.StorageCode,
-  "io" | "full" | "sync_failed" | "corruption" | "trimmed" | "below_commit" | "stale_generation" |
-  "outside_log" | "closed" | "invalid_range" | "invalid_config" | "too_large" | "offset_mismatch" |
-  "locked">;
+  "io" | "full" | "busy" | "sync_failed" | "corruption" | "trimmed" | "below_commit" |
+  "stale_generation" | "outside_log" | "closed" | "invalid_range" | "invalid_config" |
+  "too_large" | "offset_mismatch" | "locked">;
 type LogStore = Kept<now.LogStore, { counters: now.StorageCounters; settings: LogSettings;
-  logs: now.SegmentLog[]; directoryOf: (kind: LogKind, key: ShardKey) => string;
+  logs: now.SegmentLog[]; damagedLogs: number;
+  isDamaged: (kind: LogKind, key: ShardKey) => boolean;
+  directoryOf: (kind: LogKind, key: ShardKey) => string;
   has: (kind: LogKind, key: ShardKey) => boolean; verify: () => Promise<Refusal[]>;
   openLog: (kind: LogKind, key: ShardKey, retention?: RetentionPolicy) => Promise<now.SegmentLog>;
   setRetention: (kind: LogKind, key: ShardKey, retention: RetentionPolicy) => void;
-  closeLog: (kind: LogKind, key: ShardKey) => Promise<void>; flush: () => Promise<void>;
+  closeLog: (kind: LogKind, key: ShardKey) => Promise<void>;
+  removeLog: (kind: LogKind, key: ShardKey) => Promise<void>; flush: () => Promise<void>;
   retain: () => Promise<void>; close: () => Promise<void> }>;
 type LogKind = Grown<now.LogKind, "streams" | "caches" | "counters" | "groups" | "dead-letters">;
 type Refusal = Named<now.Refusal, { directory: string; error: now.StorageError }>;
 type StoreOptions = Named<now.StoreOptions, { disk: Disk; root: string;
-  settings?: Partial<LogSettings>; nowMicros: () => number; owner: string | null;
-  warn?: (what: string) => void }>;
+  settings?: Partial<LogSettings>; fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
+  nowMicros: () => number; owner: string | null; warn?: (what: string) => void }>;
 type Values = Kept<typeof now, {
-  CRASH_SHAPES: readonly CrashShape[]; BODY_HEADROOM_BYTES: number; MAX_PAYLOAD_BYTES: number;
-    RecordKind: { plain: number; batchStart: number; batchContinuation: number;
-    generationStart: number; commit: number }; DEFAULT_LOG_SETTINGS: LogSettings;
+  CRASH_SHAPES: readonly CrashShape[]; MAX_PUBLISHER_BYTES: 255; BODY_HEADROOM_BYTES: number;
+    EXTENDED_VERSION: 7; MAX_PAYLOAD_BYTES: number; RecordKind: { plain: number;
+    batchStart: number; batchContinuation: number; generationStart: number; commit: number;
+    trim: number }; DEFAULT_LOG_SETTINGS: LogSettings;
   RealDisk: (new () => any) & object;
   SimulatedCrash: (new (operation: DiskOperation) => any) & object;
   SimulatedDisk: (new () => any) & object;
@@ -222,24 +256,39 @@ type Values = Kept<typeof now, {
   decodeCommitEvent: (bytes: Uint8Array) => Uint8Array | CommitBodyFault;
   encodeCommitBody: (argument0: CommitBody) => Uint8Array;
   crc32: (bytes: Uint8Array, start: number, end: number, before?: number) => number;
+  decodeExtension: (bytes: Uint8Array) => RecordExtension;
+  encodeExtensions: (publisher: string | null,
+    blocks: readonly Uint8Array[]) => (Uint8Array | null)[];
   getU64: (view: DataView, at: number) => number;
   setU64: (view: DataView, at: number, value: number) => void;
+  bodyOf: (parts: readonly Uint8Array[]) => Uint8Array;
+  holdsEvent: (kind: RecordKind) => boolean;
+  RecordRun: (new (length: number, body: Uint8Array, times?: Float64Array | null,
+    kinds?: (readonly RecordKind[]) | null, tags?: readonly BatchTag[],
+    extensions?: (readonly (Uint8Array | null)[]) | null) => any) & {
+    of: (records: readonly NewRecord[]) => now.RecordRun;
+    join: (runs: readonly now.RecordRun[]) => now.RecordRun };
   shardDirectoryName: (key: ShardKey) => string;
   shardLabel: (argument0: ShardKey) => string;
+  encodeTrimBody: (argument0: TrimBody) => Uint8Array;
   EncodeBuffer: (new () => any) & object;
-  OpenSegments: (new (disk: Disk, limit?: number) => any) & object;
+  OpenSegments: (new (disk: Disk, limit?: number | ((() => number))) => any) & object;
   writeFileSynced: (disk: Disk, path: string, bytes: Uint8Array) => Promise<void>;
   SegmentLog: { open: (environment: LogEnvironment, directory: string, label: string,
     base?: number, producers?: boolean) => Promise<now.SegmentLog> };
   StorageCounters: (new () => any) & object;
   CacheEntry: (new (key: string, offset: number, version: number, expiresAtMs: number,
     bytes: number) => any) & object;
-  CacheLog: { open: (log: now.SegmentLog, environment: CacheEnvironment, replayed?: (key: string,
-    value: Uint8Array | null) => void) => Promise<now.CacheLog> };
+  CacheLog: { open: (log: now.SegmentLog, environment: CacheEnvironment,
+    replayed?: any) => Promise<now.CacheLog>;
+    follow: (log: now.SegmentLog, environment: CacheEnvironment) => now.CacheLog };
+  CommitState: (new (log: now.SegmentLog) => any) & object;
   CounterLog: { open: (log: now.SegmentLog,
-    environment: CompactionEnvironment) => Promise<now.CounterLog> };
+    environment: CompactionEnvironment) => Promise<now.CounterLog>;
+    follow: (log: now.SegmentLog, environment: CompactionEnvironment) => now.CounterLog };
   Pace: (new (bytesPerSecond: number, nowMs: () => number, sleep: (ms: number,
     signal: AbortSignal) => Promise<void>) => any) & object;
+  UseOrder: (new () => any) & object;
   ValueMemory: (new (budgetBytes: number) => any) & object;
   ProducerTable: (new (limits?: any) => any) & {
     restore: (snapshot: any, limits?: any) => now.ProducerTable };
@@ -250,3 +299,4 @@ type Values = Kept<typeof now, {
   TrimmedError: (new (label: string, requested: number, oldest: number) => any) & object;
   LogStore: { open: (options: StoreOptions) => Promise<now.LogStore> };
 }>;
+type OwnDisk = Kept<Disk, now.Disk>;

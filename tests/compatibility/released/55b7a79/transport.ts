@@ -4,13 +4,19 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/transport";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type CertificateRequest = Named<now.CertificateRequest, { names: readonly string[];
   validFrom?: Date; validUntil?: Date }>;
 type KeyedCertificate = Named<now.KeyedCertificate, { cert: string; key: string }>;
 type DevelopmentCertificates = Named<now.DevelopmentCertificates, { caFile: string;
   certFile: string; keyFile: string; ca: string; cert: string; key: string }>;
+type CertificateMaker = Named<now.CertificateMaker, {
+  createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
+  issueCertificate: (authority: KeyedCertificate,
+  request: CertificateRequest) => Promise<KeyedCertificate>;
+  ensureDevelopmentCertificates: (directory: string,
+  names?: readonly string[]) => Promise<DevelopmentCertificates> }>;
 type ReceiveStream = Named<now.ReceiveStream, {
   read: (into: Uint8Array<ArrayBuffer>) => Promise<Uint8Array<ArrayBuffer> | null>;
   cancel: () => void }>;
@@ -28,7 +34,8 @@ type Connection = Named<now.Connection, { remoteAddress: string;
 type IncomingConnection = Named<now.IncomingConnection, { accept: () => Promise<Connection>;
   refuse: () => void }>;
 type Listener = Named<now.Listener, { address: string; port: number;
-  accept: () => Promise<IncomingConnection | null>; stopAccepting: () => void;
+  accept: () => Promise<IncomingConnection | null>;
+  renewCertificate: (cert: string, key: string) => void; stopAccepting: () => void;
   close: (applicationCode?: number, reason?: string) => Promise<void> }>;
 type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[]; keepAliveMs?: number;
   idleTimeoutMs?: number; maxBidirectionalStreams?: number; maxUnidirectionalStreams?: number;
@@ -36,8 +43,9 @@ type CommonOptions = Named<now.CommonOptions, { alpn?: readonly string[]; keepAl
 type ListenOptions = Named<now.ListenOptions, CommonOptions & { hostname: string; port: number;
   cert: string; key: string; clientCa?: string }>;
 type ConnectOptions = Named<now.ConnectOptions, CommonOptions & { hostname: string; port: number;
-  serverName?: string; caCerts?: readonly string[]; clientCertificate?: { cert: string;
-  key: string }; handshakeTimeoutMs?: number; signal?: AbortSignal }>;
+  localHostname?: string; serverName?: string; caCerts?: readonly string[];
+  clientCertificate?: { cert: string; key: string }; handshakeTimeoutMs?: number;
+  signal?: AbortSignal }>;
 type Transport = Named<now.Transport, { name: "native" | "quiche"; canReset: boolean;
   canVerifyClients: boolean; listen: (options: ListenOptions) => Promise<Listener>;
   connect: (options: ConnectOptions) => Promise<Connection> }>;
@@ -48,12 +56,11 @@ type TransportErrorCode = Grown<now.TransportErrorCode,
 type TransportError = Kept<now.TransportError, Error & { name: string; code: TransportErrorCode;
   applicationCode: number }>;
 type Values = Kept<typeof now, {
-  nativeTransport: Transport; quicheTransport: Transport;
-  createCertificateAuthority: (commonName: string) => Promise<KeyedCertificate>;
-  issueCertificate: (authority: KeyedCertificate,
-    request: CertificateRequest) => Promise<KeyedCertificate>;
-  ensureDevelopmentCertificates: (directory: string,
-    names?: readonly string[]) => Promise<DevelopmentCertificates>;
+  nativeTransport: Transport; createCertificateAuthority:
+    (CertificateMaker)["createCertificateAuthority"];
+    ensureDevelopmentCertificates: (CertificateMaker)["ensureDevelopmentCertificates"];
+    issueCertificate: (CertificateMaker)["issueCertificate"]; quicheTransport: Transport;
   TransportError: (new (code: TransportErrorCode, message: string, applicationCode?: number,
     options?: ErrorOptions) => any) & object;
 }>;
+type OwnTransport = Kept<Transport, now.Transport>;

@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/client";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type FelixClient = Named<now.FelixClient, AsyncDisposable & { tenant: string; closed: boolean;
   namespace: (name: string) => NamespaceView;

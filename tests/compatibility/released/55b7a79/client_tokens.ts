@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/client/tokens";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type TokenProvider = Named<now.TokenProvider, { token: (options?: {
   signal?: AbortSignal }) => Promise<string>; invalidate?: (rejected: string) => void }>;
@@ -17,3 +17,4 @@ type Values = Kept<typeof now, {
   refreshingToken: (options: RefreshingTokenOptions) => TokenProvider;
   tokenFile: (path: string | URL, options?: TokenFileOptions) => TokenProvider;
 }>;
+type OwnTokenProvider = Kept<TokenProvider, now.TokenProvider>;

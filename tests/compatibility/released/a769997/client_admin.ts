@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/client/admin";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type AdminClient = Kept<now.AdminClient, { tenants: Tenants; namespaces: Namespaces;
   streams: Streams; caches: Caches; nodes: Nodes; shards: Shards; placement: Placement;
@@ -172,3 +172,4 @@ type Values = Kept<typeof now, {
     audience?: Audience }) => Promise<TokenPair>;
   FelixError: (new (code: FelixErrorCode, init: FelixErrorInit) => any) & object;
 }>;
+type OwnTokenProvider = Kept<TokenProvider, now.TokenProvider>;

@@ -4,17 +4,18 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/client/errors";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type RetryClass = Grown<now.RetryClass,
   "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal">;
 type FelixErrorCode = Grown<now.FelixErrorCode,
   "broker_error" | "closed" | "connection" | "cursor_in_future" | "cursor_too_old" | "forbidden" |
-  "invalid_argument" | "invalid_request" | "limit_exceeded" | "not_found" | "not_leader" |
-  "outcome_unknown" | "overloaded" | "producer_in_doubt" | "producer_stopped" | "protocol" |
-  "runtime_unsupported" | "sequence_expired" | "sequence_gap" | "sequence_reused" |
-  "shard_unavailable" | "stale_claim" | "subscription_lagged" | "subscription_lost" | "timeout" |
-  "unauthenticated" | "unknown_producer" | "unsupported" | (string & Record<never, never>)>;
+  "group_removed" | "invalid_argument" | "invalid_request" | "limit_exceeded" | "not_found" |
+  "not_leader" | "offset_mismatch" | "outcome_unknown" | "overloaded" | "producer_in_doubt" |
+  "producer_stopped" | "protocol" | "runtime_unsupported" | "sequence_expired" | "sequence_gap" |
+  "sequence_reused" | "shard_unavailable" | "stale_claim" | "subscription_lagged" |
+  "subscription_lost" | "timeout" | "unauthenticated" | "unknown_producer" | "unsupported" |
+  (string & Record<never, never>)>;
 type ErrorDetail = Named<now.ErrorDetail, Readonly<Record<string, string | number>>>;
 type FelixErrorInit = Named<now.FelixErrorInit, { message: string; operation: string;
   resource?: string | undefined; broker?: string | undefined; attempts?: number | undefined;
@@ -38,7 +39,9 @@ type OutcomeUnknownError = Kept<now.OutcomeUnknownError, now.FelixError & { name
 type AuthError = Kept<now.AuthError, now.FelixError & { name: string }>;
 type NotFoundError = Kept<now.NotFoundError, now.FelixError & { name: string }>;
 type CursorError = Kept<now.CursorError, now.FelixError & { name: string; requested: bigint;
-  available: bigint }>;
+  available: bigint; trimHeaders?: Uint8Array | undefined }>;
+type OffsetMismatchError = Kept<now.OffsetMismatchError, now.FelixError & { name: string;
+  tail: bigint }>;
 type SubscriptionLaggedError = Kept<now.SubscriptionLaggedError, now.FelixError & { name: string;
   resumeFrom: bigint | null; lastOffset: bigint | null }>;
 type SubscriptionLostError = Kept<now.SubscriptionLostError, now.FelixError & { name: string;
@@ -64,7 +67,8 @@ type Values = Kept<typeof now, {
     init: FelixErrorInit) => any) & object;
   NotFoundError: (new (init: FelixErrorInit) => any) & object;
   CursorError: (new (code: "cursor_too_old" | "cursor_in_future", init: FelixErrorInit & {
-    requested: bigint; available: bigint }) => any) & object;
+    requested: bigint; available: bigint; trimHeaders?: Uint8Array | undefined }) => any) & object;
+  OffsetMismatchError: (new (init: FelixErrorInit & { tail: bigint }) => any) & object;
   SubscriptionLaggedError: (new (init: FelixErrorInit & { resumeFrom: bigint | null;
     lastOffset: bigint | null }) => any) & object;
   SubscriptionLostError: (new (init: FelixErrorInit & {

@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/broker";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type AuthRefusal = Grown<now.AuthRefusal,
   "bad_algorithm" | "bad_claims" | "bad_signature" | "bad_tenant_id" | "expired" |

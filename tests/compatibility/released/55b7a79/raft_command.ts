@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/raft/command";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type Values = Kept<typeof now, {
   runRaft: (args: readonly string[]) => Promise<number>;

@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/controlplane";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type Tenant = Kept<now.Tenant, { tenant_id: string; display_name: string }>;
 type Namespace = Kept<now.Namespace, { tenant_id: string; namespace: string;

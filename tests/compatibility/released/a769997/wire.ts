@@ -4,7 +4,7 @@
 // today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.
 
 import type * as now from "@felix/wire";
-import type { Grown, Kept, Named } from "../kept.ts";
+import type { Grown, Kept, Named } from "../../kept.ts";
 
 type WireErrorCode = Grown<now.WireErrorCode,
   "invalid_magic" | "unsupported_version" | "unknown_flags" | "too_large" | "incomplete" |
