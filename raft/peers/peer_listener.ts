@@ -7,6 +7,7 @@ import http from "node:http";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import https from "node:https";
 import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
 import type { MemberId } from "../core/entry.ts";
 import { PeerHeader, refuse } from "./access.ts";
 import type { AccessReason, Headers, PeerIdentity } from "./access.ts";
@@ -24,6 +25,8 @@ const ROOT = "/internal/raft/";
 const IDLE_MS = 10_000;
 /** From connecting to the first request that is let in, whatever is sent meanwhile. */
 const PROOF_MS = 10_000;
+/** A longer body closes its connection: TLS sockets have no backpressure to stop a sender. */
+const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
 /** What a listener is made of. */
 export interface PeerListenerOptions {
@@ -54,6 +57,10 @@ export class PeerListener {
       ? http.createServer(serve)
       : https.createServer({ ...tls, requestCert: true, rejectUnauthorized: true }, serve);
     this.#server.on("connection", (socket: Socket) => this.#watch(socket));
+    // The runtime verifies no certificate on resumption, and members never resume.
+    this.#server.on("secureConnection", (socket: TLSSocket) => {
+      if (socket.isSessionReused()) socket.destroy();
+    });
     this.#server.on(
       "upgrade",
       (request, socket, head) => this.#accept(request, socket as Socket, head),
@@ -108,6 +115,11 @@ export class PeerListener {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    let bytes = 0;
+    request.on("data", ({ length }: Uint8Array) => {
+      bytes += length;
+      if (bytes > MAX_BODY_BYTES && this.#options.tls !== null) request.destroy();
+    });
     const answer = this.#turnAway(request.socket, request.headers, false) ??
       await this.#ask(request);
     response.writeHead(answer.status, { "content-type": "application/json" });

@@ -7,9 +7,10 @@ import http from "node:http";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import https from "node:https";
 import type { AddressInfo, Socket } from "node:net";
-import { Readable } from "node:stream";
+import type { TLSSocket } from "node:tls";
 import type { KeyPair } from "../certificates/key_pair.ts";
 import { formatAddress } from "../settings/kinds.ts";
+import { VerifiedClients } from "./verified_clients.ts";
 
 /** Answers a request from somewhere. */
 export type Answer = (
@@ -28,6 +29,13 @@ export type Patience = Readonly<Record<"handshakeMs" | "idleMs", number>>;
 
 /** Load balancers use an idle connection again for up to a minute. */
 const PATIENCE: Patience = { handshakeMs: 10_000, idleMs: 75_000 };
+
+/** Fits the largest token that a control plane issues (22 KiB) beside the headers of proxies. */
+const MAX_HEADER_BYTES = 64 * 1024;
+/** A longer body closes its connection. Above the API's own limit, so that a 413 can be read. */
+const MAX_BODY_BYTES = 8 * 1024 * 1024;
+/** Pipelined requests of one connection that may await their responses. */
+const MAX_PIPELINED = 32;
 
 /** A connection, the requests that it waits for, and what ends it when there is none. */
 interface Caller {
@@ -52,10 +60,16 @@ export class Listener {
     const asks = ca !== undefined;
     this.#authority = asks ? { ca } : {};
     this.#server = credentials === null
-      ? http.createServer()
-      : https.createServer({ ...credentials, requestCert: asks, rejectUnauthorized: asks });
+      ? http.createServer({ maxHeaderSize: MAX_HEADER_BYTES })
+      : https.createServer({
+        ...credentials,
+        maxHeaderSize: MAX_HEADER_BYTES,
+        requestCert: asks,
+        rejectUnauthorized: asks,
+      });
     this.#server.keepAliveTimeout = idleMs;
     this.#server.on("request", (incoming, outgoing) => {
+      if (this.#isOverrun(incoming.socket)) return void incoming.socket.destroy();
       this.#hold(incoming.socket, outgoing, idleMs);
       this.#answering++;
       reply(answer, incoming, outgoing, () => this.#isStopping)
@@ -65,7 +79,11 @@ export class Listener {
     this.#server.on("connection", (socket: Socket) => {
       this.#watch(socket, credentials === null ? idleMs : handshakeMs);
     });
-    this.#server.on("secureConnection", (socket: Socket) => this.#watch(socket, idleMs));
+    const clients = new VerifiedClients();
+    this.#server.on("secureConnection", (socket: TLSSocket) => {
+      this.#watch(socket, idleMs);
+      if (asks && !clients.admits(socket)) socket.destroy();
+    });
   }
 
   /**
@@ -123,6 +141,13 @@ export class Listener {
     return lost;
   }
 
+  /** Whether a client pipelines faster than it is served. A paused TLS socket still buffers. */
+  #isOverrun(socket: Socket): boolean {
+    const pending = this.#callers.get(otherEnd(socket))?.requests ?? 0;
+    return socket.destroyed || pending >= MAX_PIPELINED ||
+      ("encrypted" in socket && pending > 0 && socket.isPaused());
+  }
+
   /** Ends a connection that has not asked for anything within `ms`. */
   #watch(socket: Socket, ms: number): void {
     const end = otherEnd(socket);
@@ -161,6 +186,26 @@ function otherEnd({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }
 
+/** Reads a body eagerly: TLS sockets have no backpressure, so only closing stops a sender. */
+function bodyOf(incoming: IncomingMessage): ReadableStream<Uint8Array> {
+  let bytes = 0;
+  let isCancelled = false;
+  return new ReadableStream({
+    start(controller) {
+      incoming.on("data", (chunk: Uint8Array) => {
+        bytes += chunk.length;
+        if (bytes > MAX_BODY_BYTES) incoming.destroy(new RangeError("the body is too large"));
+        else if (!isCancelled) controller.enqueue(new Uint8Array(chunk));
+      });
+      incoming.on("end", () => {
+        if (!isCancelled && bytes <= MAX_BODY_BYTES) controller.close();
+      });
+      incoming.on("error", (error) => controller.error(error));
+    },
+    cancel: () => void (isCancelled = true),
+  });
+}
+
 async function reply(
   answer: Answer,
   incoming: IncomingMessage,
@@ -172,13 +217,21 @@ async function reply(
   const { method = "GET", url = "/", headers, socket } = incoming;
   const hasBody = method !== "GET" && method !== "HEAD";
   const origin = `${"encrypted" in socket ? "https" : "http"}://${headers.host ?? "localhost"}`;
-  const request = new Request(new URL(url, origin), {
+  const requestBody = bodyOf(incoming);
+  const target = URL.parse(url, origin);
+  if (target === null || target.username !== "" || target.password !== "") {
+    const message = "the Host header or the request target is malformed";
+    outgoing.writeHead(400, { "content-type": "application/json" });
+    outgoing.end(JSON.stringify({ code: "validation_error", message, request_id: null }));
+    return;
+  }
+  const request = new Request(target, {
     method,
     headers: Object.entries(headers).flatMap(([name, value]) =>
       [value ?? []].flat().map((each): [string, string] => [name, each])
     ),
     signal: gone.signal,
-    ...(hasBody ? { body: Readable.toWeb(incoming) as ReadableStream<Uint8Array> } : {}),
+    ...(hasBody ? { body: requestBody } : {}),
   });
   const response = await answer(request, { remoteAddr: { hostname: socket.remoteAddress ?? "" } });
   const body = Buffer.from(await response.arrayBuffer());
@@ -186,6 +239,4 @@ async function reply(
   for (const [name, value] of response.headers) outgoing.setHeader(name, value);
   if (isLast()) outgoing.setHeader("connection", "close");
   outgoing.end(body);
-  // What nobody read of this request would be in the way of the next one.
-  incoming.resume();
 }
