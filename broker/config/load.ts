@@ -78,7 +78,7 @@ export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
     configPath: file.path,
     unknown: unknownVariables(env),
     warnings,
-    notApplied: withoutEffect(resolved, "accepted"),
+    notApplied: [...withoutEffect(resolved, "accepted"), ...ignoredByEngine(resolved)],
     absent: withoutEffect(resolved, "absent"),
   };
 }
@@ -87,6 +87,13 @@ function withoutEffect(resolved: ResolvedSettings, effect: "accepted" | "absent"
   return [...resolved.all.values()]
     .filter(({ setting, source }) => setting.effect === effect && source !== "default")
     .map(({ setting }) => setting.name);
+}
+
+/** The native QUIC engine has fixed flow control windows. */
+function ignoredByEngine(resolved: ResolvedSettings): string[] {
+  if (resolved.textOrNull("FELIX_QUIC_ENGINE") === "quiche") return [];
+  const { pubConnRecvWindow, pubStreamRecvWindow } = PUBLISH_SETTINGS;
+  return [pubConnRecvWindow.name, pubStreamRecvWindow.name].filter((name) => resolved.isSet(name));
 }
 
 /** `ofTests` reads what only tests set. */

@@ -203,3 +203,12 @@ Deno.test("help and version need no settings", () => {
   assertEquals(loadConfig({ ...input, args: ["--version"] }).mode, "version");
   assertThrows(() => loadConfig({ ...input, args: [] }), ConfigError);
 });
+
+Deno.test("receive windows are named unless the engine applies them", () => {
+  const env = {
+    FELIX_BROKER_PUB_CONN_RECV_WINDOW: "33554432",
+    FELIX_BROKER_PUB_STREAM_RECV_WINDOW: "33554432",
+  };
+  assertEquals(load({ env }).notApplied, Object.keys(env));
+  assertEquals(load({ env: { ...env, FELIX_QUIC_ENGINE: "quiche" } }).notApplied, []);
+});

@@ -67,9 +67,7 @@ export const PUBLISH_SETTINGS = {
           settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           settings.number("FELIX_MAX_FRAME_BYTES"),
         ),
-      summary:
-        "Unread publish bytes of one connection at which its reading stops; the QUIC window " +
-        "itself only under the quiche engine.",
+      summary: "QUIC receive window of one connection. Only the quiche engine applies it.",
     },
   ),
   pubStreamRecvWindow: setting(
@@ -87,7 +85,7 @@ export const PUBLISH_SETTINGS = {
             settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           ),
         ),
-      summary: "The same for one stream.",
+      summary: "QUIC receive window of one stream. Only the quiche engine applies it.",
     },
   ),
 };

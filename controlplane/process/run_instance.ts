@@ -24,7 +24,7 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 import { RaftStore } from "../store/raft_store.ts";
 import { AuditFile } from "./audit_file.ts";
 import { Instance } from "./instance.ts";
-import { readSettings } from "./settings.ts";
+import { ineffectiveVariables, readSettings } from "./settings.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
 /** What a process is told besides its variables. */
@@ -47,6 +47,8 @@ export async function runInstance(options: RunOptions): Promise<number> {
     const log = createProcessLog("controlplane", settings);
     exitOnInternalErrors(globalThis, log, () => Deno.exit(EXIT.internal));
     logUnknownVariables(unknownVariables(readEnvironment()), log.child("config"));
+    const names = ineffectiveVariables(readEnvironment());
+    if (names.length > 0) log.child("config").warn("set but not applied by this build", { names });
     requests = new ProcessRequests(settings.stopWithStdin);
     const { auditLogFile } = settings;
     const audit = auditLogFile === null ? null : new AuditFile(auditLogFile);

@@ -38,6 +38,14 @@ export function readSettings(
   return whole;
 }
 
+/** Variables of upstream's control plane that have no effect in this one. */
+const INEFFECTIVE = /^FELIX_(CONTROLPLANE_(POSTGRES_|STORAGE_BACKEND$)|READINESS_)/;
+
+/** The variables of `env` that are meant for a control plane and that this one does not apply. */
+export function ineffectiveVariables(env: Readonly<Record<string, string>>): string[] {
+  return Object.keys(env).filter((name) => env[name] !== "" && INEFFECTIVE.test(name)).sort();
+}
+
 function secretIn(path: string, readFile: (path: string) => string | null): string {
   let secret: string | null;
   try {

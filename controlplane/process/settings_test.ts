@@ -2,7 +2,7 @@
 
 import { ConfigError, unknownVariables } from "@felix/service";
 import { assertEquals, assertThrows } from "@std/assert";
-import { readSettings, SETTINGS } from "./settings.ts";
+import { ineffectiveVariables, readSettings, SETTINGS } from "./settings.ts";
 
 function read(variables: Record<string, string> = {}, file = "") {
   const all: Record<string, string> = { FELIX_CONTROLPLANE_CONFIG: file && "f", ...variables };
@@ -98,4 +98,30 @@ Deno.test("the README lists every setting as the table has it", async () => {
     narrow(rows.join("")),
     "stale: run it with FELIX_REGENERATE_DOCS=1, then `deno fmt`",
   );
+});
+
+Deno.test("lists, aliases and number notations of YAML are read", () => {
+  assertEquals(read({}, "oidc_allowed_algorithms: [ES256, RS256]").oidcAlgorithms, [
+    "ES256",
+    "RS256",
+  ]);
+  assertEquals(read({}, "region_bridges:\n  - a>b\n  - b>a").regionBridges.length, 2);
+  assertEquals(read({}, "region_bridges: []\nbootstrap: {}").regionBridges, []);
+  for (const text of ["*n", "1.6e+01", "0x10", "0o20", "+16", "16.0", "[16]"]) {
+    const file = `shutdown_predrain_ms: &n 16\nshutdown_drain_timeout_ms: ${text}`;
+    assertEquals(read({}, file).drainMs, 16, text);
+  }
+  for (const text of ["*missing", "1.5", "[1, 2]"]) {
+    assertThrows(() => read({}, `shutdown_drain_timeout_ms: ${text}`), ConfigError);
+  }
+});
+
+Deno.test("upstream's variables without effect are named", () => {
+  const names = [
+    "FELIX_CONTROLPLANE_POSTGRES_URL",
+    "FELIX_CONTROLPLANE_STORAGE_BACKEND",
+    "FELIX_READINESS_TIMEOUT_MS",
+  ];
+  const all = [...names, ...SETTINGS.all.map(({ name }) => name)];
+  assertEquals(ineffectiveVariables(Object.fromEntries(all.map((name) => [name, "1"]))), names);
 });

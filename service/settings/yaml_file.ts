@@ -1,9 +1,9 @@
 // Reads a server's YAML file into settings by their path. The file says what it means or the
-// start is refused: an unknown key, a list where a value belongs or a duplicate key is an error
+// start is refused: an unknown key, a map where a value belongs or a duplicate key is an error
 // that names its path and line.
 
-import { isMap, isScalar, LineCounter, parseDocument } from "yaml";
-import type { YAMLMap } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
+import type { Document, Scalar, YAMLMap } from "yaml";
 import { ConfigError } from "./config_error.ts";
 import type { Setting } from "./setting.ts";
 import type { SettingsTable } from "./settings_table.ts";
@@ -60,12 +60,13 @@ function parseFile(table: SettingsTable, path: string, text: string): Map<string
   const root = document.contents;
   if (root !== null && !(isScalar(root) && root.value === null)) {
     if (!isMap(root)) throw new ConfigError("bad_file", `${path}: must be a map of settings`);
-    readMap(root, "", { table, path, lines, values });
+    readMap(root, "", { document, table, path, lines, values });
   }
   return values;
 }
 
 interface Reading {
+  readonly document: Document;
   readonly table: SettingsTable;
   readonly path: string;
   readonly lines: LineCounter;
@@ -73,7 +74,9 @@ interface Reading {
 }
 
 function readMap(map: YAMLMap, prefix: string, reading: Reading): void {
-  for (const { key, value } of map.items) {
+  for (const { key, value: written } of map.items) {
+    const value = resolved(written, reading);
+    if (isMap(value) && value.items.length === 0) continue;
     const position = isScalar(key) || isMap(key) ? key.range?.[0] ?? 0 : 0;
     const at = `${reading.path} line ${reading.lines.linePos(position).line}`;
     if (!isScalar(key)) throw new ConfigError("bad_file", `${at}: a key must be plain text`);
@@ -92,10 +95,33 @@ function readMap(map: YAMLMap, prefix: string, reading: Reading): void {
       continue;
     }
     if (value === null || (isScalar(value) && value.value === null)) continue;
-    if (!isScalar(value)) throw new ConfigError("bad_file", `${at}: ${name} must be one value`);
-    const text = typeof value.value === "string" ? value.value : value.source ?? `${value.value}`;
+    const items = isSeq(value) ? value.items.map((item) => resolved(item, reading)) : [value];
+    const text = items.every(isScalar)
+      ? items.map((item) => textOf(item, setting)).join(",")
+      : null;
+    if (text === null) throw new ConfigError("bad_file", `${at}: ${name} must be one value`);
+    if (isSeq(value) && text !== "" && !accepts(setting, text)) {
+      throw new ConfigError(
+        "bad_file",
+        `${at}: ${name} must be one value or a valid list (${setting.kind.takes})`,
+      );
+    }
     reading.values.set(setting.name, { setting, text, where: `${name} (${at})` });
   }
+}
+
+function resolved(node: unknown, { document }: Reading): unknown {
+  return isAlias(node) ? node.resolve(document) : node;
+}
+
+/** The text as written (`007` may be a name), or else the number that YAML reads (`1.8e+06`). */
+function textOf({ value, source }: Scalar, setting: Setting): string {
+  if (typeof value === "string" || source === undefined) return String(value);
+  return !accepts(setting, source) && accepts(setting, String(value)) ? String(value) : source;
+}
+
+function accepts({ kind }: Setting, text: string): boolean {
+  return "value" in kind.parse(text, true);
 }
 
 function firstLine(text: string): string {
