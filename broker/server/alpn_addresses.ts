@@ -12,6 +12,9 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
     ...context,
     advertisedAddress: advertisedAddress === null ? null : shift(advertisedAddress, distance),
     cluster: cluster === null ? null : {
+      get features() {
+        return cluster.features;
+      },
       nodeId: cluster.nodeId ?? "",
       inspect: (shard) => cluster.inspect?.(shard) ?? {},
       serves: (shard) => cluster.serves(shard),

@@ -32,3 +32,10 @@ Deno.test("what has no address gets none", () => {
   const context = atDistance(contextOf({ ownerOf: () => owner }), 1);
   assertEquals(context.cluster!.ownerOf(SHARD), owner);
 });
+
+Deno.test("fleet features apply on the ALPN port, including those enabled later", () => {
+  const cluster = { features: new Set<string>() };
+  const context = atDistance(contextOf(cluster), 1);
+  cluster.features = new Set(["publisher_principal"]);
+  assertEquals(context.cluster!.features, cluster.features);
+});

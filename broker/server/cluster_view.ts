@@ -22,7 +22,7 @@ export interface CopySet {
 /** What this broker knows of its cluster. */
 export interface ClusterView {
   /** What the fleet has enabled; absent: these are the workers of one broker. */
-  readonly features?: ReadonlySet<string>;
+  readonly features?: ReadonlySet<string> | undefined;
   /** What the others call this broker. */
   readonly nodeId?: string;
   /** What an operator is told of a shard's assignment and copies; absent: there are none. */
