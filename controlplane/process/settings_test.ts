@@ -118,6 +118,7 @@ Deno.test("lists, aliases and number notations of YAML are read", () => {
 
 Deno.test("upstream's variables without effect are named", () => {
   const names = [
+    "FELIX_CONTROLPLANE_CHANGES_LIMIT",
     "FELIX_CONTROLPLANE_POSTGRES_URL",
     "FELIX_CONTROLPLANE_STORAGE_BACKEND",
     "FELIX_READINESS_TIMEOUT_MS",
