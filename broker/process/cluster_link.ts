@@ -217,6 +217,7 @@ export class ClusterLink {
         // Records are kept by the incarnation of their stream or cache.
         features: [
           "resource_incarnations",
+          "jump_hash_routing",
           ...RECORD_FORMS,
           ...this.map.copies === null ? [] : COPIES,
         ],

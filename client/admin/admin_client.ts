@@ -3,6 +3,8 @@
 
 import { fetchTrusting } from "../runtime/fetch.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
+import { printWarning } from "../option_names.ts";
+import type { Known } from "../option_names.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
@@ -46,7 +48,21 @@ export interface AdminOptions {
   readonly retries?: number;
   /** What sends requests; default the global `fetch`. */
   readonly fetch?: typeof fetch;
+  /** Receives warnings about settings that have no effect; default `console.warn`. */
+  readonly onWarning?: (message: string) => void;
 }
+
+const OPTIONS: Known<AdminOptions> = {
+  url: true,
+  token: true,
+  tenant: true,
+  namespace: true,
+  caCerts: true,
+  timeoutMs: true,
+  retries: true,
+  fetch: true,
+  onWarning: true,
+};
 
 /**
  * The control plane. Every method rejects with {@link AdminError} when it is refused, with
@@ -102,7 +118,9 @@ export class AdminClient implements Disposable {
       retries: options.retries ?? 2,
       fetch: options.fetch ?? this.#trusting?.fetch ?? fetch,
       pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+      warn: options.onWarning ?? printWarning,
     });
+    rest.optionNames.check("AdminClient", options, OPTIONS);
     this.#rest = rest;
     this.tenants = tenantsOver(rest);
     this.namespaces = namespacesOver(rest);

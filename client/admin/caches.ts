@@ -1,6 +1,8 @@
 // Caches of the catalog (spec/controlplane.md §4.2). Their keys and values are for the client.
 
+import type { Known } from "../option_names.ts";
 import { ensured } from "./ensured.ts";
+import { createQuery, serializable } from "./resources.ts";
 import { pathOf } from "./rest.ts";
 import type { Rest } from "./rest.ts";
 import type { Consistency } from "./streams.ts";
@@ -17,7 +19,7 @@ export interface CacheSpec {
   readonly shards?: number;
   /** Copies of each shard, its leader's included, 1 to 9; default 1. */
   readonly replicationFactor?: number;
-  /** Default `leader`. */
+  /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
 }
 
@@ -47,7 +49,7 @@ export interface CacheInfo {
   readonly replicationFactor: number;
   /** When a write counts as done. */
   readonly consistency: Consistency;
-  /** Tells it from others that had its name before it; one of an early release has none. */
+  /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
   readonly incarnation?: bigint;
 }
 
@@ -60,7 +62,8 @@ export interface Caches {
   /** Makes one, or finds it with the same settings. @throws {AdminError} `conflict` */
   create(spec: CacheSpec): Promise<CacheInfo>;
   /**
-   * Makes one, or finds it: only its shards have to be the same.
+   * Makes one, or finds it: only its shards have to be the same,
+   * and it must have at least the requested replication factor.
    * @throws {AdminError} `conflict`
    */
   ensure(spec: CacheSpec): Promise<CacheInfo>;
@@ -70,22 +73,33 @@ export interface Caches {
   delete(name: string): Promise<void>;
 }
 
+const PATCH: Known<CachePatch> = { displayName: true, consistency: true, replicationFactor: true };
+const SPEC: Known<CacheSpec> = { ...PATCH, name: true, namespace: true, shards: true };
+
 /** Caches over `rest`, in `space` where nothing else is said. */
 export function cachesOver(rest: Rest, space: string): Caches {
   const all = (namespace = space) =>
     `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/caches`;
   const get = async (name: string, namespace?: string): Promise<CacheInfo> =>
-    await rest.get(pathOf(all(namespace), name));
-  const create = async ({ namespace, name, ...spec }: CacheSpec): Promise<CacheInfo> =>
-    await rest.change("POST", all(namespace), {
-      body: { displayName: name, ...spec, cache: name },
-    });
+    serializable(await rest.get<CacheInfo>(pathOf(all(namespace), name)));
+  const create = async ({ namespace, name, ...spec }: CacheSpec): Promise<CacheInfo> => {
+    rest.optionNames.check("caches.create", spec, SPEC);
+    const ask = { query: createQuery(spec), body: { displayName: name, ...spec, cache: name } };
+    return serializable(await rest.change<CacheInfo>("POST", all(namespace), ask));
+  };
   return {
-    list: () => rest.pages(all()),
+    async *list() {
+      for await (const cache of rest.pages<CacheInfo>(all())) yield serializable(cache);
+    },
     get: (name) => get(name),
     create,
-    ensure: (spec) => ensured(spec, ["shards"], create, () => get(spec.name, spec.namespace)),
-    update: async (name, patch) => await rest.change("PATCH", pathOf(all(), name), { body: patch }),
+    ensure: (spec) => ensured(rest, spec, ["shards"], create, () => get(spec.name, spec.namespace)),
+    async update(name, patch) {
+      rest.optionNames.check("caches.update", patch, PATCH);
+      return serializable(
+        await rest.change<CacheInfo>("PATCH", pathOf(all(), name), { body: patch }),
+      );
+    },
     delete: async (name) => await rest.change("DELETE", pathOf(all(), name)),
   };
 }

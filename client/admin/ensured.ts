@@ -2,12 +2,25 @@
 // asked for; the rest may have been changed since.
 
 import { AdminError } from "./admin_error.ts";
+import type { Rest } from "./rest.ts";
+
+/** The settings that decide whether acknowledged data survives. */
+interface Guarantees {
+  readonly replicationFactor?: number;
+  readonly consistency?: string;
+  readonly durable?: boolean;
+}
 
 /**
  * What `create` makes, or what `get` finds when it is there already.
- * @throws {AdminError} `conflict` when a member of `lasting` was asked for and is another
+ * @throws {AdminError} `conflict` when a member of `lasting` was asked for and is another, or
+ * there are fewer replicas than requested
  */
-export async function ensured<Spec extends { readonly name: string }, Info extends object>(
+export async function ensured<
+  Spec extends Guarantees & { readonly name: string },
+  Info extends Guarantees,
+>(
+  rest: Rest,
   spec: Spec,
   lasting: readonly (keyof Spec & keyof Info & string)[],
   create: (spec: Spec) => Promise<Info>,
@@ -22,7 +35,16 @@ export async function ensured<Spec extends { readonly name: string }, Info exten
   const other = lasting.filter((member) =>
     spec[member] !== undefined && `${spec[member]}` !== `${info[member]}`
   );
-  if (other.length === 0) return info;
+  if ((info.replicationFactor ?? 1) < (spec.replicationFactor ?? 1)) {
+    other.push("replicationFactor");
+  }
+  if (other.length === 0) {
+    for (const member of ["consistency", "durable"] as const) {
+      if (spec[member] === undefined || spec[member] === info[member]) continue;
+      rest.warn(`${spec.name} exists with ${member} ${info[member]}, not ${spec[member]}`);
+    }
+    return info;
+  }
   const message = `${spec.name} is there with other settings: ` +
     other.map((member) => `${member} ${info[member]}, not ${spec[member]}`).join(", ");
   throw new AdminError(409, "conflict", { message, operation: "ensure", resource: spec.name });

@@ -14,6 +14,8 @@ export interface Sending {
   /** Until the whole answer is there. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Receives each warning of the response. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 /**
@@ -23,7 +25,9 @@ export interface Sending {
  * @throws {OutcomeUnknownError} a change got no answer
  */
 export async function receive(sending: Sending): Promise<unknown> {
-  const { status, text } = await exchange(sending);
+  const { status, headers, text } = await exchange(sending);
+  const warnings = objectOf(headers.get("x-felix-warnings") ?? "[]");
+  for (const warning of Object.values(warnings ?? [])) sending.warn?.(String(warning));
   const { url, request: { method } } = sending;
   const isDone = status >= 200 && status < 300;
   if (isDone && text === "") return undefined;
@@ -37,7 +41,9 @@ export async function receive(sending: Sending): Promise<unknown> {
   throw new AdminError(status, code, { ...about(sending), message, retry });
 }
 
-async function exchange(sending: Sending): Promise<{ status: number; text: string }> {
+async function exchange(
+  sending: Sending,
+): Promise<{ status: number; headers: Headers; text: string }> {
   const { fetch, url, request, timeoutMs, signal } = sending;
   const limit = new AbortController();
   const late = limit.signal;
@@ -45,7 +51,7 @@ async function exchange(sending: Sending): Promise<{ status: number; text: strin
   const stop = signal === undefined ? late : AbortSignal.any([late, signal]);
   try {
     const response = await fetch(url, { ...request, signal: stop });
-    return { status: response.status, text: await response.text() };
+    return { status: response.status, headers: response.headers, text: await response.text() };
   } catch (cause) {
     const reason = late.aborted
       ? `did not answer within ${timeoutMs} ms`

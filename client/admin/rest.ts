@@ -3,6 +3,7 @@
 // a member that is gone never leaves a change in doubt.
 
 import { InvalidArgumentError } from "../failure/classes.ts";
+import { OptionNames } from "../option_names.ts";
 import { claimsOf } from "../token/token_life.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
@@ -28,6 +29,8 @@ export interface RestOptions {
   readonly fetch: typeof fetch;
   /** Waits so many milliseconds. */
   readonly pause: (ms: number) => Promise<void>;
+  /** Receives warnings about settings that have no effect. */
+  readonly warn?: (message: string) => void;
 }
 
 /** Parameters behind the path; those that are undefined are left out. */
@@ -50,6 +53,8 @@ export type Change = "POST" | "PATCH" | "DELETE";
 /** The control plane's REST API. */
 export class Rest {
   readonly #options: RestOptions;
+  /** Warns about options that no call knows. */
+  readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
   /** The member that is asked next. */
   #at = 0;
 
@@ -70,6 +75,11 @@ export class Rest {
     if (tenant !== null) return tenant;
     const message = "no tenant: name one, the token does not";
     throw new InvalidArgumentError({ message, operation: "admin" });
+  }
+
+  /** Tells the caller about a setting that has no effect. */
+  warn(message: string): void {
+    this.#options.warn?.(message);
   }
 
   /** Reads something, from whichever member answers. */
@@ -115,7 +125,7 @@ export class Rest {
   }
 
   async #send<Answer>(method: "GET" | Change, path: string, ask: Ask): Promise<Answer> {
-    const { urls, token: provider, timeoutMs, fetch } = this.#options;
+    const { urls, token: provider, timeoutMs, fetch, warn } = this.#options;
     const { query = {}, body, headers = {}, waitMs = 0, signal } = ask;
     signal?.throwIfAborted();
     const token = await provider.token();
@@ -134,7 +144,14 @@ export class Rest {
       ...(body === undefined ? {} : { body: JSON.stringify(toBody(body)) }),
       redirect: "manual",
     };
-    const answer = await receive({ fetch, url, request, timeoutMs: timeoutMs + waitMs, signal })
+    const answer = await receive({
+      fetch,
+      url,
+      request,
+      timeoutMs: timeoutMs + waitMs,
+      signal,
+      warn,
+    })
       .catch((error: unknown) => {
         if (error instanceof AdminError && error.status === 401) provider.invalidate?.(token);
         throw error;

@@ -1,8 +1,10 @@
 // Streams of the catalog (spec/controlplane.md §4.2). Rule: how keys are spread over a stream's
 // shards is said when it is made and stays; what it promises and keeps may change.
 
+import type { Known } from "../option_names.ts";
 import { ensured } from "./ensured.ts";
-import { catalogWord } from "./names.ts";
+import { catalogWord, snake } from "./names.ts";
+import { createQuery, serializable } from "./resources.ts";
 import { pathOf } from "./rest.ts";
 import type { Rest } from "./rest.ts";
 
@@ -35,7 +37,7 @@ export interface StreamSpec {
   readonly shards?: number;
   /** Copies of each shard, its leader's included, 1 to 9; default 1. */
   readonly replicationFactor?: number;
-  /** Default `leader`. */
+  /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;
   /** Default `atLeastOnce`. */
   readonly delivery?: Delivery;
@@ -45,7 +47,7 @@ export interface StreamSpec {
   readonly retention?: Partial<StreamRetention>;
   /** The only region that its brokers may be in; default any. */
   readonly region?: string;
-  /** Default `modulo`. */
+  /** Default `modulo`, or `jumpHash` once the fleet feature `jump_hash_routing` is enabled. */
   readonly keyMapping?: KeyMapping;
 }
 
@@ -55,7 +57,7 @@ export interface StreamPatch {
   readonly consistency?: Consistency;
   /** What a subscriber may rely on. */
   readonly delivery?: Delivery;
-  /** Whether records go to a log. */
+  /** Whether records go to a log. Fixed at creation: another value is a `conflict`. */
   readonly durable?: boolean;
   /** A bound that is left out stays. */
   readonly retention?: Partial<StreamRetention>;
@@ -89,7 +91,7 @@ export interface StreamInfo {
   readonly region?: string;
   /** How keys are spread over shards. */
   readonly keyMapping: KeyMapping;
-  /** Tells it from others that had its name before it; one of an early release has none. */
+  /** Distinguishes it from earlier ones of the same name; may be absent. Not enumerable. */
   readonly incarnation?: bigint;
 }
 
@@ -102,7 +104,8 @@ export interface Streams {
   /** Makes one, or finds it with the same settings. @throws {AdminError} `conflict` */
   create(spec: StreamSpec): Promise<StreamInfo>;
   /**
-   * Makes one, or finds it: only its shards, region and key mapping have to be the same.
+   * Makes one, or finds it: only its shards, region and key mapping have to be the same,
+   * and it must have at least the requested replication factor.
    * @throws {AdminError} `conflict`
    */
   ensure(spec: StreamSpec): Promise<StreamInfo>;
@@ -112,6 +115,22 @@ export interface Streams {
   delete(name: string): Promise<void>;
 }
 
+const PATCH: Known<StreamPatch> = {
+  consistency: true,
+  delivery: true,
+  durable: true,
+  replicationFactor: true,
+  retention: { maxAgeSeconds: true, maxSizeBytes: true },
+};
+const SPEC: Known<StreamSpec> = {
+  ...PATCH,
+  name: true,
+  namespace: true,
+  kind: true,
+  shards: true,
+  region: true,
+  keyMapping: true,
+};
 const LASTING = ["shards", "region", "keyMapping"] as const;
 
 /** Streams over `rest`, in `space` where nothing else is said. */
@@ -120,16 +139,20 @@ export function streamsOver(rest: Rest, space: string): Streams {
     `${pathOf("/v1/tenants/{tenant}/namespaces", namespace)}/streams`;
   const get = async (name: string, namespace?: string): Promise<StreamInfo> =>
     whole(await rest.get(pathOf(all(namespace), name)));
-  const create = async ({ namespace, ...spec }: StreamSpec): Promise<StreamInfo> =>
-    whole(await rest.change("POST", all(namespace), { body: newStream(spec) }));
+  const create = async ({ namespace, ...spec }: StreamSpec): Promise<StreamInfo> => {
+    rest.optionNames.check("streams.create", spec, SPEC);
+    const ask = { query: createQuery(spec), body: newStream(spec) };
+    return whole(await rest.change("POST", all(namespace), ask));
+  };
   return {
     async *list() {
       for await (const stream of rest.pages<StreamInfo>(all())) yield whole(stream);
     },
     get: (name) => get(name),
     create,
-    ensure: (spec) => ensured(spec, LASTING, create, () => get(spec.name, spec.namespace)),
+    ensure: (spec) => ensured(rest, spec, LASTING, create, () => get(spec.name, spec.namespace)),
     async update(name, patch) {
+      rest.optionNames.check("streams.update", patch, PATCH);
       // The API replaces both bounds.
       const retention = patch.retention && { ...(await get(name)).retention, ...patch.retention };
       return whole(
@@ -142,7 +165,7 @@ export function streamsOver(rest: Rest, space: string): Streams {
 
 /** The API leaves out the mapping that every stream had once. */
 function whole(stream: StreamInfo): StreamInfo {
-  return { ...stream, keyMapping: stream.keyMapping ?? "modulo" };
+  return serializable({ ...stream, keyMapping: stream.keyMapping ?? "modulo" });
 }
 
 function newStream({ name, kind, keyMapping, ...spec }: Omit<StreamSpec, "namespace">): object {
@@ -154,6 +177,6 @@ function newStream({ name, kind, keyMapping, ...spec }: Omit<StreamSpec, "namesp
     consistency: "leader",
     delivery: "atLeastOnce",
     ...spec,
-    ...(keyMapping === "jumpHash" ? { routing: "jump_hash" } : {}),
+    ...(keyMapping === undefined ? {} : { routing: snake(keyMapping) }),
   };
 }

@@ -111,7 +111,7 @@ const CATALOG: readonly ContractRow[] = [
   {
     route: `PATCH ${N}/streams/{stream}`,
     rights: STREAMS,
-    body: { durable: false },
+    body: { consistency: "Quorum" },
     status: 200,
     missing: { stream: "x" },
   },

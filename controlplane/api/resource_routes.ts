@@ -12,9 +12,10 @@ import type { CatalogCommand } from "../state/command.ts";
 import { keyOf } from "../state/table.ts";
 import type { Table } from "../state/table.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { found } from "./errors.ts";
+import { ApiError, found } from "./errors.ts";
 import { demand, overPath, withinNamespace } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
+import { defaultConsistency, patchWarnings, settingWarnings } from "./resource_settings.ts";
 import { json, routesOf } from "./route.ts";
 import {
   CacheBody,
@@ -29,13 +30,32 @@ const NAMESPACE = "/v1/tenants/{tenant}/namespaces/{namespace}";
 /** Most streams and caches of one request. */
 const MAX_ITEMS = 256;
 
+/** Most warnings in one response, to keep its headers small. */
+const MAX_WARNINGS = 16;
+
+/** A string: released admin clients turn a number into a bigint, which JSON cannot serialize. */
+const INCARNATION = { incarnation: z.string().optional() };
+const StreamView = z.object({ ...StreamBody.shape, ...INCARNATION }).openapi("StreamView");
+const CacheView = z.object({ ...CacheBody.shape, ...INCARNATION }).openapi("CacheView");
+
+type View<Resource> = Resource extends unknown
+  ? Omit<Resource, "incarnation"> & { readonly incarnation?: string }
+  : never;
+
+const CreateQuery = z.object({
+  consistency: z.enum(["auto"]).optional().openapi({
+    description: "Overrides the body: the existing resource's consistency, else Quorum for three " +
+      "or more durable replicas in a cluster that replicates, else Leader",
+  }),
+});
+
 /** What sets streams and caches apart here. */
 const KINDS = {
   stream: {
     tag: "Streams",
     table: "streams",
     created: NewStream,
-    kept: StreamBody,
+    kept: StreamView,
     patch: StreamPatch,
     content: "records",
   },
@@ -43,7 +63,7 @@ const KINDS = {
     tag: "Caches",
     table: "caches",
     created: NewCache,
-    kept: CacheBody,
+    kept: CacheView,
     patch: CachePatch,
     content: "entries",
   },
@@ -64,8 +84,8 @@ const NewResources = z.object({
 }, `1 to ${MAX_ITEMS} streams and caches together`).openapi("NewResources");
 
 const Resources = z.object({
-  streams: z.array(z.object({ status: Status, stream: StreamBody })),
-  caches: z.array(z.object({ status: Status, cache: CacheBody })),
+  streams: z.array(z.object({ status: Status, stream: StreamView })),
+  caches: z.array(z.object({ status: Status, cache: CacheView })),
 }).openapi("Resources");
 
 /** Adds the routes. */
@@ -84,8 +104,8 @@ export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCo
   }, async ({ path, body: { streams, caches }, request }) => {
     const made = await create(context, request, path, { streams, caches });
     return {
-      streams: made.streams.map(({ status, resource: stream }) => ({ status, stream })),
-      caches: made.caches.map(({ status, resource: cache }) => ({ status, cache })),
+      streams: made.streams.map(({ status, resource }) => ({ status, stream: viewOf(resource) })),
+      caches: made.caches.map(({ status, resource }) => ({ status, cache: viewOf(resource) })),
     };
   });
 }
@@ -114,18 +134,26 @@ function addKind(
       const object = tenantObject(kind, tenant, namespace, nameOf(resource));
       return scopes.some((scope) => within(scope, object));
     };
-    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible);
+    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible).map(viewOf);
     return pageFrom(rows, query, (resource) => keyOf(tenant, namespace, nameOf(resource)));
   });
   route(`POST ${all}`, {
     summary: `Create a ${kind}, or find it there with the same settings`,
     guard: withinNamespace(`${kind}.manage`),
     audit: `${kind}.create`,
+    query: CreateQuery,
     body: created,
     answers: { 200: json(kept, `The ${kind} was there`), 201: json(kept, `The ${kind}`) },
-  }, async ({ path, body, request }) => {
-    const made = await create(context, request, path, { [table]: [body] });
-    return made[table][0]!.resource;
+  }, async ({ path, query, body, request }) => {
+    let { consistency } = body;
+    if (query.consistency === "auto") {
+      await store.barrier();
+      const existing = keptOf().get(keyOf(path.tenant, path.namespace, nameOf(body)));
+      consistency = existing?.consistency ??
+        defaultConsistency(store.state, body as Stream | Cache);
+    }
+    const made = await create(context, request, path, { [table]: [{ ...body, consistency }] });
+    return viewOf(made[table][0]!.resource);
   });
   route(`GET ${one}`, {
     summary: `Show a ${kind}`,
@@ -133,7 +161,7 @@ function addKind(
     answers: { 200: json(kept, `The ${kind}`) },
   }, ({ path: { tenant, namespace, [kind]: name } }) => {
     const resource = keptOf().get(keyOf(tenant, namespace, name));
-    return found(resource, `${kind} ${tenant}/${namespace}/${name}`);
+    return viewOf(found(resource, `${kind} ${tenant}/${namespace}/${name}`));
   });
   route(`PATCH ${one}`, {
     summary: `Change a ${kind}'s settings`,
@@ -141,9 +169,20 @@ function addKind(
     audit: `${kind}.patch`,
     body: patch,
     answers: { 200: json(kept, `The ${kind}`) },
-  }, async ({ path: { tenant: tenant_id, ...names }, body: patch }) => {
+  }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
+    const { durable, ...patch } = body as { readonly durable?: boolean };
+    if (durable !== undefined) {
+      await checkDurable(context, keyOf(tenant_id, names.namespace, names[kind]), durable);
+    }
     const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
-    return await store.write(command as CatalogCommand) as Stream | Cache;
+    const resource = await store.write(command as CatalogCommand) as Stream | Cache;
+    const asked = await request.req.json().catch(() => ({}));
+    warn(
+      request,
+      [resource],
+      () => [...patchWarnings(resource, { ...asked }), ...settingWarnings(store.state, resource)],
+    );
+    return viewOf(resource);
   });
   route(`DELETE ${one}`, {
     summary: `Delete a ${kind} and its ${content}`,
@@ -175,7 +214,39 @@ async function create(
   }) as CreatedResources;
   const isNew = [...made.streams, ...made.caches].some(({ status }) => status === "created");
   if (isNew) request.status(201);
+  const resources = [...made.streams, ...made.caches].map(({ resource }) => resource);
+  warn(request, resources, (resource) => settingWarnings(store.state, resource));
   return made;
+}
+
+/**
+ * Brokers cannot change a stream's durability. Checked here and not in the state machine, which
+ * must replay the patches of earlier releases unchanged.
+ */
+async function checkDurable({ store }: ApiContext, key: string, durable: boolean): Promise<void> {
+  await store.barrier();
+  if (store.state.streams.get(key)?.durable !== !durable) return;
+  const message = "durable is fixed at creation: create a new stream, or delete this one first";
+  throw new ApiError(409, "conflict", message);
+}
+
+/** Sends warnings in a header, which clients that do not know it ignore. */
+function warn(
+  request: Context<ApiVariables>,
+  resources: readonly (Stream | Cache)[],
+  warningsOf: (resource: Stream | Cache) => string[],
+): void {
+  const warnings = resources.flatMap((resource) =>
+    warningsOf(resource).map((warning) => `${nameOf(resource)}: ${warning}`)
+  ).slice(0, MAX_WARNINGS);
+  if (warnings.length > 0) request.header("x-felix-warnings", JSON.stringify(warnings));
+}
+
+function viewOf<Resource extends Stream | Cache>(resource: Resource): View<Resource> {
+  const { incarnation, ...settings } = resource;
+  return (incarnation === undefined
+    ? settings
+    : { ...settings, incarnation: `${incarnation}` }) as View<Resource>;
 }
 
 /** From 1 to 2^53 - 1. */

@@ -198,7 +198,10 @@ function withRouting(state: Metadata, stream: NewStream, held: Stream | undefine
   const { routing: asked, ...plain } = stream;
   const canJump = state.features.has(JUMP_HASH);
   if (asked === "jump_hash" && !canJump) {
-    throw new CommandRefused("not_finalized", "the fleet does not map keys by jump hash yet");
+    throw new CommandRefused(
+      "not_finalized",
+      `the fleet does not map keys by jump hash yet: run felix feature finalize ${JUMP_HASH}`,
+    );
   }
   const own = held === undefined ? (canJump ? "jump_hash" : "modulo") : held.routing ?? "modulo";
   const routing = asked ?? own;

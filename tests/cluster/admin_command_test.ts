@@ -19,8 +19,16 @@ async function catalog(felix: Felix): Promise<void> {
   assertEquals(await done(felix, "tenant delete acme --yes"), "deleted acme\n");
   await fails(felix, 5, "tenant get acme");
   await done(felix, "namespace create default");
-  await done(felix, "stream create orders --shards 2 --durable no --max-age-seconds 60");
-  const changed = JSON.parse(await done(felix, "stream update orders --durable yes --json"));
+  const created = await felix("stream create orders --shards 2 --durable no --max-age-seconds 60");
+  assertEquals([created.code, created.err], [
+    0,
+    "warning: orders: retention applies only to durable streams\n",
+  ]);
+  assertStringIncludes(await fails(felix, 4, "stream update orders --durable yes"), "fixed");
+  await done(felix, "stream delete orders --yes");
+  await done(felix, "stream create orders --shards 2 --max-age-seconds 60");
+  const changed = JSON.parse(await done(felix, "stream update orders --max-size-bytes 9 --json"));
+  assertEquals([changed.retention.max_size_bytes, typeof changed.incarnation], [9, "number"]);
   assertEquals([changed.durable, changed.retention.max_age_seconds], [true, 60]);
   assertMatch(await done(felix, "stream list"), /\norders +stream +2 +1 +leader +yes\n$/);
   await fails(felix, 4, "stream create orders --shards 3");

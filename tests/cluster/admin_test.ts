@@ -40,8 +40,8 @@ async function catalog(admin: AdminClient): Promise<void> {
     keyMapping: "modulo",
     ...spec,
     retention: { maxAgeSeconds: 60, maxSizeBytes: null },
-    incarnation: stream.incarnation!,
   });
+  assertEquals(typeof stream.incarnation, "bigint");
   assertEquals(await admin.streams.create(spec), stream);
   const patch = { consistency: "quorum", retention: { maxSizeBytes: 1000 } } as const;
   const changed = await admin.streams.update("orders", patch);

@@ -32,6 +32,13 @@ Deno.test("a development cluster serves, and ends with its launcher", async () =
   const felix = felixIn(folder.path);
   const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
   assertEquals(shards.length, 4);
+  await done(felix, "feature finalize jump_hash_routing --yes");
+  await done(felix, "stream create jump --shards 2 --key-mapping jumpHash");
+  {
+    await using client = await connectToCluster(dev);
+    const routing = await poll(() => client.stream("jump").routing(), { what: "the new stream" });
+    assertEquals(routing.mapping, "jumpHash");
+  }
 
   const [, killed] = dev.brokers;
   Deno.kill(killed!.pid, "SIGKILL");

@@ -7,6 +7,7 @@ import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { table } from "../text.ts";
+import { visible } from "../visible_text.ts";
 import { adminOptions } from "./access.ts";
 
 /** What every form says of its command. */
@@ -43,7 +44,8 @@ export interface Doing extends Described {
 
 /** The control plane; asks nobody yet. */
 async function adminClient(call: Call, isOpen = false): Promise<AdminClient> {
-  return new AdminClient(await adminOptions(call, isOpen));
+  const onWarning = (message: string) => call.host.err(`warning: ${visible(message)}\n`);
+  return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }
 
 /** Makes a command that lists things. */
@@ -105,8 +107,10 @@ function described({ name, summary, flags, examples, takes = "" }: Described) {
 function forScripts(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(forScripts);
   if (typeof value !== "object" || value === null) return value;
+  // The incarnation of a stream or cache is not enumerable.
+  const all = "incarnation" in value ? { ...value, incarnation: value.incarnation } : value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, member]) => [
+    Object.entries(all).map(([name, member]) => [
       snake(name),
       name === "labels" ? member : forScripts(member),
     ]),

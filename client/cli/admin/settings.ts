@@ -25,14 +25,17 @@ export const COPIES: FlagTable = {
 
 /** When a write counts as done. */
 export const CONSISTENCY: FlagTable = {
-  consistency: { takes: "WORD", summary: "leader or quorum: who has a write when it is done" },
+  consistency: {
+    takes: "WORD",
+    summary: "leader or quorum; created with 3 or more replicas: default quorum",
+  },
 };
 
 /** What may change of a stream. */
 export const STREAM_SETTINGS: FlagTable = {
   ...CONSISTENCY,
-  delivery: { takes: "WORD", summary: "atLeastOnce or atMostOnce" },
-  durable: { takes: "WORD", summary: "yes: records go to a log; or no" },
+  delivery: { takes: "WORD", summary: "atLeastOnce or atMostOnce: a label, brokers ignore it" },
+  durable: { takes: "WORD", summary: "yes: records go to a log; or no; fixed at creation" },
   "max-age-seconds": { takes: "N", summary: "keep records for so long; 0: no bound" },
   "max-size-bytes": { takes: "N", summary: "keep so much of each shard; 0: no bound" },
 };
@@ -40,9 +43,12 @@ export const STREAM_SETTINGS: FlagTable = {
 /** What is said once of a stream. */
 export const STREAM_PLACE: FlagTable = {
   ...SPREAD,
-  kind: { takes: "WORD", summary: "stream or queue: what it is mostly read as" },
+  kind: { takes: "WORD", summary: "stream or queue: a label, brokers ignore it" },
   region: { takes: "NAME", summary: "only brokers of this region" },
-  "key-mapping": { takes: "WORD", summary: "modulo or jumpHash: how keys find their shard" },
+  "key-mapping": {
+    takes: "WORD",
+    summary: "modulo, or jumpHash after feature finalize jump_hash_routing",
+  },
 };
 
 /** The word that a flag has, one of a few; `undefined` when it is not there. */

@@ -1,0 +1,50 @@
+// Catches misspelled options, which JavaScript would ignore (spec/client.md §16). Rule: an unknown
+// option never fails a call; each client warns about it once and names the nearest known one.
+
+import { didYouMean } from "./nearest.ts";
+
+/** Every option name of `Options`; a nested table checks the names inside that option. */
+export type Known<Options> = {
+  readonly [Name in keyof Options]-?: true | Known<NonNullable<Options[Name]>>;
+};
+
+/** Bounds the memory and output of a program that passes data as options. */
+const MAX_WARNINGS = 100;
+
+/** Checks the options passed to one client. */
+export class OptionNames {
+  readonly #warn: (message: string) => void;
+  readonly #warned = new Set<string>();
+
+  /** Warnings go to `warn`. */
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn;
+  }
+
+  /** Warns about each name in `options` that is not in `known`. */
+  check<Options>(operation: string, options: Options, known: NoInfer<Known<Options>>): void {
+    this.#check(operation, options, known as Record<string, unknown>, "");
+  }
+
+  #check(operation: string, options: unknown, known: Record<string, unknown>, path: string): void {
+    if (typeof options !== "object") return;
+    for (const name in options) {
+      const nested = known[name] as true | Record<string, unknown> | undefined;
+      if (nested === true) continue;
+      const value = (options as Record<string, unknown>)[name];
+      if (nested !== undefined) this.#check(operation, value, nested, `${path}${name}.`);
+      else if (value !== undefined) {
+        const message = `${operation} ignores the unknown option ${path}${name}`;
+        if (this.#warned.has(message) || this.#warned.size >= MAX_WARNINGS) continue;
+        this.#warned.add(message);
+        this.#warn(message + didYouMean(name, Object.keys(known)));
+      }
+    }
+  }
+}
+
+/** Where warnings about a program's own mistakes go when it has no logger. */
+export function printWarning(message: string): void {
+  // deno-lint-ignore no-console -- the alternative is to ignore the mistake silently
+  console.warn(`felix: ${message}`);
+}

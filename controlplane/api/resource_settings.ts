@@ -1,0 +1,74 @@
+// What the settings of a stream or cache amount to in this cluster (spec/controlplane.md §4.2).
+// Rule: a setting that is accepted and cannot take effect produces a warning.
+
+import type { Cache, Stream } from "../model/records.ts";
+import type { Metadata } from "../state/metadata.ts";
+import { supportedFeatures } from "../state/node_commands.ts";
+
+/** Fields that only a create request sets. */
+const FIXED = ["kind", "shards", "region", "routing"] as const;
+
+/** `Quorum` for three or more durable replicas in a cluster that replicates; else `Leader`. */
+export function defaultConsistency(
+  state: Metadata,
+  resource: Stream | Cache,
+): Stream["consistency"] {
+  const isReplicated = !isInMemory(resource) && replicates(state, resource);
+  return isReplicated && resource.replication_factor >= 3 ? "Quorum" : "Leader";
+}
+
+/** One sentence for each setting of `resource` that has no effect. */
+export function settingWarnings(state: Metadata, resource: Stream | Cache): string[] {
+  const warnings: string[] = [];
+  const { consistency, replication_factor: factor } = resource;
+  if (isInMemory(resource)) {
+    if (consistency === "Quorum" || factor > 1) {
+      warnings.push(
+        "an in-memory stream is not replicated, whatever its settings; create it as durable",
+      );
+    }
+  } else if (factor > 1 && !replicates(state, resource)) {
+    warnings.push(
+      `shards have one replica until the fleet feature ${featureOf(resource)} is enabled ` +
+        `(felix feature finalize); consistency is ${consistency}`,
+    );
+  }
+  if (!("stream" in resource)) return warnings;
+  if (resource.delivery === "AtMostOnce") {
+    warnings.push("delivery is only a label: consumer groups still deliver at least once");
+  }
+  if (resource.kind === "Cache") warnings.push("kind is only a label; create a cache instead");
+  if (resource.durable) return warnings;
+  if (resource.kind === "Queue") {
+    warnings.push("an in-memory stream has no consumer groups; create a queue as durable");
+  }
+  if (Object.values(resource.retention).some((bound) => bound !== null)) {
+    warnings.push("retention applies only to durable streams");
+  }
+  return warnings;
+}
+
+/** One sentence for each field that a PATCH body tried to change and cannot. */
+export function patchWarnings(
+  resource: Stream | Cache,
+  body: Readonly<Record<string, unknown>>,
+): string[] {
+  const current: Record<string, unknown> = { routing: "modulo", ...resource };
+  return FIXED.filter((name) => name in body && body[name] !== current[name])
+    .map((name) => `${name} is fixed at creation and was not changed`);
+}
+
+function isInMemory(resource: Stream | Cache): boolean {
+  return "stream" in resource && !resource.durable;
+}
+
+function featureOf(resource: Stream | Cache): string {
+  return "stream" in resource ? "replicated_streams" : "replicated_caches";
+}
+
+/** A new cluster enables what its brokers support when it places its first shard. */
+function replicates(state: Metadata, resource: Stream | Cache): boolean {
+  const feature = featureOf(resource);
+  return state.features.has(feature) ||
+    (state.generations.size === 0 && supportedFeatures(state).includes(feature));
+}

@@ -1,0 +1,84 @@
+// Every setting of a stream or cache is applied, refused or warned about
+// (spec/controlplane.md §4.2).
+
+import { AdminClient, AdminError } from "@felix/client/admin";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { LocalControlPlane } from "./local_control_plane.ts";
+
+Deno.test("settings of streams and caches", async (test) => {
+  await using plane = await LocalControlPlane.start();
+  const token = await plane.token();
+  const warnings: string[] = [];
+  const admin = new AdminClient({
+    url: plane.api,
+    token,
+    onWarning: (text) => warnings.push(text),
+  });
+  const warned = () => warnings.splice(0).join("\n");
+  await admin.namespaces.create({ namespace: "default" });
+
+  await test.step("durable cannot change", async () => {
+    for (const durable of [true, false]) {
+      const { name } = await admin.streams.create({ name: `${durable}`, durable });
+      const change = () => admin.streams.update(name, { durable: !durable });
+      assertEquals((await assertRejects(change, AdminError)).code, "conflict");
+      assertEquals((await admin.streams.update(name, { durable })).durable, durable);
+    }
+    assertEquals(warned(), "");
+  });
+
+  await test.step("settings without effect produce a warning", async () => {
+    const rows = [
+      [{ durable: false, kind: "queue" }, /no consumer groups/],
+      [{ durable: false, consistency: "quorum" }, /not replicated/],
+      [{ durable: false, retention: { maxAgeSeconds: 1 } }, /only to durable/],
+      [{ delivery: "atMostOnce" }, /only a label/],
+      [{ replicationFactor: 2 }, /replicated_streams/],
+      [{ shard: 2 }, /did you mean shards/],
+    ] as const;
+    for (const [index, [spec, warning]] of rows.entries()) {
+      await admin.streams.create({ name: `s${index}`, ...spec });
+      assertMatch(warned(), warning);
+    }
+    await admin.streams.update("true", { shards: 2 } as object);
+    assertMatch(warned(), /shards is fixed at creation/);
+    await admin.streams.ensure({ name: "false", durable: true });
+    assertMatch(warned(), /exists with durable false/);
+  });
+
+  await test.step("three replicas default to quorum once the cluster replicates", async () => {
+    const created = (name: string, more = {}) =>
+      Promise.all(
+        [admin.streams, admin.caches].map(async (resources) =>
+          (await resources.create({ name, replicationFactor: 3, ...more })).consistency
+        ),
+      );
+    assertEquals(await created("early"), ["leader", "leader"]);
+    const features = ["replicated_streams", "replicated_caches", "jump_hash_routing"];
+    const response = await fetch(`${plane.api}/v1/nodes`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({
+        node_id: "b",
+        advertise_addr: "127.0.0.1:1",
+        region: "local",
+        features,
+      }),
+    });
+    await response.text();
+    assertEquals(await created("late"), ["quorum", "quorum"]);
+    assertEquals(await created("early"), ["leader", "leader"]);
+    assertEquals(await created("pair", { replicationFactor: 2 }), ["leader", "leader"]);
+    assertEquals(await created("explicit", { consistency: "leader" }), ["leader", "leader"]);
+  });
+
+  await test.step("an explicit key mapping is applied", async () => {
+    await admin.features.finalize("jump_hash_routing");
+    for (const keyMapping of ["modulo", "jumpHash"] as const) {
+      assertEquals(
+        (await admin.streams.create({ name: keyMapping, keyMapping })).keyMapping,
+        keyMapping,
+      );
+    }
+  });
+});

@@ -1,0 +1,33 @@
+// Behaviour that programs of earlier releases rely on and that their types do not express.
+
+import { AdminClient, AdminError } from "@felix/client/admin";
+import { assertEquals, assertRejects } from "@std/assert";
+import { LocalControlPlane } from "../cluster/local_control_plane.ts";
+
+Deno.test("admin results serialize as JSON, and ensure never returns too few replicas", async () => {
+  await using plane = await LocalControlPlane.start();
+  const token = await plane.token();
+  const admin = new AdminClient({ url: plane.api, token, onWarning() {} });
+  await admin.namespaces.create({ namespace: "default" });
+  for (const kind of ["streams", "caches"] as const) {
+    const resources = admin[kind];
+    const results = [
+      await resources.create({ name: "a" }),
+      await resources.get("a"),
+      await resources.update("a", { replicationFactor: 2 }),
+      await resources.ensure({ name: "a", replicationFactor: 1 }),
+    ];
+    for await (const listed of resources.list()) results.push(listed);
+    for (const result of results) {
+      assertEquals(JSON.parse(JSON.stringify({ ...result })).name, "a");
+      assertEquals(typeof result.incarnation, "bigint");
+    }
+    const tooFew = () => resources.ensure({ name: "a", replicationFactor: 3 });
+    assertEquals((await assertRejects(tooFew, AdminError)).code, "conflict");
+    // Released clients turn every number called `incarnation` into a bigint.
+    const response = await fetch(`${plane.api}/v1/tenants/t1/namespaces/default/${kind}`, {
+      headers: { authorization: `Bearer ${token}` },
+    });
+    assertEquals(typeof (await response.json()).items[0].incarnation, "string");
+  }
+});
