@@ -70,6 +70,11 @@ export class CallGuard {
     return this.#abort.signal;
   }
 
+  /** When the call times out, on the monotonic clock. */
+  get deadlineMs(): number {
+    return this.startedMs + this.#timeoutMs;
+  }
+
   /** Milliseconds since the call began. */
   get elapsedMs(): number {
     return monotonicMs() - this.startedMs;

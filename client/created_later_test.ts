@@ -43,3 +43,12 @@ networkTest("what is created a moment later is found", async () => {
     await assertRejects(() => call(hasty, `no-${name}`), NotFoundError);
   }
 });
+
+networkTest("a time limit that ends before the next retry does not hide not_found", async () => {
+  await using broker = await ScriptedBroker.start({}, { memory: new MemoryBroker() });
+  const reconnect = { backoffMs: 1e12, maxBackoffMs: 1e12 };
+  await using client = await connectTo(broker, { reconnect, requestTimeoutMs: 5000 });
+  for (const [name, call] of Object.entries(CALLS)) {
+    await assertRejects(() => call(client, name), NotFoundError);
+  }
+});

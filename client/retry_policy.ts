@@ -35,6 +35,8 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
 
 /** `not_found` is worth asking again only while a broker may still be learning (trap 6). */
 export const NOT_FOUND_RETRY_MS = 5000;
+/** Time that a retry after `not_found` must have left for its answer. */
+const ANSWER_MARGIN_MS = 250;
 
 /**
  * Milliseconds to wait before retry `retry` (0-based): uniform in `[0, min(max, base * 2^retry)]`.
@@ -57,6 +59,8 @@ export interface FailedAttempt {
   readonly attempts: number;
   /** Milliseconds since the call began. */
   readonly elapsedMs: number;
+  /** Milliseconds until the call times out; absent: unlimited. */
+  readonly remainingMs?: number;
   /** Milliseconds since its first `not_found`; 0 when this is the first. */
   readonly notFoundMs: number;
 }
@@ -104,5 +108,8 @@ export function decideRetry(
   const drawn = backoffDelayMs(policy, failed.attempts - 1, random);
   const delayMs = Math.max(drawn, retryAfterMs(error));
   if (failed.elapsedMs + delayMs > policy.deadlineMs) return REJECT;
+  // A timeout would hide the answer that the broker has already given.
+  const isTooLate = delayMs + ANSWER_MARGIN_MS > (failed.remainingMs ?? Infinity);
+  if (error.code === "not_found" && isTooLate) return REJECT;
   return { kind: "again", delayMs, elsewhere: isConnectionTrouble(error) };
 }

@@ -15,6 +15,8 @@ export interface RetryState {
   readonly resource: string | undefined;
   /** When it began, on the monotonic clock. */
   readonly startedMs: number;
+  /** When it times out, on the monotonic clock; absent: never. */
+  readonly deadlineMs?: number;
   /** Sending it twice does no harm. */
   readonly idempotent: boolean;
   /** It may be sent again after an answer that says that nothing was applied. */
@@ -43,6 +45,7 @@ export function judge(
       viaOwner,
       attempts: state.attempts,
       elapsedMs: now - state.startedMs,
+      remainingMs: (state.deadlineMs ?? Infinity) - now,
       notFoundMs: state.notFoundSinceMs === 0 ? 0 : now - state.notFoundSinceMs,
     },
     policy,
@@ -108,6 +111,7 @@ export async function withRetries<T>(
     operation,
     resource,
     startedMs: guard.startedMs,
+    deadlineMs: guard.deadlineMs,
     idempotent: call.idempotent ?? true,
     retrySafe: true,
     attempts: 0,
