@@ -37,6 +37,8 @@ export interface GroupPollMessage {
   readonly reclaim: boolean;
   /** Milliseconds that a claim holds; 0 = the broker's default. */
   readonly visibility_ms: bigint;
+  /** Raises the group's delivery limit on this shard; other brokers may ignore it. */
+  readonly max_attempts?: number;
 }
 
 /** Finishes a record. */
@@ -81,6 +83,8 @@ export interface GroupNackMessage {
   readonly delay_ms: bigint;
   /** Deliveries of the record so far. */
   readonly attempts: number;
+  /** Stored with the dead letter if this was the last delivery. */
+  readonly reason?: string;
 }
 
 /** Extends a claim. */

@@ -40,6 +40,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("consumer", TEXT),
     omitted("reclaim", BOOL, false),
     omitted("visibility_ms", U64, 0n),
+    optional("max_attempts", U32),
   ),
   message(
     "group_ack",
@@ -62,6 +63,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     omitted("delay_ms", U64, 0n),
     omitted("attempts", U32, 0),
+    optional("reason", TEXT),
   ),
   message(
     "group_extend",

@@ -279,6 +279,7 @@ export class GroupRequests {
         member: consumer === undefined ? null : JSON.stringify([subject, consumer]),
       },
       reclaim: request.reclaim,
+      maxAttempts: request.max_attempts,
       hurry: this.#hurry.signal,
       gone: this.#gone.signal,
     });
@@ -308,7 +309,7 @@ export class GroupRequests {
         settled.ack++;
         break;
       case "group_nack":
-        await group.nack(offset, request.attempts, Number(request.delay_ms));
+        await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
         settled.nack++;
         break;
       case "group_dead_letter":

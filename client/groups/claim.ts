@@ -78,12 +78,18 @@ export class FelixClaim implements HeldClaim {
     await this.#settle(ackRequest(this.#parts.scope, this), "acks", options);
   }
 
-  async nack(options: CallOptions & { readonly delayMs?: number } = {}): Promise<void> {
+  async nack(
+    options: CallOptions & { readonly delayMs?: number; readonly reason?: string | undefined } = {},
+  ): Promise<void> {
     const { delayMs = 0 } = options;
     if (!(delayMs >= 0 && Number.isFinite(delayMs))) {
       throw this.#invalid("group.nack", `delayMs must not be ${delayMs}`);
     }
-    await this.#settle(nackRequest(this.#parts.scope, this, delayMs), "nacks", options);
+    await this.#settle(
+      nackRequest(this.#parts.scope, this, delayMs, options.reason),
+      "nacks",
+      options,
+    );
   }
 
   async extend(extendMs: number, options: CallOptions = {}): Promise<number> {

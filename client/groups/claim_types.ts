@@ -29,10 +29,13 @@ export interface ClaimControl {
   /** Finishes the record. */
   ack(options?: CallOptions): Promise<void>;
   /**
-   * Gives the record back to the group, after `delayMs` if one is given.
+   * Gives the record back to the group, after `delayMs` if one is given. After its last delivery
+   * it becomes a dead letter with `reason`.
    * @throws {StaleClaimError} it has a new holder; nothing was taken from it
    */
-  nack(options?: CallOptions & { readonly delayMs?: number }): Promise<void>;
+  nack(
+    options?: CallOptions & { readonly delayMs?: number; readonly reason?: string | undefined },
+  ): Promise<void>;
   /**
    * Makes the claim hold for `extendMs` from now; answers how long it does.
    * @throws {StaleClaimError} it has lapsed or was handed out again

@@ -256,6 +256,7 @@ export class FelixGroup implements GroupHandle {
       visibilityMs,
       waitMs: Math.min(waitMs, lifeMs / 3),
       reclaim: this.#consumer !== undefined,
+      maxAttempts: settings.retry.maxAttempts,
       policy: ONCE,
       overdue,
     }, { signal });

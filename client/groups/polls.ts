@@ -41,6 +41,8 @@ export interface PollRequest {
   readonly visibilityMs: number;
   readonly consumer: string | undefined;
   readonly reclaim: boolean;
+  /** Deliveries that the broker should allow; absent or infinite: its own limit. */
+  readonly maxAttempts?: number;
   /** Default: the client's policy. */
   readonly policy?: ResolvedPolicy;
   /** Told when the poll is overdue: another one would go another way. It may still be answered. */
@@ -247,6 +249,7 @@ function pollMessage(
   elapsedMs: number,
 ): GroupPollMessage {
   const { scope, shard, maxRecords, waitMs, visibilityMs, consumer, reclaim } = request;
+  const { maxAttempts = Infinity } = request;
   return {
     type: "group_poll",
     ...groupFields(scope, shard),
@@ -256,6 +259,7 @@ function pollMessage(
     ...(consumer === undefined ? {} : { consumer }),
     reclaim,
     visibility_ms: BigInt(Math.round(visibilityMs)),
+    ...(maxAttempts === Infinity ? {} : { max_attempts: Math.min(maxAttempts, 2 ** 32 - 1) }),
   };
 }
 

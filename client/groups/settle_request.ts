@@ -40,7 +40,12 @@ export function ackRequest(scope: GroupScope, { shard, offset }: Delivery): Sett
 }
 
 /** Gives a record back; a `delayMs` above 0 needs a broker with claim control. */
-export function nackRequest(scope: GroupScope, delivery: Delivery, delayMs: number): SettleRequest {
+export function nackRequest(
+  scope: GroupScope,
+  delivery: Delivery,
+  delayMs: number,
+  reason?: string,
+): SettleRequest {
   const { shard, offset, attempts } = delivery;
   return {
     operation: "group.nack",
@@ -56,6 +61,7 @@ export function nackRequest(scope: GroupScope, delivery: Delivery, delayMs: numb
       request_id,
       delay_ms: BigInt(Math.round(delayMs)),
       attempts: named ? attempts : 0,
+      ...reasonField(reason),
     }),
   };
 }
@@ -87,6 +93,10 @@ export function extendRequest(
 /** What a broker keeps of a reason (spec/storage.md §13.4). */
 const MAX_REASON_LENGTH = 256;
 
+function reasonField(reason: string | undefined): { readonly reason?: string } {
+  return reason ? { reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() } : {};
+}
+
 /** Sets a record aside. */
 export function deadLetterRequest(
   scope: GroupScope,
@@ -103,7 +113,7 @@ export function deadLetterRequest(
     message: (request_id) => ({
       type: "group_dead_letter",
       ...groupFields(scope, shard),
-      ...(reason ? { reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() } : {}),
+      ...reasonField(reason),
       offset,
       request_id,
     }),

@@ -110,7 +110,7 @@ export class WorkerJob {
     const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;
     try {
       if (settlement.kind === "deadLetter") await claim.deadLetter({ reason: this.failure });
-      else await claim.nack({ delayMs });
+      else await claim.nack({ delayMs, reason: this.failure });
       return settlement.kind;
     } catch (error) {
       if (!(error instanceof UnsupportedError)) throw error;

@@ -25,7 +25,10 @@ export interface WorkerRetry {
   readonly baseMs?: number;
   /** Milliseconds that no delay exceeds; default 300 000. */
   readonly maxMs?: number;
-  /** Deliveries after which a failed record becomes a dead letter; default the broker's. */
+  /**
+   * Deliveries after which a failed record becomes a dead letter; default the broker's. A higher
+   * value raises the limit of the whole group, except on brokers of 0.1.0.
+   */
   readonly maxAttempts?: number;
 }
 

@@ -5,6 +5,7 @@ import { assertEquals } from "@std/assert";
 import type { CacheWatch, FelixClient } from "@felix/client";
 import { connectTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
+import { poll } from "../support/poll.ts";
 
 function lettersOf(client: FelixClient): Promise<string[]> {
   const letters = client.group("events", "jobs").readDeadLetters();
@@ -57,6 +58,19 @@ testsOnOneBroker("why something went", { durable: true }, {
     await using later = await connectTo(broker, { namespace });
     assertEquals(await lettersOf(later), expected);
     assertEquals((await later.stream("events").groups()).map(({ group }) => group), ["jobs"]);
+  },
+
+  "a worker gets its attempts, and the last error is stored": async (broker, namespace) => {
+    await using client = await connectTo(broker, { namespace });
+    await client.stream("events").publish("job");
+    for (const [expected, limit] of [[10, { maxAttempts: 10 }], [5, {}]] as const) {
+      const group = client.group("events", `group-${expected}`);
+      await using _worker = group.consume(({ attempts }) => {
+        throw new Error(`run ${attempts}`);
+      }, { retry: { maxMs: 1, ...limit } });
+      const first = async () => (await Array.fromAsync(group.readDeadLetters()))[0];
+      assertEquals((await poll(first, { what: "a dead letter" })).reason, `Error: run ${expected}`);
+    }
   },
 
   "more dead letters than a page are all read": async (broker, namespace) => {

@@ -85,7 +85,7 @@ export class Group {
    * delivery. After its last one it becomes a dead letter: a promise says when that is kept, and
    * rejects with a `StorageError`. @throws {GroupRefused}
    */
-  nack(offset: number, attempts: number, delayMs: number): Promise<void> | null {
+  nack(offset: number, attempts: number, delayMs: number, reason?: string): Promise<void> | null {
     const state = this.#current();
     const { tracker } = state;
     if (!this.#isOpen(tracker, offset)) return null;
@@ -94,7 +94,9 @@ export class Group {
     const released = tracker.release(offset, attempts, delay, nowMs());
     if (released === "stale") throw stale(offset, attempts);
     this.#waiting.changed();
-    return released === "spent" ? this.#operate(() => this.#setAside(state, [offset])) : null;
+    return released === "spent"
+      ? this.#operate(() => this.#setAside(state, [offset], reason))
+      : null;
   }
 
   /** Lets a claim hold `extendMs` from now; answers what was granted. @throws {GroupRefused} */
@@ -295,6 +297,7 @@ export class Group {
     while (!request.gone.aborted) {
       const state = this.#current();
       const { tracker } = state;
+      tracker.allowAttempts(request.maxAttempts ?? 0);
       await this.#trim(state);
       const { maxVisibilityMs } = settings;
       const visibilityMs = Math.min(request.visibilityMs || settings.visibilityMs, maxVisibilityMs);

@@ -32,7 +32,7 @@ export const MAX_DELAYED = 100_000;
 export class GroupTracker {
   /** Everything below is finished. */
   committed: number;
-  readonly #maxAttempts: number;
+  #maxAttempts: number;
   readonly #maxInFlight: number;
   /** Next offset that was never handed out by this tracker. */
   #highWater: number;
@@ -129,6 +129,11 @@ export class GroupTracker {
 
   get #takesNew(): boolean {
     return this.#delayed < MAX_DELAYED;
+  }
+
+  /** Raises the delivery limit to at least `maxAttempts`. */
+  allowAttempts(maxAttempts: number): void {
+    this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
   }
 
   /** Lets go of everything whose time is up. */

@@ -19,6 +19,8 @@ export interface PollRequest {
   readonly holder: Holder;
   /** Whether the holder takes back what its name holds on older connections. */
   readonly reclaim: boolean;
+  /** Raises the group's delivery limit. */
+  readonly maxAttempts?: number | undefined;
   /** Fires when the consumer waits no longer, at the latest with `gone`. */
   readonly hurry: AbortSignal;
   /** Fires when nobody is there any more to get the records. */
