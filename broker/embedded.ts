@@ -13,6 +13,7 @@ type WithOptional<T, Later extends keyof T> = Omit<T, Later> & Partial<Pick<T, L
 /** Settings that came later, with their defaults. */
 export const LATER_SETTINGS = {
   workers: 1,
+  maxKeyBytes: 65_535,
   nodeId: null,
   nodeAdvertiseAddr: null,
   nodeZone: null,

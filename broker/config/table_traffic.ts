@@ -92,6 +92,12 @@ export const PUBLISH_SETTINGS = {
 
 /** Limits before authentication and per connection (spec/operations.md §3.4). */
 export const LIMIT_SETTINGS = {
+  maxKeyBytes: setting("FELIX_MAX_KEY_BYTES", bytes(256, 2 ** 32 - 1), "65535", {
+    key: "max_key_bytes",
+    summary:
+      "Longest cache, counter or state key that can be written; stored keys stay readable. " +
+      "Keys above 65535 bytes are never forwarded between brokers.",
+  }),
   preauthMaxFrameBytes: setting(
     "FELIX_PREAUTH_MAX_FRAME_BYTES",
     bytes(1024, 2 ** 32 - 1),

@@ -17,6 +17,7 @@ import type { KeyRights } from "./cache_rights.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { BrokerContext } from "./context.ts";
 import { isSentAway, notServed } from "./elsewhere.ts";
+import { forwardedKeyRefusal, keyRefusal } from "./key_limit.ts";
 import { LogCacheRequests } from "./log_cache_requests.ts";
 import type { LogCacheRequest } from "./log_cache_requests.ts";
 import type { Peer } from "./negotiation.ts";
@@ -121,7 +122,10 @@ export class CacheRequests {
       this.#fail(cacheNotFound(request.tenant_id, request.namespace, request.cache));
     } else {
       const shard = cacheShardOf(request.key, cache.definition.shards);
-      if (isSentAway(this.#context, this.#peer)) this.#fail(REFUSAL.draining);
+      const stores = "value" in request || request.type === "counter_add";
+      const tooLong = stores ? keyRefusal(this.#context, request.key) : null;
+      if (tooLong !== null) this.#fail(tooLong);
+      else if (isSentAway(this.#context, this.#peer)) this.#fail(REFUSAL.draining);
       else if (cache.elsewhere.has(shard) || this.#forwards?.holds(request)) {
         this.#serveElsewhere(request, shard);
       } else if (cache.logs === null) this.#serve(request, cache.shards[shard]!);
@@ -155,6 +159,8 @@ export class CacheRequests {
     const { forwards } = this.#context;
     if (forwards === null) return this.#fail(notServed(this.#context, named));
     if (isTooLarge(request)) return this.#fail(REFUSAL.valueTooLarge);
+    const tooLong = forwardedKeyRefusal(request.key);
+    if (tooLong !== null) return this.#fail(tooLong);
     this.#forwards ??= new CacheForwards(
       this.#context,
       forwards,

@@ -9,6 +9,7 @@ import type { ConnectionBudget, LogCondition, PublishOutcome, StreamShard } from
 import { confirmed } from "./confirmed.ts";
 import type { BrokerContext } from "./context.ts";
 import { isSentAway } from "./elsewhere.ts";
+import { keyRefusal } from "./key_limit.ts";
 import type { Peer } from "./negotiation.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
 import { batchRefusal, notEnabled, publisherOn, writes } from "./record_forms.ts";
@@ -77,6 +78,10 @@ function writeOf(
   if (request.type === "commit") {
     if (!writes(context, "atomic_commit")) return notEnabled(context, "atomic_commit");
     const { event, changes: operations, expected_offset: at } = request;
+    for (const { op, key } of operations) {
+      const tooLong = op === "put" ? keyRefusal(context, key) : null;
+      if (tooLong !== null) return tooLong;
+    }
     const condition = { kind: "commit", expected: at === undefined ? null : Number(at) } as const;
     return { payloads: [encodeCommitBody({ event, operations })], condition };
   }
