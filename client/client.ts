@@ -18,6 +18,7 @@ import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/gro
 import { Groups } from "./groups/groups.ts";
 import { HookRunner } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
+import * as known from "./known_options.ts";
 import type { Broker } from "./link/broker.ts";
 import type { ClientCore } from "./link/client_core.ts";
 import { Fleet } from "./link/fleet.ts";
@@ -103,6 +104,7 @@ export class Client implements FelixClient {
   constructor(settings: Settings, options: ConnectOptions) {
     const counters = new Counters();
     const hooks = new HookRunner(options.hooks, options.logger, options.clientName);
+    hooks.optionNames.check("connect", options, known.CONNECT);
     const tokens = tokenProvider(options.token, counters, hooks);
     this.tenant = settings.tenant;
     this.#core = new Core(settings, counters, hooks, tokens);
@@ -173,6 +175,7 @@ export class Client implements FelixClient {
   }
 
   stream(name: string, options: { namespace?: string } = {}): StreamHandle {
+    this.#core.hooks.optionNames.check("stream", options, known.NAMESPACE);
     const stream = requireName(name, "stream", "stream");
     const scope = this.#publisher.scope(this.#namespace(options), stream);
     const parts = {
@@ -190,6 +193,7 @@ export class Client implements FelixClient {
   }
 
   cache(name: string, options: { namespace?: string } = {}): CacheHandle {
+    this.#core.hooks.optionNames.check("cache", options, known.NAMESPACE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);
     const parts = {
@@ -204,12 +208,14 @@ export class Client implements FelixClient {
   }
 
   counters(name: string, options: { namespace?: string } = {}): CounterHandle {
+    this.#core.hooks.optionNames.check("counters", options, known.NAMESPACE);
     const cache = requireName(name, "cache", "counters");
     const scope = this.#cache.scope(this.#namespace(options), cache);
-    return new FelixCounters(this.tenant, this.#cache, scope);
+    return new FelixCounters(this.tenant, this.#cache, scope, this.#core.hooks.optionNames);
   }
 
   group(stream: string, group: string, options: GroupOptions = {}): GroupHandle {
+    this.#core.hooks.optionNames.check("group", options, known.GROUP);
     const name = requireName(stream, "stream", "group");
     const route = this.#routes.route("stream", this.#namespace(options), name);
     const scope = { tenant: this.tenant, group: requireName(group, "group", "group"), route };
@@ -221,6 +227,7 @@ export class Client implements FelixClient {
   }
 
   async refreshTopology(options: CallOptions = {}): Promise<readonly BrokerInfo[]> {
+    this.#core.hooks.optionNames.check("refreshTopology", options, known.CALL);
     return await this.#ask("topology", undefined, options, async () => {
       const entry = await this.#fleet.reach();
       if (!this.#queries.canAsk("topology")) throw this.#unsupported("topology");
@@ -235,6 +242,7 @@ export class Client implements FelixClient {
     name: string,
     options: CallOptions & { readonly namespace?: string } = {},
   ): Promise<readonly ShardOwner[]> {
+    this.#core.hooks.optionNames.check("shardOwners", options, known.OWNERS);
     const namespace = this.#namespace(options);
     requireName(name, kind, "shardOwners");
     return await this.#ask("shardOwners", `${namespace}/${name}`, options, async () => {
@@ -255,6 +263,7 @@ export class Client implements FelixClient {
   }
 
   async flush(options: CallOptions = {}): Promise<void> {
+    this.#core.hooks.optionNames.check("flush", options, known.CALL);
     const guard = new CallGuard("flush", options, this.#core.settings.requestTimeoutMs);
     try {
       await guard.wait(this.#publisher.flush());
@@ -271,6 +280,7 @@ export class Client implements FelixClient {
   }
 
   close(options: { readonly drainMs?: number } = {}): Promise<void> {
+    this.#core.hooks.optionNames.check("close", options, known.DRAIN);
     return this.#closing ??= this.#close(options.drainMs ?? 5000);
   }
 

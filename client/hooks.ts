@@ -2,6 +2,7 @@
 // exception from a hook is logged once and dropped (spec/client.md §16).
 
 import type { FelixError } from "./failure/felix_error.ts";
+import { OptionNames, printWarning } from "./option_names.ts";
 import type { Offset } from "./types.ts";
 
 /** Named facts of a log line; the names are stable. */
@@ -79,6 +80,10 @@ export interface ClientHooks {
 
 /** Calls hooks so that none of them can do harm. */
 export class HookRunner {
+  /** Warns about unknown options: to the logger, or without one to the console. */
+  readonly optionNames: OptionNames = new OptionNames((message) =>
+    this.#logger === undefined ? printWarning(message) : this.log("warn", message)
+  );
   readonly #hooks: ClientHooks;
   readonly #logger: FelixLogger | undefined;
   readonly #client: LogFields;

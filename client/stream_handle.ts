@@ -5,6 +5,7 @@ import { routingKey } from "./bytes.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
 import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "./groups/group_types.ts";
 import { listGroups } from "./groups/list_groups.ts";
+import * as known from "./known_options.ts";
 import type { ClientCore } from "./link/client_core.ts";
 import type { Fleet } from "./link/fleet.ts";
 import { batcherWritable, RecordBatcher } from "./publish/batcher.ts";
@@ -166,6 +167,7 @@ export class FelixStream implements StreamHandle {
   }
 
   publish(payload: BytesLike, options: PublishOptions = {}): Promise<PublishResult> {
+    this.#parts.core.hooks.optionNames.check("publish", options, known.PUBLISH);
     try {
       return this.#send("publish", [payload], options, options.ack ?? this.#ack ?? "perMessage");
     } catch (error) {
@@ -177,6 +179,7 @@ export class FelixStream implements StreamHandle {
     payloads: readonly RecordLike[],
     options: PublishOptions = {},
   ): Promise<PublishResult> {
+    this.#parts.core.hooks.optionNames.check("publishBatch", options, known.PUBLISH);
     try {
       if (payloads.length === 0) {
         throw new InvalidArgumentError({
@@ -198,22 +201,27 @@ export class FelixStream implements StreamHandle {
   }
 
   async commit(event: BytesLike, options: CommitOptions = {}): Promise<CommitResult> {
+    this.#parts.core.hooks.optionNames.check("commit", options, known.COMMIT);
     return await commit(this.#parts, this.#scope.route, event, options);
   }
 
   async state(name: string, options: StateOptions = {}): Promise<StateValue> {
+    this.#parts.core.hooks.optionNames.check("state", options, known.STATE);
     return await readState(this.#parts, this.#scope.route, name, options);
   }
 
   async trim(before: Offset, options: TrimOptions): Promise<TrimResult> {
+    this.#parts.core.hooks.optionNames.check("trim", options, known.TRIM);
     return await trim(this.#parts, this.#scope.route, before, options);
   }
 
   async ackDurability(options: CallOptions = {}): Promise<AckDurability> {
+    this.#parts.core.hooks.optionNames.check("ackDurability", options, known.CALL);
     return await askDurability(this.#parts, this.#scope.route, options);
   }
 
   async read(options: ReadOptions = {}): Promise<StreamPage> {
+    this.#parts.core.hooks.optionNames.check("read", options, known.READ);
     return await readPage(this.#parts, this.#scope.route, options);
   }
 
@@ -221,31 +229,37 @@ export class FelixStream implements StreamHandle {
     time: Date,
     options: CallOptions & { readonly shard?: number } = {},
   ): Promise<Offset | null> {
+    this.#parts.core.hooks.optionNames.check("offsetAt", options, known.AT_SHARD);
     return await offsetAt(this.#parts, this.#scope.route, time, options);
   }
 
   async producer(options: ProducerOptions = {}): Promise<IdempotentProducer> {
+    this.#parts.core.hooks.optionNames.check("producer", options, known.PRODUCER);
     return await this.#parts.producers.open(this.#scope, options);
   }
 
   batcher(options: BatcherOptions = {}): Batcher {
+    this.#parts.core.hooks.optionNames.check("batcher", options, known.BATCHER);
     return this.#batcher(options);
   }
 
   writable(options: BatcherOptions = {}): WritableStream<WritableRecord> {
+    this.#parts.core.hooks.optionNames.check("writable", options, known.BATCHER);
     return batcherWritable(this.#batcher(options));
   }
 
   async subscribe(options: SubscribeOptions = {}): Promise<Subscription> {
+    this.#parts.core.hooks.optionNames.check("subscribe", options, known.SUBSCRIBE);
     return await this.#parts.subscriptions.open(this.#scope.route, options);
   }
 
   async subscribeSharded(options: ShardedSubscribeOptions = {}): Promise<ShardedSubscription> {
+    this.#parts.core.hooks.optionNames.check("subscribeSharded", options, known.SHARDED);
     const { core, subscriptions } = this.#parts;
     const { route } = this.#scope;
     const open = (one: SubscribeOptions, onMoved: MoveListener): Promise<EventSubscription> =>
       subscriptions.open(route, one, onMoved);
-    const routing = (): Promise<StreamRouting> => this.routing(options);
+    const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
     return await openSharded({ core, stream: route.name, open, routing }, options);
   }
 
@@ -254,10 +268,12 @@ export class FelixStream implements StreamHandle {
   }
 
   async groups(options: CallOptions = {}): Promise<StreamGroupShard[]> {
+    this.#parts.core.hooks.optionNames.check("groups", options, known.CALL);
     return await listGroups(this.#parts, this.#scope.route, options);
   }
 
   async routing(options: CallOptions = {}): Promise<StreamRouting> {
+    this.#parts.core.hooks.optionNames.check("routing", options, known.CALL);
     return await askRouting(this.#parts, this.#scope.route, options);
   }
 

@@ -4,6 +4,7 @@
 import { fromUtf8, requireKey, toBytes } from "../bytes.ts";
 import { CallGuard, checkTimeout } from "../call_guard.ts";
 import { InvalidArgumentError, UnsupportedError } from "../failure/classes.ts";
+import * as known from "../known_options.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import { withRetries } from "../link/retrier.ts";
@@ -167,6 +168,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async put(key: string, value: BytesLike, options: CachePutOptions = {}): Promise<void> {
+    this.#core.hooks.optionNames.check("cache.put", options, known.PUT);
     const wholeMs = wholeTtl(options.ttlMs, "cache.put");
     const bytes = toBytes(value, "cache.put");
     const { idempotentRetry } = options;
@@ -177,6 +179,7 @@ export class FelixCache implements CacheHandle {
   }
 
   get(key: string, options: CallOptions = {}): Promise<Uint8Array | null> {
+    this.#core.hooks.optionNames.check("cache.get", options, known.CALL);
     return this.#ask(new CacheRequest(this.#scope, "get", key), options);
   }
 
@@ -186,6 +189,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async delete(key: string, options: CacheWriteOptions = {}): Promise<Uint8Array | null> {
+    this.#core.hooks.optionNames.check("cache.delete", options, known.DELETE);
     if (!this.#queries.canAsk("cacheDelete")) {
       throw new UnsupportedError({
         message: "the broker cannot delete cache entries",
@@ -199,6 +203,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async entry(key: string, options: CallOptions = {}): Promise<CacheEntry | null> {
+    this.#core.hooks.optionNames.check("cache.entry", options, known.CALL);
     this.#check("cache.entry", key, null, options);
     return await getEntry(this.#context, this.#scope, key, options);
   }
@@ -209,6 +214,7 @@ export class FelixCache implements CacheHandle {
     condition: bigint | "absent",
     options: CallOptions & { readonly ttlMs?: number } = {},
   ): Promise<bigint | null> {
+    this.#core.hooks.optionNames.check("cache.putIf", options, known.PUT_IF);
     const operation = "cache.putIf";
     const bytes = toBytes(value, operation);
     this.#check(operation, key, bytes, options);
@@ -218,6 +224,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async deleteIf(key: string, version: bigint, options: CallOptions = {}): Promise<boolean> {
+    this.#core.hooks.optionNames.check("cache.deleteIf", options, known.CALL);
     this.#check("cache.deleteIf", key, null, options);
     return await deleteIf(this.#context, this.#scope, key, version, options);
   }
@@ -236,6 +243,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async watch(options: WatchOptions): Promise<CacheWatch> {
+    this.#core.hooks.optionNames.check("cache.watch", options, known.WATCH);
     const passes = (item: FeedItem): item is WatchItem => item.type !== "snapshotEnd";
     const purpose = { passes, resumeDeadlineMs: RESUME_DEADLINE_MS };
     const resolved = resolveWatch(options);
@@ -243,6 +251,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror> {
+    this.#core.hooks.optionNames.check("cache.mirror", options, known.MIRROR);
     const passes = (item: FeedItem): item is FeedItem => item !== null;
     // A mirror that is behind for a while is of more use than none.
     const purpose = { passes, resumeDeadlineMs: Infinity };
@@ -252,6 +261,7 @@ export class FelixCache implements CacheHandle {
   }
 
   async shards(options: CallOptions = {}): Promise<number> {
+    this.#core.hooks.optionNames.check("cache.shards", options, known.CALL);
     const operation = "cache.shards";
     const { resource } = this.#scope;
     const guard = new CallGuard(operation, options, this.#core.settings.requestTimeoutMs);

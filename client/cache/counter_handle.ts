@@ -5,6 +5,8 @@
 import { requireKey } from "../bytes.ts";
 import { checkTimeout } from "../call_guard.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
+import * as known from "../known_options.ts";
+import type { OptionNames } from "../option_names.ts";
 import type { CallOptions } from "../types.ts";
 import { CacheRequest, operationOf } from "./cache_call.ts";
 import type { CacheScope, OtherRequest } from "./cache_call.ts";
@@ -49,17 +51,20 @@ export class FelixCounters implements CounterHandle {
   readonly #tenant: string;
   readonly #engine: CacheEngine;
   readonly #scope: CacheScope;
+  readonly #optionNames: OptionNames;
 
   /** The counters of one cache. */
-  constructor(tenant: string, engine: CacheEngine, scope: CacheScope) {
+  constructor(tenant: string, engine: CacheEngine, scope: CacheScope, optionNames: OptionNames) {
     this.namespace = scope.namespace;
     this.cache = scope.cache;
     this.#tenant = tenant;
     this.#engine = engine;
     this.#scope = scope;
+    this.#optionNames = optionNames;
   }
 
   async add(key: string, delta: bigint | number, options: CallOptions = {}): Promise<bigint> {
+    this.#optionNames.check("counter.add", options, known.CALL);
     const wide = checkedDelta(delta);
     const scope = this.#names(key);
     // The stream takes an answer without a sum for a breach of the protocol.
@@ -70,6 +75,7 @@ export class FelixCounters implements CounterHandle {
   }
 
   async get(key: string, options: CallOptions = {}): Promise<bigint | null> {
+    this.#optionNames.check("counter.get", options, known.CALL);
     const scope = this.#names(key);
     return await this.#ask("counterGet", key, {
       feature: "counters",

@@ -5,7 +5,9 @@ import type { GroupRecord } from "@felix/wire";
 import { fromUtf8, timeOf } from "../bytes.ts";
 import { InvalidArgumentError, StaleClaimError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
+import * as known from "../known_options.ts";
 import type { Counters } from "../metrics.ts";
+import type { OptionNames } from "../option_names.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { HeldClaim } from "./claim_types.ts";
@@ -20,6 +22,7 @@ export interface ClaimParts {
   readonly scope: GroupScope;
   readonly settles: Settles;
   readonly counters: Counters;
+  readonly optionNames: OptionNames;
 }
 
 /** Whether a repeated request was refused with `code` because the first one had done it. */
@@ -75,12 +78,14 @@ export class FelixClaim implements HeldClaim {
   }
 
   async ack(options: CallOptions = {}): Promise<void> {
+    this.#parts.optionNames.check("group.ack", options, known.CALL);
     await this.#settle(ackRequest(this.#parts.scope, this), "acks", options);
   }
 
   async nack(
     options: CallOptions & { readonly delayMs?: number; readonly reason?: string | undefined } = {},
   ): Promise<void> {
+    this.#parts.optionNames.check("group.nack", options, known.NACK);
     const { delayMs = 0 } = options;
     if (!(delayMs >= 0 && Number.isFinite(delayMs))) {
       throw this.#invalid("group.nack", `delayMs must not be ${delayMs}`);
@@ -93,6 +98,7 @@ export class FelixClaim implements HeldClaim {
   }
 
   async extend(extendMs: number, options: CallOptions = {}): Promise<number> {
+    this.#parts.optionNames.check("group.extend", options, known.CALL);
     if (!(extendMs >= 1 && Number.isFinite(extendMs))) {
       throw this.#invalid("group.extend", `a claim cannot be extended by ${extendMs} ms`);
     }
@@ -106,6 +112,7 @@ export class FelixClaim implements HeldClaim {
   async deadLetter(
     options: CallOptions & { readonly reason?: string | undefined } = {},
   ): Promise<void> {
+    this.#parts.optionNames.check("group.deadLetter", options, known.DEAD_LETTER);
     // The message does not say which delivery is meant, so a late one must not leave at all.
     if (!this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;

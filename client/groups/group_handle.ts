@@ -4,6 +4,7 @@
 import type { Message } from "@felix/wire";
 import { requireText } from "../bytes.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
+import * as known from "../known_options.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
 import type { Answered } from "../routing/ask_shard.ts";
 import { askRouting } from "../routing/stream_routing.ts";
@@ -69,7 +70,12 @@ export class FelixGroup implements GroupHandle {
     this.#groups = groups;
     this.#scope = scope;
     const { core } = groups.context;
-    this.#claims = { scope, settles: groups.settles, counters: core.counters };
+    this.#claims = {
+      scope,
+      settles: groups.settles,
+      counters: core.counters,
+      optionNames: core.hooks.optionNames,
+    };
     this.#shards = shards === "all"
       ? shards
       : checkNumber(shards, "shards", 0, { least: 0, whole: true }, "group");
@@ -85,6 +91,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   async poll(options: PollOptions = {}): Promise<Claim[]> {
+    this.#claims.optionNames.check("group.poll", options, known.POLL);
     const operation = "group.poll";
     this.#groups.checkOpen(operation);
     const time = { least: 0, most: Number.MAX_SAFE_INTEGER };
@@ -132,6 +139,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   async deadLetters(options: CallOptions = {}): Promise<RecordReference[]> {
+    this.#claims.optionNames.check("group.deadLetters", options, known.CALL);
     const lists = await this.#askAll({
       operation: "group.deadLetters",
       feature: "groupDeadLetters",
@@ -145,16 +153,19 @@ export class FelixGroup implements GroupHandle {
   }
 
   async *readDeadLetters(options: CallOptions = {}): AsyncGenerator<DeadLetter> {
+    this.#claims.optionNames.check("group.readDeadLetters", options, known.CALL);
     for (const shard of await this.#allShards(options)) {
       yield* readDeadLetters(this.#groups, this.#scope, shard, options);
     }
   }
 
   async discard(record: RecordReference, options: CallOptions = {}): Promise<void> {
+    this.#claims.optionNames.check("group.discard", options, known.CALL);
     await this.#settleDeadLetter("group_discard", "group.discard", record, options);
   }
 
   async redrive(record: RecordReference, options: CallOptions = {}): Promise<void> {
+    this.#claims.optionNames.check("group.redrive", options, known.CALL);
     await this.#settleDeadLetter("group_redrive", "group.redrive", record, options);
   }
 
@@ -162,6 +173,7 @@ export class FelixGroup implements GroupHandle {
     to: StartPosition | Readonly<Record<number, StartPosition>>,
     options: CallOptions & { readonly ifNew?: boolean } = {},
   ): Promise<GroupPosition[]> {
+    this.#claims.optionNames.check("group.seek", options, known.SEEK);
     const { ifNew = false } = options;
     const shards = typeof to === "object" ? Object.keys(to).map(Number) : undefined;
     const positions = await this.#askAll(
@@ -188,6 +200,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   async describe(options: CallOptions = {}): Promise<GroupDescription> {
+    this.#claims.optionNames.check("group.describe", options, known.CALL);
     const states = await this.#askAll(DESCRIBE, options);
     return {
       shards: states.map(({ shard, answer }) => ({
@@ -203,6 +216,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   async delete(options: CallOptions = {}): Promise<boolean> {
+    this.#claims.optionNames.check("group.delete", options, known.CALL);
     const removed = await this.#askAll({
       operation: "group.delete",
       feature: "groupAdmin",
@@ -214,6 +228,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   consume(handler: ClaimHandler, options: GroupWorkerOptions = {}): GroupWorker {
+    this.#claims.optionNames.check("group.consume", options, known.CONSUME);
     this.#groups.checkOpen("group.consume");
     const settings = resolveWorker(options);
     const removals = new RemovalWatch(

@@ -12,6 +12,7 @@ import {
   UnsupportedError,
 } from "../failure/classes.ts";
 import type { FelixError } from "../failure/felix_error.ts";
+import * as known from "../known_options.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import { oneShot } from "../link/one_shot.ts";
@@ -182,6 +183,7 @@ class Producer implements IdempotentProducer, ShardHost {
     payloads: readonly RecordLike[],
     options: ProducerPublishOptions = {},
   ): Promise<PublishResult> {
+    this.core.hooks.optionNames.check("producer.publishBatch", options, known.PRODUCE);
     try {
       return this.#publish(payloads, options);
     } catch (error) {
@@ -197,6 +199,7 @@ class Producer implements IdempotentProducer, ShardHost {
   }
 
   async resolve(options: CallOptions = {}): Promise<void> {
+    this.core.hooks.optionNames.check("producer.resolve", options, known.CALL);
     this.#check("resolve");
     const guard = new CallGuard("resolve", options, this.core.settings.requestTimeoutMs);
     try {

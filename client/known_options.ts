@@ -1,0 +1,127 @@
+// The option names of each client call, for `OptionNames`. The type checker rejects a call whose
+// options have a name that its table here lacks.
+
+export const CALL = { signal: true, timeoutMs: true } as const;
+export const NAMESPACE = { namespace: true } as const;
+export const OWNERS = { ...CALL, namespace: true } as const;
+export const DRAIN = { drainMs: true } as const;
+export const AT_SHARD = { ...CALL, shard: true } as const;
+export const STATE = { ...AT_SHARD, key: true } as const;
+export const PRODUCE = { ...STATE, recordKey: true, headers: true } as const;
+export const PUBLISH = {
+  ...PRODUCE,
+  ack: true,
+  delivery: true,
+  retrySafe: true,
+  expectedOffset: true,
+} as const;
+export const COMMIT = { ...STATE, changes: true, expectedOffset: true } as const;
+export const TRIM = { ...AT_SHARD, expectedOffset: true, headers: true } as const;
+export const READ = {
+  ...AT_SHARD,
+  from: true,
+  end: true,
+  maxRecords: true,
+  maxBytes: true,
+} as const;
+export const PRODUCER = { ...CALL, window: true, onUnknownProducer: true } as const;
+export const BATCHER = {
+  ack: true,
+  delivery: true,
+  maxRecords: true,
+  maxBytes: true,
+  maxDelayMs: true,
+} as const;
+const READER = {
+  buffer: { maxEvents: true, maxBytes: true, overflow: true },
+  onGap: true,
+  onCursorError: true,
+} as const;
+const FOLLOW = {
+  ...CALL,
+  ...READER,
+  start: true,
+  queueCapacity: true,
+  follow: true,
+  resumeDeadlineMs: true,
+} as const;
+export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;
+export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
+export const DELETE = { ...CALL, idempotentRetry: true } as const;
+export const PUT = { ...DELETE, ttlMs: true } as const;
+export const PUT_IF = { ...CALL, ttlMs: true } as const;
+export const MIRROR = { ...CALL, prefix: true } as const;
+export const WATCH = {
+  ...MIRROR,
+  key: true,
+  retained: true,
+  from: true,
+  shard: true,
+  onLag: true,
+} as const;
+export const GROUP = {
+  namespace: true,
+  shards: true,
+  consumer: true,
+  assumedVisibilityMs: true,
+} as const;
+export const POLL = {
+  ...CALL,
+  maxRecords: true,
+  waitMs: true,
+  visibilityMs: true,
+  reclaim: true,
+} as const;
+export const SEEK = { ...CALL, ifNew: true } as const;
+export const DEAD_LETTER = { ...CALL, reason: true } as const;
+export const NACK = { ...DEAD_LETTER, delayMs: true } as const;
+export const CONSUME = {
+  concurrency: true,
+  prefetch: true,
+  waitMs: true,
+  visibilityMs: true,
+  heartbeat: true,
+  retry: { baseMs: true, maxMs: true, maxAttempts: true },
+  onError: true,
+  signal: true,
+  drainMs: true,
+} as const;
+export const CONNECT = {
+  ...CALL,
+  addresses: true,
+  tenant: true,
+  namespace: true,
+  token: true,
+  serverName: true,
+  tls: { caCerts: true, caFile: true, clientCert: true, offerAlpn: true },
+  clientName: true,
+  discovery: true,
+  pools: {
+    topology: true,
+    event: { connections: true },
+    cache: { connections: true, streamsPerConnection: true },
+    publish: { connections: true, streamsPerConnection: true, sharding: true, shardStreams: true },
+    shared: { maxConnections: true, streamsPerConnection: true },
+    eager: true,
+  },
+  reconnect: { attempts: true, backoffMs: true, maxBackoffMs: true, deadlineMs: true },
+  limits: {
+    publishQueueDepth: true,
+    publishInflightBytes: true,
+    cacheInflight: true,
+    eventRouterMaxPending: true,
+  },
+  publish: { ack: true, ackOnCommit: true },
+  subscribe: READER,
+  publishers: true,
+  times: true,
+  tracing: true,
+  requestTimeoutMs: true,
+  dialTimeoutMs: true,
+  keepAliveMs: true,
+  idleTimeoutMs: true,
+  maxFrameBytes: true,
+  logger: true,
+  hooks: true,
+  transport: true,
+} as const;
