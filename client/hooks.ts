@@ -80,7 +80,7 @@ export interface ClientHooks {
 
 /** Calls hooks so that none of them can do harm. */
 export class HookRunner {
-  /** Warns about unknown options: to the logger, or without one to the console. */
+  /** Warns about unknown options: to the logger, or without one as a process warning. */
   readonly optionNames: OptionNames = new OptionNames((message) =>
     this.#logger === undefined ? printWarning(message) : this.log("warn", message)
   );

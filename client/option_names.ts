@@ -45,6 +45,7 @@ export class OptionNames {
 
 /** Where warnings about a program's own mistakes go when it has no logger. */
 export function printWarning(message: string): void {
-  // deno-lint-ignore no-console -- the alternative is to ignore the mistake silently
-  console.warn(`felix: ${message}`);
+  // Not imported: the admin client also runs in browsers, which have no `process`.
+  const runtime = globalThis as { process?: { emitWarning?(text: string, type: string): void } };
+  runtime.process?.emitWarning?.(message, "FelixWarning");
 }

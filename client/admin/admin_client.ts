@@ -48,7 +48,7 @@ export interface AdminOptions {
   readonly retries?: number;
   /** What sends requests; default the global `fetch`. */
   readonly fetch?: typeof fetch;
-  /** Receives warnings about settings that have no effect; default `console.warn`. */
+  /** Receives warnings about settings that have no effect; default `process.emitWarning`. */
   readonly onWarning?: (message: string) => void;
 }
 

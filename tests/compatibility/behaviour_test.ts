@@ -4,7 +4,7 @@ import { AdminClient, AdminError } from "@felix/client/admin";
 import { assertEquals, assertRejects } from "@std/assert";
 import { LocalControlPlane } from "../cluster/local_control_plane.ts";
 
-Deno.test("admin results serialize as JSON, and ensure never returns too few replicas", async () => {
+Deno.test("admin results serialize as JSON, and ensure rejects too few replicas", async () => {
   await using plane = await LocalControlPlane.start();
   const token = await plane.token();
   const admin = new AdminClient({ url: plane.api, token, onWarning() {} });
