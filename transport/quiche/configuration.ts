@@ -21,8 +21,8 @@ const DEFAULT_ALPN = "felix/1";
 /** Receive window of a connection and of a stream (`spec/wire.md §1.3`, client listeners). */
 const DEFAULT_WINDOW_BYTES = 16 * 1024 * 1024;
 
-/** Datagrams sent: fits an Ethernet path with IPv6 and a tunnel header. */
-export const MAX_SEND_BYTES = 1350;
+/** Datagrams sent: the size that every QUIC path carries (RFC 9000 §14); no MTU discovery here. */
+export const MAX_SEND_BYTES = 1200;
 /** Datagrams accepted: whatever UDP can carry. */
 const MAX_RECEIVE_BYTES = 65_527;
 

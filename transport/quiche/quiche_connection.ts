@@ -331,9 +331,19 @@ export class QuicheConnection implements Connection, StreamOwner {
   }
 }
 
+/** Likely causes of TLS alerts (RFC 8446 §6.2). */
+const ALERT_CAUSES: Readonly<Record<number, string>> = {
+  42: "bad certificate: check that it is valid for the server name",
+  45: "the certificate has expired or is not yet valid",
+  48: "unknown CA: the certificate's issuer is not among the trusted CAs",
+  116: "a client certificate is required",
+  120: "no common ALPN protocol: Node and Bun need the broker's FELIX_QUIC_ALPN_BIND port",
+};
+
 function describe(prefix: string, error: QuicheError): string {
+  const cause = ALERT_CAUSES[error.errorCode - 0x100];
   const code = error.errorCode >= 0x100 && error.errorCode <= 0x1ff
-    ? `TLS alert ${error.errorCode - 0x100}`
+    ? `TLS alert ${error.errorCode - 0x100}${cause === undefined ? "" : ` (${cause})`}`
     : `code ${error.errorCode}`;
   const reason = new TextDecoder().decode(error.reason);
   return `${prefix} ${code}${reason === "" ? "" : `: ${reason}`}`;
