@@ -5,6 +5,7 @@
 import { watchCall } from "./call_guard.ts";
 import { OutcomeUnknownError, TimeoutError } from "./failure/classes.ts";
 import { FelixError } from "./failure/felix_error.ts";
+import { afterRetries } from "./link/retrier.ts";
 import type { RetryState } from "./link/retrier.ts";
 import { startTimeout } from "./timeout.ts";
 import type { CallOptions } from "./types.ts";
@@ -99,7 +100,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
 
   /** It failed for good with `error`, but an earlier attempt may have been applied. */
   giveUp(error: FelixError): void {
-    if (!this.ambiguous || error.outcomeUnknown) return this.fail(error);
+    if (!this.ambiguous || error.outcomeUnknown) return this.fail(afterRetries(error, this));
     this.fail(this.unknown(error, error.broker, "an earlier attempt may have been applied"));
   }
 

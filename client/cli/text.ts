@@ -2,7 +2,7 @@
 // whole numbers up to 2^53 as numbers and larger ones as text, and bytes that are no UTF-8 in
 // base64 under a name of their own.
 
-import { visible } from "./visible_text.ts";
+import { visible, visibleJson } from "./visible_text.ts";
 
 /** A table with a head, a line for each row; numbers are aligned to the right. */
 export function table(head: readonly string[], given: readonly (readonly string[])[]): string {
@@ -29,7 +29,7 @@ export function jsonLine(value: unknown): string {
     const number = Number(member);
     return Number.isSafeInteger(number) ? number : String(member);
   });
-  return `${text}\n`;
+  return `${visibleJson(text)}\n`;
 }
 
 /** Bytes as a member of a JSON object: `name` when they are text, else `name_base64`. */

@@ -53,3 +53,9 @@ Deno.test("copies come in batches with a bound", () => {
   assertEquals([...copiesOf(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
   assertEquals([...copiesOf(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
 });
+
+Deno.test("JSON output escapes terminal controls and keeps its value", () => {
+  const text = "é\u009b\u202e\u{e0041}";
+  assertEquals(jsonLine(text), '"é\\u009b\\u202e\\udb40\\udc41"\n');
+  assertEquals(JSON.parse(jsonLine(text)), text);
+});

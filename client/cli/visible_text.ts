@@ -27,3 +27,9 @@ export function visible(text: string, kept = ""): string {
       (code.length > 2 ? `\\u${code.padStart(4, "0")}` : `\\x${code.padStart(2, "0")}`);
   });
 }
+
+/** One line of JSON with escapes for hidden characters; it parses to the same value. */
+export function visibleJson(json: string): string {
+  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return json.replace(HIDDEN, (character) => character.split("").map(escape).join(""));
+}

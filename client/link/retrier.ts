@@ -71,6 +71,15 @@ export function judge(
   return decision;
 }
 
+/** Adds the attempts and total time to a connection failure, which describes only the last one. */
+export function afterRetries(error: FelixError, { attempts, startedMs }: RetryState): FelixError {
+  if (!(error instanceof ConnectionError) || attempts < 2) return error;
+  const elapsedMs = Math.round(monotonicMs() - startedMs);
+  const message = `${error.message} (gave up after ${attempts} attempts in ${elapsedMs} ms)`;
+  // A new error: calls that waited for the same connection share this one.
+  return new ConnectionError(error.phase, { ...error, message, attempts, cause: error.cause });
+}
+
 /** One attempt of a call under `withRetries`. */
 export interface Attempt {
   /** Attempts so far, this one included. */
@@ -129,7 +138,7 @@ export async function withRetries<T>(
       const decision = judge(core, state, error, attempt.forgetOwner !== null, call.policy);
       // The next call must not begin at an owner that did not serve this one.
       if (decision.kind !== "reject" || error.retryable) attempt.forgetOwner?.();
-      if (decision.kind === "reject") throw error;
+      if (decision.kind === "reject") throw afterRetries(error, state);
       if (decision.kind === "again") await guard.delay(decision.delayMs);
     }
   }

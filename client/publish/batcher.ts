@@ -2,7 +2,10 @@
 // What is added is never reordered within a shard.
 
 import { routingKey } from "../bytes.ts";
+import { Deque } from "../deque.ts";
 import { ClosedError, InvalidArgumentError } from "../failure/classes.ts";
+import { captureContext } from "../runtime/tracing.ts";
+import type { InContext } from "../runtime/tracing.ts";
 import { startTimeout } from "../timeout.ts";
 import type { AckMode, BytesLike } from "../types.ts";
 import { ACK_BYTE, checkPublishOptions, resultOfRecord } from "./publish_options.ts";
@@ -204,10 +207,14 @@ export function batcherWritable(batcher: RecordBatcher): WritableStream<Writable
   const check = (): void => {
     if (failure !== null) throw failure.error;
   };
+  const contexts = new Deque<InContext>();
   return new WritableStream<WritableRecord>({
     async write(record) {
       check();
-      const added = batcher.add(record, hasFields(record) ? record.key : undefined);
+      const inContext = contexts.shift()!;
+      const added = inContext(() =>
+        batcher.add(record, hasFields(record) ? record.key : undefined)
+      );
       added.catch((error) => failure ??= { error });
       if (batcher.pendingBytes >= 4 * batcher.maxBytes) await batcher.flush();
     },
@@ -217,6 +224,12 @@ export function batcherWritable(batcher: RecordBatcher): WritableStream<Writable
     },
     async abort() {
       await batcher[Symbol.asyncDispose]();
+    },
+  }, {
+    // The only callback that runs inside the caller's `write()`, while its span is active.
+    size() {
+      contexts.push(captureContext());
+      return 1;
     },
   });
 }

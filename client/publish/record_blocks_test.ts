@@ -157,3 +157,14 @@ Deno.test("headers count against a subscription's buffer", () => {
   queue.take();
   assertEquals(queue.bytes, 0);
 });
+
+networkTest("queued writes of a writable keep their own span", async () => {
+  const seen: string[] = [];
+  await using broker = await noting(seen);
+  await using client = await connectTo(broker);
+  using context = telemetry("none");
+  const writer = client.stream("orders").writable().getWriter();
+  await Promise.all(["a", "b"].map((span) => context.with(span, () => writer.write("p"))));
+  await writer.close();
+  assertEquals(seen.map((line) => line.trim()), ["traceparent=a", "traceparent=b"]);
+});

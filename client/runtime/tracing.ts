@@ -46,3 +46,13 @@ export function withTrace<T>(header: Lookup, run: () => T): T {
   if (context === undefined || propagation === undefined) return run();
   return context.with(propagation.extract(context.active(), header, GETTER), run);
 }
+
+/** Runs a function in a context that was captured earlier. */
+export type InContext = <T>(run: () => T) => T;
+
+/** Captures the active context, for work that is queued now and runs later. */
+export function captureContext(): InContext {
+  const context = registered()?.context;
+  const active = context?.active();
+  return (run) => context === undefined ? run() : context.with(active, run);
+}

@@ -93,7 +93,7 @@ export const IssuerBody = z.object({
 export const PolicyBody = z.object({
   subject: Text.openapi({ example: "role:app" }),
   object: Text.openapi({ example: "stream:t1/ns/*" }),
-  action: z.enum(ACTIONS),
+  action: z.enum(ACTIONS, `invalid action; use one of ${ACTIONS.join(", ")}`),
 }).openapi("Policy");
 
 /** Who has a role. */

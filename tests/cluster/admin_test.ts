@@ -68,6 +68,8 @@ async function catalog(admin: AdminClient): Promise<void> {
 
 async function rights(admin: AdminClient): Promise<void> {
   const policy = { subject: "role:app", object: "stream:t1/default/*", action: "stream.publish" };
+  const unknown = () => admin.rbac.addPolicy({ ...policy, action: "stream.fly" });
+  await assertRejects(unknown, AdminError, "invalid action");
   await admin.rbac.addPolicy(policy);
   assertEquals(await Array.fromAsync(admin.rbac.policies({ subject: "role:app" })), [policy]);
   const grouping = { user: "ann", role: "role:app" };
