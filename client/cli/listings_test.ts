@@ -118,7 +118,7 @@ Deno.test("no listing lets a name forge a line or reach the terminal raw", async
     assertEquals(/\x1b|\u202e|^forged/m.test(text), false, command.name);
     assertStringIncludes(
       await printed(command, url, ["json"]),
-      JSON.stringify(HOSTILE).slice(1, -1),
+      JSON.stringify(HOSTILE).replace("\u202e", "\\u202e").slice(1, -1),
     );
   }
 });

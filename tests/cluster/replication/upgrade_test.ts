@@ -102,7 +102,9 @@ async function upgrade(cluster: ReplicatedCluster, loads: readonly Load[]): Prom
   assertEquals(await copiesOf(cluster), [1]);
   assertMatch(await done(felix, "feature list"), new RegExp(`\n${FEATURE} +yes +no\n`));
   await done(felix, `feature finalize ${FEATURE} --yes`);
-  await done(felix, "cache update values -n made-up --replication-factor 3");
+  const { code, err } = await felix("cache update values -n made-up --replication-factor 3");
+  assertEquals(code, 0);
+  assertMatch(err, /^warning: values: .* until the fleet feature replicated_caches .*\n$/);
   const listed = await done(felix, "placement replication");
   assertMatch(listed, /\nt1\/made-up\/values\/0 +cache +broker-2 +1 +1 +- +replicated_caches\n/);
   await setCopies(cluster, loads, 3);
