@@ -172,11 +172,12 @@ export class ReplicatedCluster implements AsyncDisposable {
 
   /** Connects as a client that notices within seconds that a broker is gone. */
   connect(options: Partial<ConnectOptions> = {}): Promise<FelixClient> {
+    const { caFile, ...access } = this.access;
     return connect({
-      ...this.access,
+      ...access,
       token: () => this.#plane.clientToken(),
       serverName: "localhost",
-      tls: { caFile: this.#caFile },
+      tls: { caFile },
       idleTimeoutMs: 3000,
       keepAliveMs: 800,
       // Until the call's own time is over.
