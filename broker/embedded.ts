@@ -48,6 +48,7 @@ export const LATER_SETTINGS = {
   maxRecordsPerRead: 10_000,
   verifyAllOnOpen: false,
   scrubBytesPerSecond: 2_097_152,
+  scrubIntervalSeconds: 3600,
   repairChecksumTail: false,
   compactionBytesPerSecond: 67_108_864,
   storageFaultFile: null,

@@ -74,3 +74,4 @@ export type { FormatKind, StorageCode } from "./storage_error.ts";
 export { LogStore } from "./store.ts";
 export type { LogKind, Refusal, StoreOptions } from "./store.ts";
 export type { ReplicaInventory } from "./replica_inventory.ts";
+export type { ScrubLimits } from "./scrubber.ts";

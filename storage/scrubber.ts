@@ -6,15 +6,22 @@ import { RECORD_HEADER_BYTES } from "./format/record.ts";
 import type { SegmentLog } from "./log/segment_log.ts";
 import { StorageError } from "./storage_error.ts";
 
-/** Time between the end of one pass over a log and the start of the next. */
-const PAUSE_MS = 3_600_000;
 const PAGE_BYTES = 256 * 1024;
 /** Least that a read is charged, so that many tiny logs are throttled too. */
 const MIN_READ_BYTES = 16 * 1024;
 
+/** How much a scrub reads. */
+export interface ScrubLimits {
+  /** Bytes of one step. */
+  readonly budgetBytes: number;
+  /** Time between the end of one pass over a log and the start of the next. */
+  readonly intervalMs: number;
+}
+
 interface Pass {
   next: number;
   readonly until: number;
+  isDone: boolean;
   /** When the last page was read. */
   readMs: number;
 }
@@ -23,26 +30,28 @@ interface Pass {
 export class Scrubber {
   readonly #passes = new WeakMap<SegmentLog, Pass>();
 
-  /** Verifies about `budgetBytes` more of `logs`, the log that has waited longest first. */
-  async step(logs: readonly SegmentLog[], budgetBytes: number, nowMs: number): Promise<void> {
-    const due = logs.map((log) => ({ log, pass: this.#passOf(log, nowMs) }))
-      .filter(({ log, pass }) => pass.next < pass.until && log.readFailure === null)
+  /** Verifies some more of `logs`, the log that has waited longest first. */
+  async step(logs: readonly SegmentLog[], limits: ScrubLimits, nowMs: number): Promise<void> {
+    const due = logs.map((log) => ({ log, pass: this.#passOf(log, limits, nowMs) }))
+      .filter(({ log, pass }) => !pass.isDone && log.readFailure === null)
       .sort((one, other) => one.pass.readMs - other.pass.readMs);
-    let leftBytes = budgetBytes;
+    let leftBytes = limits.budgetBytes;
     for (const { log, pass } of due) {
-      while (pass.next < pass.until) {
+      while (!pass.isDone) {
         if (leftBytes <= 0) return;
         pass.readMs = nowMs;
         const bytes = await verifyPage(log, pass, Math.min(PAGE_BYTES, leftBytes));
         leftBytes -= Math.max(MIN_READ_BYTES, bytes);
+        pass.isDone = pass.next >= pass.until;
+        if (pass.isDone) await log.verifyMetadata();
       }
     }
   }
 
-  #passOf(log: SegmentLog, nowMs: number): Pass {
+  #passOf(log: SegmentLog, { intervalMs }: ScrubLimits, nowMs: number): Pass {
     const known = this.#passes.get(log);
-    if (known && (known.next < known.until || nowMs - known.readMs < PAUSE_MS)) return known;
-    const pass = { next: log.base, until: log.tail, readMs: nowMs };
+    if (known && (!known.isDone || nowMs - known.readMs < intervalMs)) return known;
+    const pass = { next: log.base, until: log.tail, isDone: false, readMs: nowMs };
     this.#passes.set(log, pass);
     return pass;
   }

@@ -22,6 +22,7 @@ import { segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
 import { ReplicaInventory } from "./replica_inventory.ts";
 import { Scrubber } from "./scrubber.ts";
+import type { ScrubLimits } from "./scrubber.ts";
 import { StorageError } from "./storage_error.ts";
 
 /** What a log is a log of; each but `streams` has a directory of its own below the root. */
@@ -182,9 +183,9 @@ export class LogStore {
     return refusals;
   }
 
-  /** Verifies about `budgetBytes` more of the open logs; `nowMs` is monotonic. */
-  scrub(budgetBytes: number, nowMs: number): Promise<void> {
-    return this.#scrubber.step(this.logs, budgetBytes, nowMs);
+  /** Verifies some more of the open logs; `nowMs` is monotonic. */
+  scrub(limits: ScrubLimits, nowMs: number): Promise<void> {
+    return this.#scrubber.step(this.logs, limits, nowMs);
   }
 
   /** Directories of all logs below the root. */

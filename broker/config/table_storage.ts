@@ -100,6 +100,9 @@ export const STORAGE_SETTINGS = {
   scrubBytesPerSecond: setting("FELIX_DURABLE_SCRUB_BYTES_PER_SEC", BYTES_OR_ZERO, "2097152", {
     summary: "Bytes per second read in the background to find corrupt records; 0: no scrub.",
   }),
+  scrubIntervalSeconds: setting("FELIX_DURABLE_SCRUB_INTERVAL_SECONDS", TIMER_SECONDS, "3600", {
+    summary: "Seconds between the end of one scrub of a log and the start of the next.",
+  }),
   repairChecksumTail: setting("FELIX_DURABLE_REPAIR_CHECKSUM_TAIL", BOOLEAN, "false", {
     summary: "Cut a damaged last record even where it may have been acknowledged.",
   }),

@@ -20,6 +20,6 @@ Deno.test("copies: a shard is drained only when its groups have arrived [MO13]",
   assertEquals([report().isDrained, report().caughtUp], [false, []]);
   brokers.isSilent = false;
   await poll(() => a.copies.takeReports()[0]?.report.isDrained, { what: "a drained shard" });
-  assertEquals((await b.store.openLog("groups", key)).tail, 1);
+  assertEquals((await b.store.openLog("groups", key)).tail, 3, "with two generation starts");
   await brokers.close();
 });

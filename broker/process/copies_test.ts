@@ -75,7 +75,11 @@ Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]"
   assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
   assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
   const { shipped, replicated } = b.copies.counters;
-  assertEquals([replicated.ok > 0, replicated.fence_taken, shipped.ok > 0], [true, 1, true]);
+  assertEquals([replicated.ok > 0, replicated.fence_taken >= 3, shipped.ok > 0], [
+    true,
+    true,
+    true,
+  ]);
   await brokers.close();
 });
 

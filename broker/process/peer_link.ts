@@ -113,16 +113,16 @@ export class PeerLink {
     return this.#peers!.counters;
   }
 
-  /** Says which leaders cannot be reached, at every look, until `signal` is aborted. */
+  /** Says which of its shards' brokers cannot be reached, at every look, until `signal` is aborted. */
   async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
     const lookMs = suspectAfterMs / LOOKS;
     while (!signal.aborted) {
-      const leaders = this.replicas.leaders();
-      watch.watch(leaders, performance.now());
-      for (const node of leaders) {
+      const nodes = this.replicas.peers();
+      watch.watch(nodes, performance.now());
+      for (const node of nodes) {
         // A busy broker may answer late, and is there all the same.
         void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
           if (isThere) watch.heard(node, performance.now());

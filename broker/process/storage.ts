@@ -125,7 +125,10 @@ function startTimers(store: LogStore, settings: BrokerSettings): () => void {
   }
   // Also without bounds of the broker's own: a stream may have some, and get them at any time.
   every(settings.retentionIntervalSeconds * 1000, () => store.retain());
-  const scrubBytes = Math.ceil(settings.scrubBytesPerSecond / settings.workers);
-  if (scrubBytes > 0) every(1000, () => store.scrub(scrubBytes, performance.now()));
+  const scrub = {
+    budgetBytes: Math.ceil(settings.scrubBytesPerSecond / settings.workers),
+    intervalMs: settings.scrubIntervalSeconds * 1000,
+  };
+  if (scrub.budgetBytes > 0) every(1000, () => store.scrub(scrub, performance.now()));
   return () => timers.forEach((timer) => clearInterval(timer));
 }

@@ -152,10 +152,16 @@ export class ReplicationDriver {
     return this.replicaOf(shard)?.logOf(log) ?? null;
   }
 
-  /** The brokers that this one follows. */
-  leaders(): Set<string> {
-    const members = this.#replicas.values().filter(({ isMember }) => isMember);
-    return new Set(members.map(({ set }) => set.leader).filter((id) => id !== this.#setup.self));
+  /** The brokers that this one shares a shard with. */
+  peers(): Set<string> {
+    const peers = new Set<string>();
+    for (const { isMember, set } of this.#replicas.values()) {
+      if (!isMember) continue;
+      peers.add(set.leader);
+      for (const node of set.followers) peers.add(node);
+    }
+    peers.delete(this.#setup.self);
+    return peers;
   }
 
   /** Reports of every shard that this broker is assigned to lead. */

@@ -107,6 +107,11 @@ export class TestDrivers {
     return started;
   }
 
+  /** The running broker of this id. */
+  of(self: string): TestDriver {
+    return this.#drivers.get(self)!;
+  }
+
   #reach(from: string, to: string): ReplicationDriver | undefined {
     const isCut = this.cutOff.includes(from) || this.cutOff.includes(to);
     return isCut ? undefined : this.#drivers.get(to)?.driver;

@@ -164,7 +164,8 @@ Deno.test("faults: a copy that has committed something else stays halted [SH3]",
   await write(a, "y");
   for (let turn = 0; turn < 3; turn++) await pass();
   assertEquals(a.report?.halted, [{ node: "c", reason: "diverged" }]);
-  assertEquals([await held(c), a.pace.rebuilding], ["xu", 0]);
+  const { tail } = await c.store.openLog("streams", SHARD);
+  assertEquals([tail, c.logged, a.pace.rebuilding], [2, ["replica_damaged"], 0]);
 });
 
 Deno.test("faults: retention waits for a majority only where writes do [SH6]", async () => {

@@ -143,6 +143,7 @@ export class Leader implements ShardLeader {
     for (const log of logs) this.#ship(log);
     invariant(this.#logs.size === logs.length, "P3: a generation starts in every log of the shard");
     for (const shipper of this.shippers) shipper.wake();
+    this.#probeUnverified();
     this.#settle();
   }
 
@@ -227,18 +228,34 @@ export class Leader implements ShardLeader {
 
   /** Asks followers where their logs end: an idle shard would not learn that one has lost data. */
   probe(): void {
-    for (const node of this.#set.followers) {
-      if (this.#probed.has(node)) continue;
-      this.#probed.add(node);
-      void this.#probe(node).finally(() => this.#probed.delete(node));
+    for (const node of this.#set.followers) void this.#probe(node);
+  }
+
+  /** Called once a second. */
+  tick(): void {
+    for (const shipper of this.shippers) shipper.tick();
+    this.#probeUnverified();
+  }
+
+  /** An unverified follower is not admitted and does not vote, so it does not wait for its turn. */
+  #probeUnverified(): void {
+    const { shipper } = this.#logs.get(this.#shard.kind)!;
+    for (const { node, isUnverified } of shipper.followers) {
+      if (isUnverified && shipper.holds(node, shipper.inherited)) void this.#probe(node);
     }
   }
 
   async #probe(node: string): Promise<void> {
+    if (this.#probed.has(node)) return;
+    this.#probed.add(node);
+    const { shippers } = this;
     const ask = this.#askAbout(this.#shard.kind);
-    const found = await Promise.all(this.shippers.map((shipper) => shipper.probe(node)));
-    if (this.#phase === "ended" || found.length < this.#logs.size) return;
-    if (found.every((each) => each === "caught_up")) await ask(node, { kind: "in_sync" });
+    const found = await Promise.all(shippers.map((shipper) => shipper.probe(node)));
+    if (found.length === this.#logs.size && found.every((each) => each === "caught_up")) {
+      await ask(node, { kind: "in_sync" });
+      await shippers[0]!.probe(node);
+    }
+    this.#probed.delete(node);
   }
 
   #isCutOff({ nowMs, maxSilenceMs, isStrict, heardMs }: LapsedLease): boolean {
@@ -296,6 +313,7 @@ export class Leader implements ShardLeader {
       },
       onAnswer: () => {
         if (name === "group_dead_letters") this.#logs.get("group_cursors")?.shipper.wake();
+        this.#probeUnverified();
         this.#events.onProgress();
       },
       onFenced: () => this.#events.onDeposed(),

@@ -58,7 +58,7 @@ interface Follower extends FollowerName {
   isReached: boolean;
   /** Its last answer was a storage error. */
   isFailing: boolean;
-  /** It may lack records that it once confirmed. */
+  /** It may lack records that it once confirmed; a learner does until a probe says otherwise. */
   isUnverified: boolean;
   /** Where it has been told that the log begins. */
   base: number;
@@ -107,7 +107,7 @@ export class LogShipper {
       isShipping: false,
       isReached: false,
       isFailing: false,
-      isUnverified: false,
+      isUnverified: !name.isVoter,
       base: 0,
       endRebuild: null,
       failures: 0,

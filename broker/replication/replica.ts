@@ -210,6 +210,9 @@ export class Replica {
       if (answer.kind === "refused" && answer.code === "storage_failed") {
         this.#noteFault(answer.detail);
       }
+      if (answer.kind === "refused" && this.#logs === logs && this.#checkLogs(logs)) {
+        return this.#refuseClosed(sender, request);
+      }
       const isUnverified = answer.kind === "fenced" && logs.isUnverified;
       return isUnverified ? { ...answer, isUnverified } : answer;
     } catch (error) {
@@ -226,7 +229,7 @@ export class Replica {
     if (state.kind === "failed" && this.#queuedSteps === 0) this.#reconcile();
     const logs = this.#logs;
     if (logs === null || state.kind === "stopped" || this.#checkLogs(logs)) return;
-    for (const shipper of this.leader?.shippers ?? []) shipper.tick();
+    this.leader?.tick();
     let problem = isDiskStalled ? "the disk completes no fsync" : null;
     for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
     if (problem !== null) {
@@ -317,7 +320,7 @@ export class Replica {
   /** Fails the replica if one of its logs has; answers whether it did. */
   #checkLogs(logs: ShardLogs): boolean {
     const fault = logs.fault(this.#hasPeers);
-    if (fault === null) return false;
+    if (fault === null || this.#state.kind === "stopped") return false;
     this.#fail(fault);
     void this.#step(() => logs.close());
     // Only opening a log again tells what it holds.

@@ -41,14 +41,21 @@ export function reportOf(
   const { generation, isDraining, isQuorum } = set;
   const { kept, followers } = state;
   const halts = new Map<string, HaltedReplica>();
+  for (const { node, isVoter, isUnverified } of followers) {
+    if (isVoter && isUnverified) halts.set(node, { node, reason: "needs_bootstrap" });
+  }
   for (const follower of shippers.flatMap((shipper) => shipper.followers)) {
     const { node } = follower;
     const reason = haltOf(follower);
     if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
   }
+  // A learner's progress is shown, but it is not admitted before it is verified.
+  const isAwaited = (isUnverified: boolean, held: number): boolean =>
+    isUnverified && held >= shippers[0]!.inherited;
   // The control plane changes the set by these offsets, so they speak for the other logs as well.
-  const reached = followers.filter(({ node, isReached, cursor }) =>
-    !halts.has(node) && cursor.halted === null && (isReached || kept === 0) &&
+  const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
+    !halts.has(node) && !isAwaited(isUnverified, cursor.confirmed) && cursor.halted === null &&
+    (isReached || kept === 0) &&
     shippers.slice(1).every((shipper) => shipper.holds(node, shipper.inherited))
   );
   const caughtUp = reached.filter(({ node, isVoter }) =>
@@ -71,10 +78,10 @@ export function reportOf(
 }
 
 function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
-  const { cursor: { halted }, endRebuild, isFailing, isUnverified, isVoter } = follower;
+  const { cursor: { halted }, endRebuild, isFailing, isVoter } = follower;
   // A follower that is being rebuilt would be given up just before it recovers.
   if (halted !== null && halted !== "fenced" && !endRebuild) return halted;
-  return isFailing || isUnverified && isVoter ? "needs_bootstrap" : null;
+  return isFailing && isVoter ? "needs_bootstrap" : null;
 }
 
 /** The report of a broker whose replica cannot lead: another one has to. */

@@ -84,11 +84,14 @@ export class Membership {
     return elapsedMs(this.#accepted, this.#options.now());
   }
 
-  /** The leaders that this broker cannot reach now: who is new among them is named at once. */
+  /**
+   * The brokers that this one cannot reach now. Any change is sent at once: a stale suspicion would
+   * depose a broker that has come back.
+   */
   suspect(nodes: readonly string[]): void {
-    const isNew = nodes.some((node) => !this.#suspects.includes(node));
+    const isChanged = new Set(nodes).symmetricDifference(new Set(this.#suspects)).size > 0;
     this.#suspects = nodes;
-    if (isNew) this.hurry();
+    if (isChanged) this.hurry();
   }
 
   /** Sends the next heartbeat now. */

@@ -56,6 +56,11 @@ export function mayReceive(
     input.nowMillis - move_started_at_millis >= restoreAfterMs;
 }
 
+/** Whether broker `by` says that it cannot reach broker `id`. */
+export function isSuspected({ suspects = {} }: PlacementInput, id: string, by: string): boolean {
+  return Object.hasOwn(suspects, by) && suspects[by]!.includes(id);
+}
+
 /** Last known durable offset of a copy; -1 when none was ever reported. */
 export function lastOffset(report: ReplicaReport | undefined, id: string): number {
   const offsets = report?.offsets ?? {};

@@ -5,7 +5,14 @@
 import type { ShardAssignment } from "../model/records.ts";
 import { furthest } from "./choose.ts";
 import { assign, type Decision, UNPLACEABLE, unplaceable } from "./decision.ts";
-import { currentReport, isHalted, isHaltedNow, isRestart, members } from "./evidence.ts";
+import {
+  currentReport,
+  isHalted,
+  isHaltedNow,
+  isRestart,
+  isSuspected,
+  members,
+} from "./evidence.ts";
 import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
 
@@ -42,6 +49,7 @@ function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
     !isHaltedNow(shard, current.leader);
   const serving = voters(current).filter((id) =>
     id !== current.leader && isServing(pass, shard, id) &&
+    !isUnreachable(pass, shard, current, id) &&
     (!needsReport || report?.caught_up.includes(id))
   );
   const well = serving.filter((id) => !isHalted(shard, id));
@@ -56,16 +64,16 @@ function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: string): b
 
 /** Whether a majority of the set says that it cannot reach a leader that still serves. */
 function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
-  const { suspects } = pass.input;
-  if (suspects === undefined) return false;
-  const set = members(current);
-  const naming = set.filter((id) =>
-    id !== current.leader && isServing(pass, shard, id) &&
-    Object.hasOwn(suspects, id) &&
-    suspects[id]!.includes(current.leader)
-  );
-  return 2 * naming.length > set.length &&
+  return isUnreachable(pass, shard, current, current.leader) &&
     heirs(pass, shard, current).length > 0;
+}
+
+function isUnreachable(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
+  const set = members(current);
+  const naming = set.filter((by) =>
+    by !== id && isServing(pass, shard, by) && isSuspected(pass.input, id, by)
+  );
+  return 2 * naming.length > set.length;
 }
 
 /**
@@ -80,8 +88,17 @@ function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
     heirs(pass, shard, current).length > 0;
 }
 
+/** Whether the successor has everything, so that the move can end without the leader. */
+function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { report } = shard;
+  const { successor, generation } = current;
+  return successor !== undefined && report?.generation === generation && report.drained &&
+    report.caught_up.includes(successor) && fleet.standing(shard, successor) === "live";
+}
+
 /** Whether a durable shard needs another leader at once. */
 export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  if (isHandedOver(pass, shard, current)) return false;
   return pass.fleet.standing(shard, current.leader) === "gone" ||
     isHaltedNow(shard, current.leader) || hasLeft(pass, shard, current) ||
     hasRestarted(shard, current) || isDeposed(pass, shard, current);

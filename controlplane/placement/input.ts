@@ -83,7 +83,7 @@ export interface PlacementInput {
   /** Whether brokers can hand a shard on; absent: they can. */
   readonly movesLeaders?: boolean;
   readonly nowMillis: number;
-  /** Leaders that a broker cannot reach, by the broker that says so in a fresh heartbeat. */
+  /** Brokers that a broker cannot reach, by the broker that says so in a fresh heartbeat. */
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
   /** By the text of the shard's key. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;

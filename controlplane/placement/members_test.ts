@@ -89,7 +89,11 @@ Deno.test("members: a pair gets its third, which a failover keeps [ME4]", () => 
 
 Deno.test("members: nothing moves to one that halted, and it is replaced in time [ME5]", () => {
   const cluster = start({ replication_factor: 2 }, ["b"]);
-  const halt = { reason: "diverged", generation: 1, since_millis: cluster.nowMillis } as const;
+  const halt = {
+    reason: "needs_bootstrap",
+    generation: 1,
+    since_millis: cluster.nowMillis,
+  } as const;
   const halted = { caught_up: [], offsets: {}, halted: { b: halt } };
   cluster.kill("d", "e");
   cluster.set("draining", ["a"]);
@@ -101,6 +105,17 @@ Deno.test("members: nothing moves to one that halted, and it is replaced in time
   const steps = [step(cluster, halted)];
   while (steps.length < 3) steps.push(step(cluster, { ...halted, offsets: { d: 5000 } }));
   assertEquals([steps, setOf(cluster)], [["restore", "admit", "seat"], ["a", "d"]]);
+});
+
+Deno.test("members: a damaged replica is replaced within seconds", () => {
+  const cluster = start({ replication_factor: 2 }, ["b"]);
+  const halt = { reason: "diverged", generation: 1, since_millis: cluster.nowMillis } as const;
+  const halted = { caught_up: [], offsets: {}, halted: { b: halt } };
+  cluster.report("s");
+  cluster.wait(4999);
+  assertEquals(step(cluster, halted), undefined);
+  cluster.wait(1);
+  assertEquals(step(cluster, halted), "restore");
 });
 
 Deno.test("members: a copy that stands still leaves its turn to another shard [ME6]", () => {

@@ -2,8 +2,10 @@
 // each step (spec/controlplane.md §17 tests 6 and 7).
 
 import { assert, assertEquals } from "@std/assert";
-import type { Stream } from "../model/records.ts";
+import type { ReplicaReport, Stream } from "../model/records.ts";
 import { trackJoins } from "./join_progress.ts";
+import { listReplication } from "./listings.ts";
+import { requestMove } from "./operator_moves.ts";
 import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
 import { plan } from "./plan.ts";
 
@@ -148,28 +150,87 @@ Deno.test("moves: the destination dies before the fence, after it, or halts", ()
   assertEquals(cluster.pass(), { "s/0": "waiting: destination catching up" });
 });
 
-Deno.test("moves: the leader dies in each step", () => {
+Deno.test("moves: an only replica dies in each step, and no acknowledged record is lost", () => {
   const [cluster, old] = draining(2);
   cluster.pass();
   const destination = cluster.at("s").successor!;
-  cluster.kill(old);
-  // The learner was not level in a report of this generation.
-  assertEquals(cluster.pass(), { "s/0": "unplaceable: owner unavailable" });
-  cluster.set("draining", [old]);
+  const dieAndReturn = () => {
+    cluster.kill(old);
+    assertEquals(cluster.pass(), { "s/0": "unplaceable: owner unavailable" });
+    cluster.set("draining", [old]);
+  };
+  dieAndReturn();
+  // In sync when reported, but the leader may have acknowledged more since.
+  cluster.report("s");
+  dieAndReturn();
+  assertEquals(cluster.pass(), { "s/0": "fence" });
+  cluster.report("s", { drained: false });
+  dieAndReturn();
   cluster.report("s");
   cluster.kill(old);
-  assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals(copiesOf(cluster), [destination]);
-
-  const [fenced, leader] = draining(2);
-  fenced.pass();
-  fenced.report("s");
-  fenced.pass();
-  fenced.report("s", { drained: false });
-  fenced.kill(leader);
-  assertEquals(fenced.pass(), { "s/0": "place" });
-  const { state, successor, move_reason } = fenced.at("s");
+  assertEquals([cluster.pass(), copiesOf(cluster)], [{ "s/0": "cut_over" }, [destination]]);
+  const { state, successor, move_reason } = cluster.at("s");
   assertEquals([state, successor, move_reason], ["assigning", undefined, undefined]);
+});
+
+Deno.test("failover: followers depose a leader at every step of a move", () => {
+  for (const consistency of ["Quorum", "Leader"] as const) {
+    for (const isFenced of [false, true]) {
+      const [cluster] = draining(4, { ...QUORUM, consistency });
+      const [old, first, second] = copiesOf(cluster) as [string, string, string];
+      cluster.apply([requestMove(cluster.input(), cluster.at("s"), other(cluster))]);
+      cluster.report("s");
+      if (isFenced) assertEquals(cluster.pass(), { "s/0": "fence" });
+      cluster.suspects = { [first]: [old], [second]: [old] };
+      assertEquals(cluster.pass(), { "s/0": "place" });
+      assert([first, second].includes(cluster.at("s").leader));
+      assertEquals(copiesOf(cluster).sort(), [old, first, second].sort());
+    }
+  }
+});
+
+Deno.test("moves: no shard is stopped for a broker that the others cannot reach", () => {
+  const [cluster, leader] = draining(2, { replication_factor: 2 });
+  const suspects = { [leader]: [...cluster.at("s").replicas] };
+  cluster.suspects = suspects;
+  assertEquals(cluster.pass(), { "s/0": "waiting: no destination" });
+  cluster.suspects = {};
+  assertEquals(cluster.pass(), { "s/0": "fence" });
+  cluster.suspects = suspects;
+  assertEquals([cluster.pass(), cluster.at("s").successor], [{ "s/0": "stalled" }, undefined]);
+});
+
+Deno.test("failover: a leader that has only restarted leads the next generation", () => {
+  for (const replication_factor of [2, 3]) {
+    const [cluster, old] = draining(3, { replication_factor });
+    cluster.set("live", [old]);
+    const before = copiesOf(cluster);
+    const [[key, { leader_offset: _, ...report }]] = [...cluster.reports] as [
+      [string, ReplicaReport],
+    ];
+    const halted = {
+      [old]: { reason: "needs_bootstrap", generation: 1, since_millis: 0 },
+    } as const;
+    cluster.reports.set(key, { ...report, caught_up: [], offsets: { [old]: 7 }, halted });
+    assertEquals([cluster.pass(), cluster.pass()], [{ "s/0": "place" }, {}]);
+    assertEquals([copiesOf(cluster), cluster.at("s").generation], [before, 2]);
+  }
+});
+
+Deno.test("first placement: brokers that are down count towards a quorum", () => {
+  const cluster = new Cluster(["a", "b", "c"]);
+  cluster.streams = [streamOf("s", QUORUM)];
+  cluster.kill("b");
+  cluster.set("left", ["c"]);
+  assertEquals(cluster.pass(), { "s/0": "unplaceable: too few live nodes for a quorum" });
+  cluster.set("live", ["b"]);
+  cluster.pass();
+  assertEquals(copiesOf(cluster).sort(), ["a", "b", "c"]);
+
+  const small = new Cluster(["a"]);
+  small.streams = cluster.streams;
+  small.pass();
+  assertEquals([copiesOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
 });
 
 Deno.test("failover: a leader that cannot go on is followed, also where reports must name", () => {
@@ -319,20 +380,30 @@ Deno.test("failover: a joining copy counts beside an even set only", () => {
   }
 });
 
-Deno.test("failover: a leader's shard needs a fresh word of a level copy, and is filled up", () => {
+Deno.test("failover: Leader consistency elects the furthest of three, and keeps the set", () => {
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.caches = [cacheOf("s", { replication_factor: 3 })];
   cluster.pass();
-  const [old, level, behind] = copiesOf(cluster) as [string, string, string];
-  const spare = other(cluster);
-  cluster.report("s", { caught_up: [level] });
+  const [old, behind, ahead] = copiesOf(cluster) as [string, string, string];
+  cluster.report("s", { caught_up: [], offsets: { [behind]: 1, [ahead]: 2 } });
+  cluster.kill(old);
+  assertEquals(cluster.pass(), { "s/0": "place" });
+  assertEquals(copiesOf(cluster), [ahead, old, behind]);
+});
+
+Deno.test("failover: half of a Leader pair goes on alone, if it was recently in sync", () => {
+  const cluster = new Cluster(["a", "b"]);
+  cluster.caches = [cacheOf("s", { replication_factor: 2 })];
+  cluster.pass();
+  const [old, follower] = copiesOf(cluster) as [string, string];
+  cluster.report("s");
+  cluster.set("left", [old]);
+  assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
   cluster.kill(old);
   cluster.nowMillis += 35_001;
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no caught-up replica" });
   cluster.nowMillis -= 1;
-  assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals(cluster.at("s").leader, level);
-  assertEquals(copiesOf(cluster).sort(), [level, behind, spare].sort());
+  assertEquals([cluster.pass(), copiesOf(cluster)], [{ "s/0": "place" }, [follower]]);
 });
 
 Deno.test("failover: followers that cannot reach a live leader depose it", () => {
@@ -377,8 +448,7 @@ Deno.test("failover: a leader that leaves is followed at once where a majority d
     cluster.report("s");
     const [old] = copiesOf(cluster) as [string];
     cluster.set("left", [old]);
-    const isAtOnce = consistency === "Quorum";
-    assertEquals(cluster.pass(), { "s/0": isAtOnce ? "place" : "waiting: leader stopping" });
-    assertEquals([cluster.at("s").leader === old, copiesOf(cluster).length], [!isAtOnce, 3]);
+    assertEquals(cluster.pass(), { "s/0": "place" });
+    assertEquals([cluster.at("s").leader === old, copiesOf(cluster).length], [false, 3]);
   }
 });

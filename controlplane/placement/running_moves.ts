@@ -5,7 +5,14 @@
 import type { ShardAssignment } from "../model/records.ts";
 import { planCutOver } from "./cut_over.ts";
 import { type Decision, type MoveFields, revise, WAITING, waiting, without } from "./decision.ts";
-import { currentReport, isHalted, isHaltedNow, isNear, learnerOf } from "./evidence.ts";
+import {
+  currentReport,
+  isHalted,
+  isHaltedNow,
+  isNear,
+  isSuspected,
+  learnerOf,
+} from "./evidence.ts";
 import type { StepAction } from "./input.ts";
 import type { Pass } from "./pass.ts";
 import { canDrop, isSettled } from "./settled.ts";
@@ -59,7 +66,8 @@ function planFenced(pass: Pass, shard: Shard, current: ShardAssignment): Decisio
   const { successor, move_started_at_millis, move_reason } = current;
   if (successor === undefined) return waiting(WAITING.leaderStopping);
   // Nobody serves the shard meanwhile: who stores nothing has no more time than who says nothing.
-  const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs);
+  const isStalled = standsStill(pass, shard, pass.input.policy.expiryTimeoutMs) ||
+    isSuspected(pass.input, successor, current.leader);
   const failure = failureOf(pass, shard, successor) ?? (isStalled ? "stalled" : null);
   if (failure === null) return waiting(WAITING.leaderStopping);
   const replicas = without(current.replicas, learnerOf(current));

@@ -7,7 +7,7 @@ import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
 import { furthest, hasRoom } from "./choose.ts";
 import { followersUnder } from "./cut_over.ts";
 import { type Decision, revise, WAITING, waiting } from "./decision.ts";
-import { currentReport, isHalted, isNear, mayReceive } from "./evidence.ts";
+import { currentReport, isHalted, isNear, isSuspected, mayReceive } from "./evidence.ts";
 import { moveRefusal, type Pass } from "./pass.ts";
 import { isSettled } from "./settled.ts";
 import type { Shard } from "./shard.ts";
@@ -47,14 +47,17 @@ function chooseDestination(
   reason: "drain" | "balance",
 ): string | undefined {
   const { fleet } = pass;
+  // A broker that has just died is still live and leads nothing, so balancing would choose it.
+  const isReached = (id: string): boolean =>
+    ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
   const copies = current.replicas.filter((id) =>
-    fleet.standing(shard, id) === "live" && !isHalted(shard, id)
+    fleet.standing(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
   );
   const level = copies.filter((id) => report?.caught_up.includes(id) && isUnderShare(pass, id));
   if (level.length > 0) return furthest(fleet, shard, level);
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasRoom(broker) &&
-    mayReceive(pass, shard, current, broker.id)
+    mayReceive(pass, shard, current, broker.id) && isReached(broker.id)
   );
   const isBalance = reason === "balance";
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;

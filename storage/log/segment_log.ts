@@ -31,6 +31,7 @@ import {
 import type { RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
 import { writeAll } from "./segment.ts";
+import { verifyMetadata } from "./verify_metadata.ts";
 
 /** Records that are written and may not be durable yet. */
 export interface StagedAppend {
@@ -223,6 +224,11 @@ export class SegmentLog {
   /** The same as a run for another log. A page may end before its budget does, but moves on. */
   readRun(start: number, limits: ReadLimits = {}): Promise<RunPage> {
     return readRun(this.#state, start, limits);
+  }
+
+  /** Reads the segment headers and the ballot again; corruption shows as `readFailure`. */
+  verifyMetadata(): Promise<void> {
+    return verifyMetadata(this.#state);
   }
 
   /** Resolves at the next append, cut or close. Ask for it before reading. */

@@ -84,6 +84,7 @@ export class SimulatedBroker {
       FELIX_DURABLE_STORAGE_DIR: DATA_DIRECTORY,
       FELIX_DURABLE_FSYNC_MODE: this.#profile.fsync,
       FELIX_DURABLE_SEGMENT_BYTES: `${this.#profile.segmentBytes}`,
+      FELIX_DURABLE_SCRUB_INTERVAL_SECONDS: "20",
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;

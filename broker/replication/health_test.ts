@@ -1,0 +1,210 @@
+// A replica that has lost data or its disk resigns, stops voting, says so and is rebuilt
+// (spec/replication.md §10.4).
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { RecordKind, RecordRun, StorageError } from "@felix/storage";
+import type { SimulatedDisk } from "@felix/storage";
+import { SHARD, TestDrivers } from "./driver_fixture.ts";
+import type { TestDriver } from "./driver_fixture.ts";
+import type { ShardLogName } from "./messages.ts";
+
+const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };
+const B_LEARNS = { generation: 2, joining: "b", joining_is_learner: true };
+const WHOLE = { names: "kept", data: "kept" } as const;
+
+const record = (text: string) => [{ payload: new TextEncoder().encode(text) }];
+const filesOf = (disk: SimulatedDisk, pattern: RegExp) =>
+  disk.paths().filter((path) => pattern.test(path));
+
+/** The records that clients wrote, as a broker holds them. */
+async function held({ driver }: TestDriver, name?: ShardLogName): Promise<string> {
+  const log = driver.logOf(SHARD, name)!;
+  return (await log.read(log.base)).records
+    .filter(({ kind }) => kind !== RecordKind.generationStart)
+    .map(({ payload }) => new TextDecoder().decode(payload)).join("");
+}
+
+/** `a` leads, and all hold `x`. */
+async function three(isQuorum = true) {
+  const brokers = Object.assign(new TestDrivers(), { isQuorum });
+  const [a, b, c] = [await brokers.start("a"), await brokers.start("b"), await brokers.start("c")];
+  await brokers.assign({});
+  await a.write(record("x"));
+  const pass = async (...cutOff: string[]) => {
+    brokers.cutOff = cutOff;
+    for (let time = 0; time < 3; time++) await brokers.elapse();
+  };
+  await pass();
+  const restart = (id: string, disk: SimulatedDisk) => {
+    brokers.stop(id);
+    return brokers.start(id, disk.afterCrash(WHOLE));
+  };
+  return { brokers, pass, restart, a, b, c };
+}
+
+const LOSSES: Record<string, (disk: SimulatedDisk, backup: SimulatedDisk) => SimulatedDisk> = {
+  "a deleted directory"(disk) {
+    for (const path of filesOf(disk, /^\/data\/t_/)) disk.unlink(path);
+    return disk;
+  },
+  "a deleted journal"(disk) {
+    for (const path of filesOf(disk, /^\/data\/groups\//)) disk.unlink(path);
+    return disk;
+  },
+  "a truncated segment"(disk, backup) {
+    const [segment] = filesOf(disk, /^\/data\/t_.*log$/);
+    disk.setBytes(segment!, backup.bytes(segment!));
+    return disk;
+  },
+  "a backup older than the last report": (_, backup) => backup,
+};
+
+for (const [what, lose] of Object.entries(LOSSES)) {
+  Deno.test(`health: a replica with ${what} decides no election`, async () => {
+    const { brokers, pass, restart, a, b } = await three();
+    const backup = b.disk.afterCrash(WHOLE);
+    await pass("c");
+    await a.write(record("y"));
+    await a.write(record("ack"), "group_cursors");
+    brokers.cutOff = ["a"];
+    const disk = lose(b.disk, backup);
+    await restart("b", disk);
+    await brokers.assign(disk === backup ? { copies: [{ node_id: "b", durable_offset: 2 }] } : {});
+    // The finding outlives its evidence.
+    const again = await restart("b", brokers.of("b").disk);
+    await brokers.assign({});
+    assertEquals([again.logged, again.driver.ailments().unverified], [["replica_unverified"], 1]);
+    await brokers.assign({ generation: 2, leader: "c", replicas: ["a", "b"] });
+    await pass("a");
+    assertEquals(brokers.of("c").leader, null);
+    await pass();
+    assertEquals([await held(again), await held(again, "group_cursors")], ["xy", "ack"]);
+    assertEquals(again.driver.ailments().unverified, 0);
+    brokers.cutOff = ["c"];
+    await brokers.assign({ generation: 3 });
+    assertEquals(a.leader?.isServing, true, "it votes again");
+  });
+}
+
+Deno.test("health: when every replica is restored, all of them together elect", async () => {
+  const { brokers, pass, restart } = await three();
+  for (const id of "abc") await restart(id, brokers.of(id).disk);
+  await brokers.assign({ copies: [..."abc"].map((node_id) => ({ node_id, durable_offset: 9 })) });
+  await brokers.assign({ generation: 2 });
+  await pass();
+  assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
+});
+
+Deno.test("health: an idle leader refills a follower that has lost its log", async () => {
+  const { brokers, pass, restart, b } = await three();
+  const again = await restart("b", LOSSES["a deleted directory"]!(b.disk, b.disk));
+  await brokers.assign({});
+  await pass();
+  assertEquals([await held(again), again.driver.ailments().unverified], ["x", 0]);
+});
+
+for (const name of ["stream", "group_cursors"] as const) {
+  for (const damage of ["missing", "corrupt"]) {
+    Deno.test(`health: a ${damage} old segment of ${name} is set aside and rebuilt`, async () => {
+      const { brokers, pass, restart, a, b } = await three();
+      for (const text of ["y".repeat(5000), "z", "z"]) await a.write(record(text), name);
+      await pass();
+      await b.driver.logOf(SHARD, name)!.roll();
+      await a.write(record("z"), name);
+      await pass();
+      const pattern = name === "stream" ? /^\/data\/t_.*log$/ : /^\/data\/groups.*log$/;
+      const segment = filesOf(b.disk, pattern).find((path) => b.disk.fileSize(path)! > 5000)!;
+      if (damage === "missing") b.disk.unlink(segment);
+      else b.disk.setBytes(segment, b.disk.bytes(segment).with(2000, 0));
+      const again = await restart("b", b.disk);
+      await brokers.assign({});
+      await again.store.scrub({ budgetBytes: 1e6, intervalMs: 1 }, 0);
+      await pass();
+      assertEquals(a.report?.halted, [{ node: "b", reason: "diverged" }]);
+      assertEquals([again.driver.ailments().damaged, again.store.replicas.setAsideLogs], [1, 0]);
+      await brokers.assign(B_LEARNS);
+      await pass();
+      assertEquals(await held(again, name), await held(a, name));
+      assertEquals([a.report?.caughtUp, again.store.replicas.setAsideLogs], [["b", "c"], 1]);
+    });
+  }
+}
+
+Deno.test("health: committed records that a leader contradicts are set aside", async () => {
+  const { brokers, pass, a, b } = await three();
+  const log = b.driver.logOf(SHARD)!;
+  await log.append(RecordRun.of(record("precious")));
+  await log.generations.advance(2);
+  await a.write(record("y"));
+  await pass();
+  await brokers.assign(B_LEARNS);
+  await pass();
+  const [kept] = filesOf(b.disk, /set-aside.*log$/);
+  assertEquals(new TextDecoder().decode(b.disk.bytes(kept!)).includes("precious"), true);
+  assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
+});
+
+for (const fault of ["full", "io", "hung"] as const) {
+  Deno.test(`health: a leader whose disk is ${fault} resigns`, async () => {
+    const { brokers, a, b } = await three();
+    if (fault === "hung") a.disk.beforeSync = () => new Promise(() => {});
+    else a.disk.fail({ operation: "write", code: fault });
+    a.write(record("y")).catch(() => {});
+    for (let ticks = 0; ticks < 8 && a.leader !== null; ticks++) await brokers.elapse();
+    assertEquals([a.leader, a.logged], [null, ["replica_storage_error"]]);
+    assertEquals([a.report?.halted[0]?.node, a.report?.offsets], ["a", {}]);
+    await brokers.assign(LED_BY_B);
+    await b.write(record("z"));
+  });
+}
+
+Deno.test("health: a leader that cannot be replaced serves reads from its full disk", async () => {
+  const { pass, a } = await three();
+  await pass("c");
+  a.disk.capacityBytes = 0;
+  await assertRejects(() => a.write(record("y")), StorageError);
+  await pass("c");
+  assertEquals(a.leader?.isServing, true);
+});
+
+Deno.test("a restarted leader needs a new generation with Leader consistency too", async () => {
+  const { brokers, pass, restart, a, b } = await three(false);
+  const synced = a.disk.afterCrash(WHOLE);
+  await pass("c");
+  await a.write(record("old"));
+  await pass("c");
+  const again = await restart("a", synced);
+  brokers.cutOff = ["b"];
+  await brokers.assign({});
+  assertEquals([again.leader, again.report?.offsets], [null, { a: 1 }]);
+  await brokers.assign({ generation: 2 });
+  await again.write(record("new"));
+  await pass();
+  await brokers.assign({ ...B_LEARNS, generation: 3 });
+  await pass();
+  assertEquals(await held(b), "xnew");
+});
+
+Deno.test("a lost generation history is rebuilt from the log", async () => {
+  const { brokers, restart, b } = await three();
+  await brokers.assign({ generation: 2 });
+  b.disk.setBytes(filesOf(b.disk, /epochs$/)[0]!, new Uint8Array(12));
+  const again = await restart("b", b.disk);
+  brokers.cutOff = ["a"];
+  await brokers.assign({ ...LED_BY_B, generation: 3 });
+  assertEquals(again.leader?.isServing, true);
+});
+
+Deno.test("an election cuts off a producer's batch that a crash has torn", async () => {
+  const { brokers, pass, a, b, c } = await three();
+  const torn = [{ ...record("p")[0]!, tag: { producerId: 7n, sequence: 0n, length: 3 } }];
+  for (const { driver } of [a, b, c]) await driver.logOf(SHARD)!.append(RecordRun.of(torn));
+  await brokers.assign(LED_BY_B);
+  await pass();
+  assertEquals([await held(a), await held(b), await held(c)], ["x", "x", "x"]);
+});
+
+Deno.test("followers of an idle shard learn the commit offset, which retention needs", async () => {
+  const { b, c } = await three();
+  assertEquals([b, c].map(({ driver }) => driver.logOf(SHARD)!.generations.floor), [1, 1]);
+});
