@@ -37,6 +37,13 @@ groups:
       - alert: FelixLogDamaged
         expr: felix_storage_damaged_logs > 0
         labels: { severity: critical }
+      - alert: FelixReplicaUnhealthy
+        expr: felix_broker_replicas_unhealthy > 0
+        for: 5m
+        labels: { severity: warning }
+      - alert: FelixLogSetAside
+        expr: felix_storage_set_aside_logs > 0
+        labels: { severity: warning }
       - alert: FelixLogFailed
         expr: felix_storage_failed_logs > 0
         labels: { severity: critical }

@@ -1,5 +1,5 @@
 // Reads open logs in the background, so that corruption in old segments is found while another
-// replica can still replace them (spec/storage.md §10.6). Rule: a step stays within its byte
+// replica can still replace them (spec/storage.md §10.5). Rule: a step stays within its byte
 // budget, give or take one record; what it finds shows as the log's `readFailure`.
 
 import { RECORD_HEADER_BYTES } from "./format/record.ts";

@@ -122,8 +122,8 @@ export class LogStore {
     };
     const store = new LogStore(environment, options, lock, files);
     if (lock === null) return store;
-    if (!lastOwner.endsWith(OWNER_SUFFIX)) await store.replicas.forgetBases(store.#directories());
-    const restored = await store.replicas.detectRestore(store.#directories());
+    if (!lastOwner.endsWith(OWNER_SUFFIX)) await store.replicas.forgetBases(store.directories());
+    const restored = await store.replicas.detectRestore(store.directories());
     if (restored > 0) warn?.(`${root} was copied or restored: ${restored} logs may lack records`);
     return store;
   }
@@ -168,7 +168,7 @@ export class LogStore {
   async verify(): Promise<Refusal[]> {
     const { disk, settings, plans } = this.#environment;
     const refusals: Refusal[] = [];
-    for (const directory of this.#directories()) {
+    for (const directory of this.directories()) {
       try {
         const plan = await planDirectory(disk, directory, settings, directory);
         await readPromises(disk, directory, plan.newest?.next ?? 0, directory);
@@ -189,7 +189,7 @@ export class LogStore {
   }
 
   /** Directories of all logs below the root. */
-  *#directories(): Generator<string> {
+  *directories(): Generator<string> {
     const { disk } = this.#environment;
     for (const root of KINDS.map((kind) => this.#rootOf(kind))) {
       for (const name of disk.list(root) ?? []) {

@@ -14,6 +14,7 @@ import { ClusterMemory } from "../routing/cluster_memory.ts";
 import type { MemoryFile } from "../routing/cluster_memory.ts";
 import { ControlPlane } from "../routing/control_plane.ts";
 import { keyFailover } from "../routing/key_failover.ts";
+import { LogCollector } from "../routing/log_collector.ts";
 import { Membership } from "../routing/membership.ts";
 import { NodeCredential } from "../routing/node_credential.ts";
 import type { RefreshTokenFile } from "../routing/node_credential.ts";
@@ -27,6 +28,9 @@ import { PeerLink } from "./peer_link.ts";
 import { interruptibleSleep } from "./shutdown.ts";
 import { retentionOf } from "./storage.ts";
 import type { OpenStorage } from "./storage.ts";
+
+/** Between two looks for logs that are no longer needed. */
+const COLLECT_MS = 2000;
 
 /** What the control plane calls a broker that keeps copies, and hands its shards on. */
 const COPIES = ["replicated_streams", "replicated_caches"];
@@ -64,6 +68,8 @@ export class ClusterLink {
   #membership: Membership | null = null;
   /** `null`: the other brokers are not listened to. */
   #peers: PeerLink | null = null;
+  /** `null`: everything is in memory. */
+  #collector: LogCollector | null = null;
   #membering: Promise<unknown> = Promise.resolve();
   #running: Promise<unknown> = Promise.resolve();
 
@@ -117,6 +123,14 @@ export class ClusterLink {
     catalog: ListedCatalog,
   ): Promise<boolean> {
     const log = this.#log;
+    this.#collector = open && new LogCollector({
+      store: open.store,
+      storeId: this.#storeId!,
+      map: this.map,
+      ask: (path) =>
+        this.#controlPlane.ask("GET", path, { timeoutMs: 30_000, signal: this.#ending.signal }),
+      log,
+    });
     if (identity === null) {
       // What is in memory has one copy anyhow.
       const level = this.#storeId === null ? "debug" : "warn";
@@ -176,12 +190,15 @@ export class ClusterLink {
       syncIntervalMs,
       apply: async (file) => {
         await this.#peers?.replicas?.dropGone();
-        return await applyCatalog(catalog, file, null, log);
+        const refused = await applyCatalog(catalog, file, null, log);
+        if (refused.length > 0 && file.deleted?.length) this.#collector?.rescan();
+        return refused;
       },
       place: async (shard) => {
         // A new cluster enables its features with its first shard, and heartbeats tell of them.
         if (isFirstShard) this.#membership?.hurry();
         isFirstShard = false;
+        await this.#collector?.observe(shard);
         await this.#peers?.replicas?.follow(shard);
         await catalog.place(shard);
       },
@@ -194,7 +211,14 @@ export class ClusterLink {
     const ending = this.#ending.signal;
     this.#running = this.#credential.run(ending);
     await member.start(giveUp);
-    this.#running = Promise.all([this.#running, member.run(ending)]);
+    this.#running = Promise.all([this.#running, member.run(ending), this.#collect(ending)]);
+  }
+
+  async #collect(signal: AbortSignal): Promise<void> {
+    while (this.#collector !== null && !signal.aborted) {
+      await this.#collector.collect(performance.now());
+      await interruptibleSleep(COLLECT_MS, signal);
+    }
   }
 
   /**

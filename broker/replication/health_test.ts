@@ -1,5 +1,5 @@
 // A replica that has lost data or its disk resigns, stops voting, says so and is rebuilt
-// (spec/replication.md §10.4).
+// (spec/replication.md §10.5).
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";

@@ -1,4 +1,4 @@
-// The open logs of one replica (spec/replication.md §10.4, §14). Rules: a log is checked for lost
+// The open logs of one replica (spec/replication.md §10.5, §14). Rules: a log is checked for lost
 // data before it is opened; a log that is replaced is set aside, never deleted.
 
 import { RecordKind, StorageError } from "@felix/storage";

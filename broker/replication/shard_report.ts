@@ -50,8 +50,8 @@ export function reportOf(
     if (reason && halts.get(node)?.reason !== "diverged") halts.set(node, { node, reason });
   }
   // A learner's progress is shown, but it is not admitted before it is verified.
-  const isAwaited = (isUnverified: boolean, held: number): boolean =>
-    isUnverified && held >= shippers[0]!.inherited;
+  const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
+    isUnverified === true && held >= shippers[0]!.inherited;
   // The control plane changes the set by these offsets, so they speak for the other logs as well.
   const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
     !halts.has(node) && !isAwaited(isUnverified, cursor.confirmed) && cursor.halted === null &&

@@ -4,6 +4,7 @@ import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { isIP } from "node:net";
 import type { HaltedCopy, Node } from "../model/records.ts";
+import { CommandRefused } from "../state/command_refused.ts";
 import { bareShardKey } from "../state/metadata.ts";
 import type { ReportOutcome } from "../state/shard_commands.ts";
 import { nodeObject } from "../auth/rbac_object.ts";
@@ -66,6 +67,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   }, async ({ body: { node_id, features, store_id, ...spec }, request }) => {
     demand(request, "node.manage", nodeObject(node_id));
     checkAddresses(spec);
+    await freeAddress(store, node_id, spec.advertise_addr);
     const life = store_id === undefined ? {} : { store_id };
     const node = await store.write({ op: "register_node", node_id, spec, features, ...life });
     return { node: node as Node, ...heartbeats.terms };
@@ -97,6 +99,22 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
       })),
     };
   });
+}
+
+/** Takes an address from a broker that is down: after a power cut, addresses may be swapped. */
+async function freeAddress(store: ApiContext["store"], id: string, address: string): Promise<void> {
+  for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
+    if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
+    // A member tries again until the other broker has expired or moved; a stranger is refused.
+    const busy = new ApiError(503, "unavailable", `${address} is still node ${node_id}'s`);
+    if (lifecycle !== "down") {
+      if (store.state.nodes.has(id)) throw busy;
+      return;
+    }
+    await store.write({ op: "set_node_lifecycle", node_id, lifecycle: "left", incarnation })
+      .catch((error) => Promise.reject(error instanceof CommandRefused ? busy : error));
+    return;
+  }
 }
 
 function reportOf(shard: Read<typeof Report>) {

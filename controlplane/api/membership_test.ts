@@ -45,6 +45,19 @@ Deno.test("a broker speaks for itself alone, and from where others reach it", as
   assertEquals(await register(named), [200, undefined]);
 });
 
+Deno.test("brokers that come back with each other's addresses are registered", async () => {
+  const { api, manager } = await placedApi([]);
+  const register = async (node_id: string, host: number) => {
+    const body = { ...NODE, node_id, advertise_addr: `10.0.0.${host}:5001` };
+    return (await api.ask("POST /v1/nodes", manager, body)).status;
+  };
+  assertEquals([await register("n8", 8), await register("n9", 9)], [200, 200]);
+  assertEquals(await register("n8", 9), 503, "n9 may still be there");
+  const nodes = ["n8", "n9"].map((node_id) => ({ node_id, incarnation: 1 }));
+  await api.store.write({ op: "expire_nodes", nodes });
+  assertEquals([await register("n8", 9), await register("n9", 8)], [200, 200]);
+});
+
 Deno.test("reports count one by one", async () => {
   const { api, manager, leader } = await placedApi([]);
   const shard = { tenant_id: "t1", namespace: "ns", stream: "a", shard: 0, kind: "stream" };

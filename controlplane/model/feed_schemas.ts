@@ -6,6 +6,7 @@ import { CacheBody, NamespaceBody, StreamBody, TenantBody } from "./schemas.ts";
 const Seq = z.number().int();
 const Created = z.enum(["created", "deleted"]);
 const Updated = z.enum(["created", "updated", "deleted"]);
+const Deleted = z.object({ incarnation: z.number().int(), shards: z.number().int() }).optional();
 
 /** Names a shard. */
 export const ShardKeyBody = z.object({
@@ -50,7 +51,7 @@ export const AssignmentBody = ShardKeyBody.extend({
     description: "The leader came with another data directory: it refuses the shard",
   }),
   copies: z.array(CopyBody).readonly().optional().openapi({
-    description: "In the listing: how far each copy is by the leader's newest report, itself first",
+    description: "In listing and snapshot: each replica by the last report, the leader first",
   }),
 }).openapi("ShardAssignment");
 
@@ -73,12 +74,14 @@ export const CHANGES = {
     op: Updated,
     key: StreamBody.pick({ tenant_id: true, namespace: true, stream: true }),
     stream: StreamBody.nullable(),
+    deleted: Deleted,
   }),
   caches: z.object({
     seq: Seq,
     op: Updated,
     key: CacheBody.pick({ tenant_id: true, namespace: true, cache: true }),
     cache: CacheBody.nullable(),
+    deleted: Deleted,
   }),
   assignments: z.object({
     seq: Seq,

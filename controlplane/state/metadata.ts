@@ -32,13 +32,22 @@ export interface NamespaceChange extends FeedItem {
   readonly namespace: Namespace | null;
 }
 
-export interface StreamChange extends FeedItem {
+/** Names the logs of a deleted stream or cache, for a broker that was down at the time. */
+export interface Deletion {
+  readonly deleted?: { readonly incarnation: number; readonly shards: number };
+}
+
+function deletionOf({ incarnation, shards }: Pick<Cache, "incarnation" | "shards">): Deletion {
+  return incarnation === undefined ? {} : { deleted: { incarnation, shards } };
+}
+
+export interface StreamChange extends FeedItem, Deletion {
   readonly op: "created" | "updated" | "deleted";
   readonly key: Pick<Stream, "tenant_id" | "namespace" | "stream">;
   readonly stream: Stream | null;
 }
 
-export interface CacheChange extends FeedItem {
+export interface CacheChange extends FeedItem, Deletion {
   readonly op: "created" | "updated" | "deleted";
   readonly key: Pick<Cache, "tenant_id" | "namespace" | "cache">;
   readonly cache: Cache | null;
@@ -152,17 +161,17 @@ export class Metadata {
   }
 
   /** Removes a stream with all that hangs on it; assignments are the caller's to remove. */
-  dropStream({ tenant_id, namespace, stream }: Stream): void {
+  dropStream({ tenant_id, namespace, stream, ...rest }: Stream): void {
     this.streams.delete(keyOf(tenant_id, namespace, stream));
     const key = { tenant_id, namespace, stream };
-    this.streamFeed.add((seq) => ({ seq, op: "deleted", key, stream: null }));
+    this.streamFeed.add((seq) => ({ seq, op: "deleted", key, stream: null, ...deletionOf(rest) }));
   }
 
   /** Removes a cache, as a stream. */
-  dropCache({ tenant_id, namespace, cache }: Cache): void {
+  dropCache({ tenant_id, namespace, cache, ...rest }: Cache): void {
     this.caches.delete(keyOf(tenant_id, namespace, cache));
     const key = { tenant_id, namespace, cache };
-    this.cacheFeed.add((seq) => ({ seq, op: "deleted", key, cache: null }));
+    this.cacheFeed.add((seq) => ({ seq, op: "deleted", key, cache: null, ...deletionOf(rest) }));
   }
 
   /** Removes the assignments below these parts of their keys, and what was reported of them. */

@@ -1,5 +1,5 @@
 // Verifies what reading records never touches and opening a log depends on: segment headers, the
-// ballot and the commit offset (spec/storage.md §10.6).
+// ballot and the commit offset (spec/storage.md §10.5).
 
 import { readSegmentHeader } from "../recovery/segment_scan.ts";
 import { StorageError } from "../storage_error.ts";

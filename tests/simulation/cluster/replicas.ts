@@ -55,7 +55,9 @@ export async function replicaDifference(
 export function anyFileOf({ brokers }: SimulatedCluster, stream: string): string | null {
   const directory = shardDirectoryName(keyOf(stream));
   for (const { id, volume } of brokers) {
-    const path = volume.disk.paths().find((path) => path.includes(directory));
+    const path = volume.disk.paths().find((path) =>
+      path.includes(directory) && !path.includes("/set-aside/")
+    );
     if (path !== undefined) return `${id} has ${path}`;
   }
   return null;

@@ -1,0 +1,211 @@
+// Frees the disk of logs that this broker no longer needs (spec/replication.md §13.1). Rule: a log
+// is deleted only on positive evidence, namely its own deletion in the control plane's feed or an
+// orderly hand-over. A log that the control plane merely does not know is reported and left alone.
+
+import type { Logger } from "@felix/service";
+import { StorageError } from "@felix/storage";
+import type { LogKind, LogStore } from "@felix/storage";
+import type { CatalogShard } from "../catalog/catalog.ts";
+import { labelOf } from "../replication/mod.ts";
+import type { AssignedCopies, AssignedShard } from "../replication/mod.ts";
+import type { Assignment } from "./assignment.ts";
+import type { ClusterMap } from "./cluster_map.ts";
+import { ControlPlaneError } from "./control_plane.ts";
+import type { FeedChanges, FeedSnapshot } from "./feed_page.ts";
+import type { Ask } from "./follow_feed.ts";
+
+/** Time between two scans of the data directory. */
+const SCAN_MS = 600_000;
+/** Back-off between two checks whether the new members of a shard have all of it. */
+const CHECK_MS = 2000;
+const MAX_CHECK_MS = 300_000;
+
+/** The logs of a shard, the main one last. */
+const KINDS: Readonly<Record<CatalogShard["kind"], readonly LogKind[]>> = {
+  stream: ["groups", "dead-letters", "streams"],
+  cache: ["counters", "caches"],
+};
+
+/** What collecting needs. */
+export interface LogCollectorOptions {
+  readonly store: LogStore;
+  readonly storeId: string;
+  readonly map: ClusterMap;
+  readonly ask: Ask;
+  readonly log: Logger;
+}
+
+/** A stream or cache, as the catalog or the record of its deletion names it. */
+interface Resource {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly stream?: string;
+  readonly cache?: string;
+  readonly shards: number;
+  readonly incarnation?: number;
+}
+
+interface Deletion {
+  readonly seq: number;
+  readonly key: Omit<Resource, "shards">;
+  readonly deleted?: Pick<Resource, "shards" | "incarnation">;
+}
+
+/** The collector of one broker. */
+export class LogCollector {
+  readonly #options: LogCollectorOptions;
+  /** The last assignment of each shard that this broker is a member of. */
+  readonly #held = new Map<string, AssignedShard>();
+  /** Shards that it has left. `isOrderly`: their new members continue this broker's log. */
+  readonly #left = new Map<string, { readonly shard: CatalogShard; readonly isOrderly: boolean }>();
+  #removing: { readonly label: string; readonly done: Promise<unknown> } | null = null;
+  #nextScanMs = 0;
+  #check = { atMs: 0, delayMs: CHECK_MS };
+  #unknownLogs = 0;
+
+  constructor(options: LogCollectorOptions) {
+    this.#options = options;
+  }
+
+  /** Notes a shard's new assignment; resolves when its logs may be opened. */
+  async observe(shard: CatalogShard): Promise<void> {
+    const { map } = this.#options;
+    const label = labelOf(shard);
+    const [before, now] = [this.#held.get(label), map.copiesOf(shard)];
+    this.#held.delete(label);
+    if (now !== null && this.#isMember(now)) {
+      this.#held.set(label, now);
+      this.#left.delete(label);
+    } else if (now !== null && before !== undefined) {
+      const isOrderly = continues(before, now, map.nodeId) && !map.copies?.inspect(shard)?.failure;
+      this.#left.set(label, { shard: { ...before.shard, kind: shard.kind }, isOrderly });
+      this.#check = { atMs: 0, delayMs: CHECK_MS };
+    }
+    if (this.#removing?.label === label) await this.#removing.done;
+  }
+
+  /** Does what is due at the monotonic time `nowMs`; what fails is tried again. */
+  async collect(nowMs: number): Promise<void> {
+    // What was remembered for a start without the control plane may be out of date.
+    if (this.#options.map.caches.next === null) return;
+    try {
+      if (nowMs >= this.#nextScanMs) {
+        await this.#scan();
+        this.#nextScanMs = nowMs + SCAN_MS;
+      }
+      const { atMs, delayMs } = this.#check;
+      if (this.#left.size === 0 || nowMs < atMs) return;
+      this.#check = { atMs: nowMs + delayMs, delayMs: Math.min(MAX_CHECK_MS, 2 * delayMs) };
+      await this.#collectLeft();
+    } catch (error) {
+      if (!(error instanceof ControlPlaneError || error instanceof StorageError)) throw error;
+      this.#options.log.debug("unused logs could not be removed yet", { error });
+    }
+  }
+
+  /** The next `collect` scans the data directory. */
+  rescan(): void {
+    this.#nextScanMs = 0;
+  }
+
+  async #scan(): Promise<void> {
+    const { store, map, ask, log } = this.#options;
+    const unknown = new Set(store.directories());
+    const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
+    /** The shards of `resource` that are on disk, which are then accounted for. */
+    const claim = (resource: Resource): CatalogShard[] =>
+      (lives.has(resource.incarnation ?? 0) ? shardsOf(resource) : []).filter((shard) =>
+        KINDS[shard.kind].filter((kind) => unknown.delete(store.directoryOf(kind, shard))).length >
+          0
+      );
+    for (const shard of [...map.streams.values(), ...map.caches.values()].flatMap(claim)) {
+      const label = labelOf(shard);
+      if (this.#held.has(label) || this.#left.has(label)) continue;
+      this.#left.set(label, { shard, isOrderly: false });
+    }
+    for (const feed of ["streams", "caches"]) {
+      for (let since = 0; unknown.size > 0;) {
+        const page: FeedChanges<Deletion> = await ask(`/v1/${feed}/changes?since=${since}`);
+        if (page.items.length === 0) break;
+        since = page.next_seq;
+        const deleted = page.items.flatMap(({ key, deleted }) =>
+          deleted === undefined ? [] : claim({ ...key, ...deleted })
+        );
+        for (const shard of deleted) await this.#remove(shard, true);
+      }
+    }
+    if (unknown.size > this.#unknownLogs) {
+      log.warn("the data directory holds logs that this control plane does not know", {
+        code: "unknown_logs",
+        count: unknown.size,
+        directories: [...unknown].slice(0, 5).join(", "),
+        hint: "is FELIX_CONTROLPLANE_URL another cluster's, or was its metadata restored? " +
+          "They are not served; delete them if they are no longer needed",
+      });
+    }
+    this.#unknownLogs = unknown.size;
+  }
+
+  async #collectLeft(): Promise<void> {
+    const { map, ask } = this.#options;
+    const snapshot: FeedSnapshot<Assignment & AssignedCopies> = await ask(
+      "/v1/shard-assignments/snapshot",
+    );
+    const assignments = new Map(snapshot.items.map((item) => [
+      labelOf({ ...item, tenant: item.tenant_id, name: item.stream }),
+      item,
+    ]));
+    for (const [label, { shard, isOrderly }] of this.#left) {
+      const [now, listed] = [map.copiesOf(shard), assignments.get(label)];
+      if (now !== null && now.shard.incarnation === shard.incarnation && !this.#isMember(now)) {
+        const isComplete = listed?.generation === now.set.generation &&
+          listed.copies?.every(({ durable_offset }) => durable_offset !== undefined);
+        if (!isComplete) continue;
+        const removal = this.#remove(shard, isOrderly);
+        this.#removing = { label, done: removal.catch(() => {}) };
+        await removal;
+      }
+      this.#left.delete(label);
+    }
+  }
+
+  async #remove(shard: CatalogShard, isObsolete: boolean): Promise<void> {
+    const { store, log } = this.#options;
+    for (const kind of KINDS[shard.kind]) {
+      if (!isObsolete && store.has(kind, shard)) {
+        log.warn("log of a shard that other brokers hold now was set aside", {
+          code: "log_set_aside",
+          shard: labelOf(shard),
+          directory: await store.setAside(kind, shard),
+          hint: "delete the directory unless the shard was abandoned and its records are needed",
+        });
+      }
+      await store.removeLog(kind, shard);
+    }
+  }
+
+  /** Also under another node id, which an operator may yet give to this broker. */
+  #isMember({ set, stores }: AssignedShard): boolean {
+    const { map, storeId } = this.#options;
+    return [set.leader, ...set.followers].includes(map.nodeId) ||
+      Object.values(stores).includes(storeId);
+  }
+}
+
+/** Whether `self` left a set in a way that gave up no record. */
+function continues({ set, successor }: AssignedShard, next: AssignedShard, self: string): boolean {
+  const members = [next.set.leader, ...next.set.followers];
+  const others = [set.leader, ...set.followers].filter((node) => node !== self);
+  const isLedOn = next.set.leader === set.leader || set.isDraining && next.set.leader === successor;
+  return next.set.generation > set.generation && isLedOn &&
+    others.every((node) => members.includes(node));
+}
+
+function shardsOf(resource: Resource): CatalogShard[] {
+  const { tenant_id: tenant, namespace, stream, cache, shards, incarnation } = resource;
+  return Array.from({ length: shards }, (_, shard) => ({
+    kind: stream === undefined ? "cache" : "stream",
+    ...{ tenant, namespace, name: stream ?? cache!, shard },
+    ...(incarnation === undefined ? {} : { incarnation }),
+  }));
+}
