@@ -61,6 +61,8 @@ export interface CatalogOptions {
   readonly cacheEnvironment?: CacheEnvironment;
   /** What consumer groups share; a store needs it. */
   readonly groupEnvironment?: GroupEnvironment;
+  /** Whether group journals may be converted to the unified format; absent: they may. */
+  readonly mayConvertJournals?: () => boolean;
   /** What is kept of a durable stream's shard where the stream itself does not say. */
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
@@ -109,6 +111,7 @@ export class ListedCatalog implements Catalog {
       store,
       logs,
       groups,
+      mayConvert: options.mayConvertJournals ?? (() => true),
       isCopied: (shard) => this.#isCopied({ kind: "stream", ...shard }),
     });
   }

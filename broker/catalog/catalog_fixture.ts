@@ -26,6 +26,7 @@ export function freshCatalog(
       },
       counters: groupCounters(),
       nowMs: () => 0,
+      wallMs: () => 0,
       after: () => () => {},
       warn: () => {},
     },

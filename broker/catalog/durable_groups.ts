@@ -11,11 +11,13 @@ import { streamShardKey } from "./shard_keys.ts";
 /** What groups are kept by. */
 export interface DurableGroupsOptions {
   readonly store: LogStore;
-  /** For the logs of cursors and dead letters. */
+  /** For the journals. */
   readonly logs: CacheEnvironment;
   readonly groups: GroupEnvironment;
   /** Whether somebody else closes the logs of a shard. */
   readonly isCopied: (shard: ShardKey) => boolean;
+  /** Whether journals may be converted to the unified format. */
+  readonly mayConvert: () => boolean;
 }
 
 /** Requests wait while their shard is handed over. */
@@ -28,7 +30,8 @@ interface Hold {
 interface Replicated {
   /** `null`: the shard has had no follower so far. */
   leader: JournalLeader | null;
-  journal: GroupJournal | null;
+  /** How to hold back writes to each log that the journal has open. */
+  pause: Partial<Record<JournalLogName, () => () => void>>;
   /** Resolves when a log may be written again. */
   readonly paused: Record<JournalLogName, Promise<void>>;
 }
@@ -91,8 +94,8 @@ export class DurableGroups {
 
   /** Holds back writes to a log of a shard's journal until the result is called. */
   pause(shard: StreamShard, name: JournalLogName): () => void {
-    const { journal, paused } = this.#replicationOf(shard);
-    if (journal !== null) return journal.pause(name);
+    const { pause, paused } = this.#replicationOf(shard);
+    if (pause[name] !== undefined) return pause[name]();
     const { promise, resolve } = Promise.withResolvers<void>();
     paused[name] = promise;
     return resolve;
@@ -155,26 +158,32 @@ export class DurableGroups {
   }
 
   async #open(shard: StreamShard): Promise<ShardGroups> {
-    const { store, logs, groups } = this.#options;
+    const { store, logs, groups, mayConvert } = this.#options;
     const key = keyOf(shard);
     const replicated = this.#replicationOf(shard);
     const open = (name: JournalLogName): Promise<SegmentLog> =>
       whileServed(shard, () => replicated.leader?.open(name) ?? store.openLog(KIND_OF[name], key));
     await Promise.allSettled(this.#closing);
+    let journal: GroupJournal | undefined;
     try {
       const log = await whileServed(shard, () => store.openLog("streams", key));
-      const [cursors, letters] = [await open("group_cursors"), await open("group_dead_letters")];
-      const journal = replicated.journal = await GroupJournal.open(cursors, letters, logs, {
-        group_cursors: keeperOf(replicated, "group_cursors", cursors),
-        group_dead_letters: keeperOf(replicated, "group_dead_letters", letters),
+      journal = await GroupJournal.open({
+        environment: logs,
+        hasDeadLetterLog: store.has("dead-letters", key),
+        mayConvert,
+        open: async (name) => {
+          const log = await open(name);
+          return { log, keeper: keeperOf(replicated, name, log) };
+        },
+        opened: (name, pause) => {
+          replicated.pause[name] = pause;
+          void replicated.paused[name].then(pause());
+        },
       });
-      for (const name of ["group_cursors", "group_dead_letters"] as const) {
-        void replicated.paused[name].then(journal.pause(name));
-      }
-      return await whileServed(shard, () => ShardGroups.open(shard, log, journal, groups));
+      return await whileServed(shard, () => ShardGroups.open(shard, log, journal!, groups));
     } catch (error) {
-      await replicated.journal?.close();
-      replicated.journal = null;
+      await journal?.close();
+      replicated.pause = {};
       await this.#closeLogs(key);
       throw error;
     }
@@ -184,7 +193,7 @@ export class DurableGroups {
     const known = this.#replicated.get(shard);
     if (known !== undefined) return known;
     const paused = { group_cursors: Promise.resolve(), group_dead_letters: Promise.resolve() };
-    const replicated = { leader: null, journal: null, paused };
+    const replicated = { leader: null, pause: {}, paused };
     this.#replicated.set(shard, replicated);
     return replicated;
   }

@@ -63,6 +63,7 @@ export function makeParts(
     },
     cacheMemoryBytes,
     cacheEnvironment: cacheEnvironment(settings, cacheMemoryBytes, log),
+    mayConvertJournals: () => view?.features?.has("group_journal") ?? true,
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log),
   });
   return { settings, catalog, store, view, metrics, log };

@@ -242,6 +242,7 @@ export class ClusterLink {
         features: [
           "resource_incarnations",
           "jump_hash_routing",
+          "group_journal",
           ...RECORD_FORMS,
           ...this.map.copies === null ? [] : COPIES,
         ],

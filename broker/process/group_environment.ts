@@ -14,6 +14,7 @@ export function groupEnvironment(
     settings,
     counters,
     nowMs: () => performance.now(),
+    wallMs: () => Date.now(),
     after: (delayMs, run) => {
       const timer = setTimeout(run, delayMs);
       return () => clearTimeout(timer);

@@ -30,7 +30,14 @@ import { withRests } from "./with_rests.ts";
 const STREAMS = "replicated_streams";
 const CACHES = "replicated_caches";
 /** What a new cluster enables by itself. Not `publisher_principal`: every record pays for it. */
-const FROM_THE_START = [STREAMS, CACHES, "atomic_commit", "head_trim", "record_headers"];
+const FROM_THE_START = [
+  STREAMS,
+  CACHES,
+  "atomic_commit",
+  "head_trim",
+  "record_headers",
+  "group_journal",
+];
 /** Assignments of one command. */
 export const WRITES_AT_ONCE = 500;
 

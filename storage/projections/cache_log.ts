@@ -49,6 +49,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** How it stands to its log. */
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
+  #observer: Replayed | null = null;
   readonly #reads = new Set<Promise<Uint8Array>>();
   /** Newest write of each key that is in the log and not applied. */
   readonly staged: Map<string, CacheWrite> = new Map();
@@ -198,6 +199,16 @@ export class CacheLog implements CacheIndex, Compactable {
     return (await this.#write({ op: "delete", key, nowMs, condition: null })).value;
   }
 
+  /** Removes a key without reading its value. */
+  erase(key: string): Promise<WriteResult> {
+    return this.#write({ op: "erase", key });
+  }
+
+  /** Calls `observer` with every later change, as it is committed and before its write resolves. */
+  observe(observer: (key: string, value: Uint8Array | null) => void): void {
+    this.#observer = observer;
+  }
+
   /** Removes a key if its live value has this version. */
   deleteIf(key: string, version: number, nowMs: number): Promise<WriteResult> {
     return this.#write({ op: "delete", key, nowMs, condition: { version } });
@@ -279,6 +290,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Tells the watches; for the writes. */
   notify(change: CacheChange): void {
+    this.#observer?.(change.key, change.value);
     this.#watchers.notify(change);
   }
 

@@ -44,6 +44,8 @@ export type CacheRequest =
     readonly nowMs: number;
     readonly condition: { readonly version: number } | null;
   }
+  /** A delete that does not read what it removes. */
+  | { readonly op: "erase"; readonly key: string }
   /** Writes nothing: answers what the key holds after everything submitted before. */
   | { readonly op: "read"; readonly key: string; readonly nowMs: number }
   /** The end of `entry`, whose time has passed, while it is what the key holds. */
@@ -119,6 +121,9 @@ export class CacheWrite implements Write {
         if (condition === null) this.#held = live?.value() ?? null;
         break;
       }
+      case "erase":
+        if (!this.#holdsAnything()) return this.#leave(null);
+        break;
       case "read":
         this.#held = live?.value() ?? null;
         return this.#leave(version);

@@ -236,7 +236,7 @@ test("QU63 groups that nobody uses are forgotten", 2, async (world) => {
   await world.time.pass(11 * 60_000);
   assertEquals(await world.poll(1, { group: "third" }), "0#1");
   assertEquals(world.groups.size, 2);
-  assertEquals(await world.poll(2), "0#1 1#1", "attempts begin anew");
+  assertEquals(await world.poll(2), "0#2 1#1", "attempts are restored");
   assertEquals(await world.poll(2, { group: "long" }), "1#1", "its claim stands");
 });
 

@@ -3,31 +3,28 @@
 // answer comes after what it says is kept.
 
 import { TrimmedError } from "@felix/storage";
-import { GroupCursor } from "./group_cursor.ts";
+import { GroupProgress } from "./group_progress.ts";
 import type { GroupJournal } from "./group_journal.ts";
 import { invalid, notHandedOut, stale } from "./group_refused.ts";
-import { GroupTracker } from "./group_tracker.ts";
+import type { GroupTracker } from "./group_tracker.ts";
 import type { Claimed } from "./claim.ts";
 import type { GroupRecord, GroupShard, GroupStart, GroupView, PollRequest } from "./group_types.ts";
+import type { Position } from "./journal_format.ts";
 import { readClaims } from "./read_claims.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Most records of one answer (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
-
-/** What a seek, a delete and a failure replace. */
-interface State {
-  readonly tracker: GroupTracker;
-  readonly cursor: GroupCursor;
-}
+const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
 /** One group on one shard; made by `ShardGroups`. */
 export class Group {
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
-  #state: State | null = null;
+  /** Replaced by a seek or a delete. */
+  #state: GroupProgress | null = null;
   #operations = 0;
   /** Where the log began when dead letters were last held against it. */
   #trimmedTo = 0;
@@ -48,9 +45,9 @@ export class Group {
     return this.#state?.tracker.inFlight ?? 0;
   }
 
-  /** Whether it may be forgotten: what it knows and the disk does not are attempts at most. */
+  /** Whether it may be forgotten: the journal can restore it. */
   get idle(): boolean {
-    return this.inFlight === 0 && this.#operations === 0 && !this.#state?.cursor.writing;
+    return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
   /** Hands out records, and waits for some if there are none. @throws {StorageError} */
@@ -72,23 +69,26 @@ export class Group {
    * @throws {GroupRefused}
    */
   ack(offset: number): Promise<void> {
-    const { tracker, cursor } = this.#current();
+    const state = this.#current();
+    const { tracker } = state;
     if (this.#isOpen(tracker, offset)) tracker.finish(offset);
     this.#waiting.changed();
-    const kept = cursor.keep(offset);
-    if (this.#letters.get(offset) !== "redriven") return kept;
-    return this.#operate(() => this.#note(offset, null).then(() => kept));
+    if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
+    return this.#operate(async () => {
+      await state.commit();
+      if (this.#letters.get(offset)?.state === "redriven") await this.#removeLetter(offset);
+    });
   }
 
   /**
    * Gives a record back, at once or after `delayMs`; with `attempts`, which is not 0, only that
-   * delivery. After its last one it becomes a dead letter: a promise says when that is kept, and
+   * delivery. After its last one it becomes a dead letter. Resolves when committed, or
    * rejects with a `StorageError`. @throws {GroupRefused}
    */
-  nack(offset: number, attempts: number, delayMs: number, reason?: string): Promise<void> | null {
+  nack(offset: number, attempts: number, delayMs: number, reason?: string): Promise<void> {
     const state = this.#current();
     const { tracker } = state;
-    if (!this.#isOpen(tracker, offset)) return null;
+    if (!this.#isOpen(tracker, offset)) return state.commit();
     const { nowMs, settings } = this.#on.environment;
     const delay = Math.min(delayMs, settings.maxVisibilityMs);
     const released = tracker.release(offset, attempts, delay, nowMs());
@@ -96,7 +96,7 @@ export class Group {
     this.#waiting.changed();
     return released === "spent"
       ? this.#operate(() => this.#setAside(state, [offset], reason))
-      : null;
+      : state.commit();
   }
 
   /** Lets a claim hold `extendMs` from now; answers what was granted. @throws {GroupRefused} */
@@ -122,7 +122,7 @@ export class Group {
 
   /** Offsets of what was set aside and not put back, ascending. */
   deadLetters(): number[] {
-    const dead = [...this.#letters].filter(([, state]) => state === "dead");
+    const dead = [...this.#letters].filter(([, { state }]) => state === "dead");
     return dead.map(([offset]) => offset).sort((one, other) => one - other);
   }
 
@@ -134,7 +134,12 @@ export class Group {
   /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
-    await this.#operate(() => this.#note(offset, null));
+    await this.#operate(async () => {
+      // So far the dead letter may be the only evidence that its record is finished.
+      await this.#current().commit();
+      this.#checkDead(offset);
+      await this.#removeLetter(offset);
+    });
   }
 
   /** Puts a dead letter back, with all its attempts. @throws {GroupRefused} */
@@ -143,9 +148,13 @@ export class Group {
     const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
     if (!isFinished()) throw invalid(`offset ${offset} is still to be handed out`);
     await this.#operate(async () => {
-      await this.#note(offset, "redriven");
+      // Deletes the record's old attempts, if a crash left them.
+      await this.#current().commit();
+      this.#checkDead(offset);
+      await this.#current().setLetter(offset, REDRIVEN);
       if (isFinished()) this.#current().tracker.redrive(offset);
       this.#waiting.changed();
+      await this.#on.journal.sync();
     });
   }
 
@@ -157,15 +166,16 @@ export class Group {
     const { shard: { base, tail }, journal } = this.#on;
     const cursor = journal.cursor(this.#name);
     const tracker = this.#state?.tracker;
-    if (ifNew && (cursor !== null || tracker?.used)) {
+    if (ifNew && (journal.groups.has(this.#name) || tracker?.used)) {
       return { offset: tracker?.committed ?? cursor ?? 0, moved: false };
     }
     const offset = start === "earliest" ? base : start === "latest" ? tail : start.offset;
     if (offset < base || offset > tail) {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
-    await this.#beginAt(offset, async () => {
-      await journal.moveCursor(this.#name, offset);
+    const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
+    await this.#beginAt({ ...epochs, cursor: offset }, async () => {
+      await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
       await journal.sync();
     });
     return { offset, moved: true };
@@ -174,17 +184,18 @@ export class Group {
   /** Where it stands. Changes nothing. */
   describe(): GroupView {
     const { journal, shard, environment } = this.#on;
-    const tracker = this.#state?.tracker;
+    const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);
     const nowMs = environment.nowMs();
     this.#expire(nowMs);
     return {
-      committed: tracker?.committed || journal.cursor(this.#name),
+      committed: tracker.committed || journal.cursor(this.#name),
       tail: shard.tail,
-      inFlight: this.inFlight,
-      owed: tracker?.owed ?? 0,
+      finishedAhead: tracker.finishedAhead,
+      inFlight: tracker.inFlight,
+      owed: tracker.owed,
       deadLetters: this.deadLetters().length,
-      oldestClaimMs: nowMs - (tracker?.oldestClaimMs ?? nowMs),
-      highestAttempts: tracker?.highestAttempts ?? 0,
+      oldestClaimMs: nowMs - (tracker.oldestClaimMs ?? nowMs),
+      highestAttempts: tracker.highestAttempts,
       waiting: this.#waiting.size,
     };
   }
@@ -193,7 +204,7 @@ export class Group {
   async delete(): Promise<boolean> {
     const used = this.#state?.tracker.used ?? false;
     const { journal } = this.#on;
-    const existed = await this.#beginAt(0, async () => {
+    const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
       const existed = await journal.forget(this.#name);
       await journal.sync();
       return existed;
@@ -220,8 +231,9 @@ export class Group {
     return this.#on.journal.deadLetters(this.#name);
   }
 
-  #note(offset: number, state: "redriven" | null): Promise<void> {
-    return this.#on.journal.setAside(this.#name, offset, state);
+  async #removeLetter(offset: number): Promise<void> {
+    await this.#on.journal.setLetter(this.#name, offset, null);
+    await this.#on.journal.sync();
   }
 
   async #operate<Result>(operation: () => Promise<Result>): Promise<Result> {
@@ -233,28 +245,15 @@ export class Group {
     }
   }
 
-  #current(): State {
-    const { journal, log } = this.#on;
-    return this.#state ??= this.#newState(journal.cursor(this.#name) ?? 0, log.tail);
+  #current(): GroupProgress {
+    return this.#state ??= new GroupProgress(this.#name, this.#on);
   }
 
-  #newState(committed: number, inheritedBelow: number): State {
-    const { journal, environment: { settings } } = this.#on;
-    const { maxAttempts, maxInFlight } = settings;
-    const redriven = [...this.#letters].filter(([, state]) => state === "redriven");
-    const owed = redriven.map(([offset]) => offset).filter((offset) => offset < committed);
-    const options = { committed, inheritedBelow, owed, maxAttempts, maxInFlight };
-    const tracker = new GroupTracker(options);
-    const write = (offset: number): Promise<void> => journal.moveCursor(this.#name, offset);
-    return { tracker, cursor: new GroupCursor(tracker, write) };
-  }
-
-  /** Voids every claim and goes on from `offset`, while `write` tells the disk. */
-  async #beginAt<Result>(offset: number, write: () => Promise<Result>): Promise<Result> {
-    const written = this.#operate(write);
-    this.#replace(this.#newState(offset, 0));
+  /** Voids every claim and continues from `start`, while `write` records that in the journal. */
+  async #beginAt<Result>(start: Position, write: () => Promise<Result>): Promise<Result> {
+    this.#replace(new GroupProgress(this.#name, this.#on, start));
     try {
-      return await written;
+      return await this.#operate(write);
     } catch (error) {
       // The next operation begins where the disk says.
       this.#replace(null);
@@ -262,8 +261,8 @@ export class Group {
     }
   }
 
-  #replace(state: State | null): void {
-    this.#state?.cursor.replace();
+  #replace(state: GroupProgress | null): void {
+    this.#state?.replace();
     this.#state = state;
     this.#waiting.changed();
   }
@@ -278,7 +277,9 @@ export class Group {
   }
 
   #checkDead(offset: number): void {
-    if (this.#letters.get(offset) !== "dead") throw invalid(`offset ${offset} is no dead letter`);
+    if (this.#letters.get(offset)?.state !== "dead") {
+      throw invalid(`offset ${offset} is no dead letter`);
+    }
   }
 
   async #wait(waitMs: number, hurry: AbortSignal): Promise<boolean> {
@@ -314,7 +315,10 @@ export class Group {
       if (claimed.capped) counters.capped++;
       try {
         if (claimed.exhausted.length > 0) await this.#setAside(state, claimed.exhausted);
+        const committed = state.commit();
         const records = await this.#read(state, claimed);
+        // A redelivery reports earlier attempts, which must not be forgotten afterwards.
+        if (records.some(({ attempts }) => attempts > 1)) await committed;
         if (isShared && records.length > 0) {
           // Another broker may have begun to hand out the same.
           await shard.log!.confirm();
@@ -338,13 +342,14 @@ export class Group {
     return [];
   }
 
-  async #read({ tracker, cursor }: State, { claims }: Claimed): Promise<readonly GroupRecord[]> {
+  async #read(state: GroupProgress, { claims }: Claimed): Promise<readonly GroupRecord[]> {
     if (claims.length === 0) return [];
+    const { tracker } = state;
     const { pages, environment: { counters } } = this.#on;
     const { records, empty, left } = await readClaims(pages, claims);
     tracker.takeBack(left);
     for (const offset of empty) tracker.skip(offset);
-    if (empty.length > 0) await cursor.keep();
+    if (empty.length > 0) await state.commit();
     for (const { attempts } of records) if (attempts > 1) counters.redeliveries++;
     counters.claims += records.length;
     return records.map((record) => ({
@@ -357,6 +362,7 @@ export class Group {
   #expire(nowMs: number): void {
     const state = this.#state;
     state?.tracker.expire(nowMs);
+    void state?.commit();
     const spent = state?.tracker.takeSpent() ?? [];
     if (spent.length === 0) return;
     // What cannot be written is owed again: the poll that comes to it tries once more and tells.
@@ -365,14 +371,16 @@ export class Group {
 
   /** Writes buried records down as dead letters, then finishes them. */
   async #setAside(
-    { tracker, cursor }: State,
+    state: GroupProgress,
     offsets: readonly number[],
     reason = "out of attempts",
   ): Promise<void> {
+    const { tracker } = state;
+    const current = this.#current();
     try {
       await Promise.all(offsets.map((offset) => {
         const cause = { attempts: tracker.attemptsOf(offset), reason };
-        return this.#on.journal.setAside(this.#name, offset, "dead", cause);
+        return current.setLetter(offset, { ...cause, state: "dead", finishes: state === current });
       }));
     } catch (error) {
       tracker.unbury(offsets);
@@ -381,21 +389,22 @@ export class Group {
     this.#on.environment.counters.deadLetters += offsets.length;
     for (const offset of offsets) tracker.finish(offset);
     this.#waiting.changed();
-    await cursor.keep();
+    await state.commit();
     await this.#on.journal.sync();
   }
 
   /** Settles what retention removed from the log, and takes it off the dead letters. */
-  async #trim({ tracker, cursor }: State): Promise<void> {
+  async #trim(state: GroupProgress): Promise<void> {
+    const { tracker } = state;
     const { shard: { base }, environment: { counters } } = this.#on;
     if (base <= this.#trimmedTo && !tracker.reachesBelow(base)) return;
     this.#trimmedTo = base;
     const letters = [...this.#letters].filter(([offset]) => offset < base);
-    const dead = letters.filter(([, state]) => state === "dead");
+    const dead = letters.filter(([, { state }]) => state === "dead");
     counters.trimmed += tracker.trim(base) + dead.length;
     await Promise.all([
-      ...letters.map(([offset]) => this.#note(offset, null)),
-      cursor.keep(),
+      ...letters.map(([offset]) => this.#on.journal.setLetter(this.#name, offset, null)),
+      state.commit(),
     ]);
   }
 }

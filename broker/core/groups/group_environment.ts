@@ -35,6 +35,8 @@ export interface GroupEnvironment {
   readonly counters: GroupCounters;
   /** Monotonic milliseconds: a step of the wall clock moves no claim. */
   readonly nowMs: () => number;
+  /** Milliseconds since the Unix epoch, for the due times in the journal. */
+  readonly wallMs: () => number;
   /** Calls `run` after `delayMs`; answers how to prevent that. */
   readonly after: (delayMs: number, run: () => void) => () => void;
   /** Told what was found wrong and put right. */

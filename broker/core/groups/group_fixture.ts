@@ -69,6 +69,9 @@ export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly ackFsync?: "periodic";
   /** Keeps everything in this directory instead of on the simulated disk. */
   readonly directory?: string;
+  /** False: the journal starts in the legacy format. */
+  readonly mayConvert?: boolean;
+  readonly compactionFloorBytes?: number;
 }
 
 /** One shard with its groups. */
@@ -81,11 +84,22 @@ export class GroupWorld {
   log!: SegmentLog;
   groups!: ShardGroups;
   journal!: GroupJournal;
+  journalLog!: SegmentLog;
+  /** The logs that the journal has opened since the last start. */
+  openedLogs: string[] = [];
+  mayConvert: boolean;
+  /** How far the wall clock is ahead of the monotonic clock. */
+  wallOffsetMs = 1_700_000_000_000;
   readonly #options: GroupWorldOptions;
   #store!: LogStore;
 
   private constructor(options: GroupWorldOptions) {
     this.#options = options;
+    this.mayConvert = options.mayConvert ?? true;
+  }
+
+  get hasDeadLetterLog(): boolean {
+    return this.#store.has("dead-letters", KEY);
   }
 
   /** A shard that holds `records` records, whose payloads are their offsets. */
@@ -157,7 +171,8 @@ export class GroupWorld {
   }
 
   async #open(): Promise<void> {
-    const { log: logSettings = {}, ackFsync, directory, ...settings } = this.#options;
+    const { log: logSettings = {}, ackFsync, directory, compactionFloorBytes, ...settings } =
+      this.#options;
     this.#store = await LogStore.open({
       disk: directory === undefined ? this.disk : new RealDisk(),
       root: directory ?? "/data",
@@ -173,15 +188,23 @@ export class GroupWorld {
       this.log,
     ]);
     this.shard = stream.shards[0]!;
-    this.journal = await GroupJournal.open(
-      await this.#store.openLog("groups", KEY),
-      await this.#store.openLog("dead-letters", KEY),
-      journalEnvironment(),
-    );
+    this.journalLog = await this.#store.openLog("groups", KEY);
+    this.openedLogs = [];
+    this.journal = await GroupJournal.open({
+      environment: journalEnvironment(compactionFloorBytes),
+      hasDeadLetterLog: this.hasDeadLetterLog,
+      open: async (name) => {
+        this.openedLogs.push(name);
+        if (name === "group_cursors") return { log: this.journalLog };
+        return { log: await this.#store.openLog("dead-letters", KEY) };
+      },
+      mayConvert: () => this.mayConvert,
+    });
     this.groups = await ShardGroups.open(this.shard, this.log, this.journal, {
       settings: { ...SETTINGS, ...settings },
       counters: this.counters,
       nowMs: () => this.time.nowMs,
+      wallMs: () => this.wallOffsetMs + this.time.nowMs,
       after: this.time.after,
       warn: (what) => this.warnings.push(what),
     });
@@ -230,8 +253,10 @@ export async function resultOf(request: () => unknown): Promise<string> {
   }
 }
 
-function journalEnvironment(): CacheEnvironment {
+/** For a journal that compacts without pauses. */
+export function journalEnvironment(compactionFloorBytes?: number): CacheEnvironment {
   return {
+    ...compactionFloorBytes === undefined ? {} : { compactionFloorBytes },
     values: new ValueMemory(0),
     pace: new Pace(0, () => 0, () => Promise.resolve()),
     nowMs: () => 0,

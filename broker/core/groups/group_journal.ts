@@ -1,22 +1,25 @@
-// What the groups of one shard keep on disk (spec/storage.md §13.3, §13.4): how far each has
-// finished, and the records that were set aside. Rules: what is answered here is kept as the log's
-// mode promises, and on the device after `sync`; no cursor is there before what it has passed.
+// The durable state of the groups of one shard (spec/storage.md §13.3). Rules: writes reach the log
+// in call order and resolve when committed; reads see committed state only; one record decides each
+// operation, so every prefix of the log is valid; a conversion that has started is never undone.
 
-import { CacheLog, getU64, setU64, StorageError, ValueMemory } from "@felix/storage";
+import { CacheLog, StorageError, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
+import {
+  encodeLetter,
+  encodePage,
+  encodePosition,
+  encodeRetry,
+  entryKey,
+  LEGACY_EPOCHS,
+  Version,
+  VERSION_KEY,
+} from "./journal_format.ts";
+import type { Epochs, Letter, Position, Retry } from "./journal_format.ts";
+import { JournalState, type StoredGroup } from "./journal_state.ts";
+import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
+import type { OffsetSet } from "./offset_set.ts";
 
-/** What became of a record that was set aside: `redriven` by an operator and not finished yet. */
-export type DeadLetterState = "dead" | "redriven";
-
-/** How a record came to be set aside. */
-export interface DeadLetterCause {
-  /** Deliveries until then; 0 = not known. */
-  readonly attempts: number;
-  /** Empty = not known. */
-  readonly reason: string;
-}
-
-/** The logs of a journal. */
+/** The logs of a journal; only the legacy format uses the second. */
 export type JournalLogName = "group_cursors" | "group_dead_letters";
 
 /** The leader of a replicated shard, as its journal uses it. */
@@ -27,186 +30,267 @@ export interface JournalLeader {
   readonly keepers: Readonly<Record<JournalLogName, LogKeeper>>;
 }
 
-/** A reason is part of a key, and keys stay in memory. */
-const MAX_REASON_LENGTH = 256;
-/** Stands between a group's name and an offset in a key. */
-const SEPARATOR = "\u001f";
-const DEAD = new Uint8Array(0);
-const REDRIVEN = new TextEncoder().encode("redriven");
-const NONE: ReadonlyMap<number, DeadLetterState> = new Map();
-
-/** Whether a group may have this name: keys must stay readable. */
-export function isGroupName(name: string): boolean {
-  return name !== "" && !name.includes(SEPARATOR);
+/** Where a journal is stored. */
+export interface JournalStorage {
+  readonly environment: CacheEnvironment;
+  /** Whether the legacy dead-letter log exists. */
+  readonly hasDeadLetterLog: boolean;
+  /** Opens or creates a log, which the caller closes. @throws {StorageError} */
+  open(name: JournalLogName): Promise<{ log: SegmentLog; keeper?: LogKeeper }>;
+  /** Called when a log has been read, with the function that holds back writes to it. */
+  opened?(name: JournalLogName, pause: () => () => void): void;
+  /** Whether every broker that may get this journal reads the unified format. */
+  mayConvert(): boolean;
 }
 
-/** The groups' logs of one shard of a stream; made by `GroupJournal.open`. */
-export class GroupJournal {
-  readonly #cursors = new Map<string, number>();
-  readonly #deadLetters = new Map<string, Map<number, DeadLetterState>>();
-  /** `attempts:reason` by key of dead letter. Stored as keys: old brokers refuse new values. */
-  readonly #causes = new Map<string, string>();
-  #cursorLog!: CacheLog;
-  #deadLetterLog!: CacheLog;
-  /** Dead letters first: a cursor may have passed them. */
-  readonly #logs: readonly SegmentLog[];
+interface OpenLog {
+  readonly log: SegmentLog;
+  readonly cache: CacheLog;
+}
 
-  private constructor(...logs: readonly SegmentLog[]) {
-    this.#logs = logs;
+interface LegacyLog extends OpenLog {
+  readonly letters: LegacyDeadLetters;
+}
+
+interface QueuedWrite {
+  run(): void;
+  reject(error: unknown): void;
+}
+
+/** Reasons stay in memory. */
+const MAX_REASON_LENGTH = 256;
+const NONE: ReadonlyMap<number, Letter> = new Map();
+
+/** The journal of one shard of a stream; made by `GroupJournal.open`. */
+export class GroupJournal {
+  readonly #storage: JournalStorage;
+  readonly #state = new JournalState();
+  #main!: OpenLog;
+  #legacy: Promise<LegacyLog> | null = null;
+  readonly #legacyWrites = new Set<Promise<unknown>>();
+  #isUnified = false;
+  #isClosed = false;
+  /** Writes that wait for the conversion; `null`: none is running. */
+  #queued: QueuedWrite[] | null = null;
+  /** Versions of obsolete keys. They are deleted with the next write, whose fsync they share. */
+  readonly #obsolete = new Map<string, number>();
+
+  private constructor(storage: JournalStorage) {
+    this.#storage = storage;
   }
 
-  /**
-   * Reads two open logs, to which nobody else appends. `StorageError` `corruption` when they hold
-   * anything but cursors and dead letters.
-   */
-  static async open(
-    cursors: SegmentLog,
-    deadLetters: SegmentLog,
-    environment: CacheEnvironment,
-    keepers?: JournalLeader["keepers"],
-  ): Promise<GroupJournal> {
-    const journal = new GroupJournal(deadLetters, cursors);
-    // Everything is in the maps here: a value need not be held twice.
-    const shared = { ...environment, values: new ValueMemory(0) };
-    journal.#cursorLog = await CacheLog.open(cursors, shared, (group, value) => {
-      if (value === null) journal.#cursors.delete(group);
-      else if (value.length === 8) journal.#cursors.set(group, getU64(viewOf(value), 0));
-      else throw damaged(cursors, `the cursor of ${group} has ${value.length} bytes`);
-    }, keepers?.group_cursors);
-    journal.#deadLetterLog = await CacheLog.open(deadLetters, shared, (key, value) => {
-      const at = key.lastIndexOf(SEPARATOR);
-      const digits = key.slice(at + 1);
-      const offset = Number(digits);
-      const known = value === null || value.length === 0 || value.length === REDRIVEN.length;
-      if (at < 1 || !Number.isSafeInteger(offset) || `${offset}` !== digits || !known) {
-        throw damaged(deadLetters, `${JSON.stringify(key)} is no dead letter`);
-      }
-      const nameEnd = key.indexOf(SEPARATOR);
-      if (nameEnd < at) {
-        const letter = keyOf(key.slice(0, nameEnd), offset);
-        const cause = key.slice(nameEnd + 1, at);
-        if (value !== null) journal.#causes.set(letter, cause);
-        else if (journal.#causes.get(letter) === cause) journal.#causes.delete(letter);
-        return;
-      }
-      const state = value === null ? null : value.length === 0 ? "dead" : "redriven";
-      journal.#note(key.slice(0, at), offset, state);
-    }, keepers?.group_dead_letters);
+  /** Reads a journal and writes nothing. @throws {StorageError} `corruption`: unknown contents */
+  static async open(storage: JournalStorage): Promise<GroupJournal> {
+    const journal = new GroupJournal(storage);
+    const state = journal.#state;
+    const replay = (label: string, key: string, value: Uint8Array | null): void => {
+      if (state.apply(key, value)) return;
+      const what = `${JSON.stringify(key)} is damaged or was written by a newer release`;
+      throw new StorageError("corruption", `${label}: ${what}`);
+    };
+    const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
+    cache.observe((key, value) => state.apply(key, value));
+    state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
+    journal.#isUnified = state.version !== Version.legacy;
+    if (state.version === Version.unified || !storage.hasDeadLetterLog) return journal;
+    await journal.#openLegacy().catch(async (error) => {
+      await cache.close();
+      throw error;
+    });
     return journal;
   }
 
-  /** Everything below is finished; `null`: the group has finished nothing and was never moved. */
+  /** Whether writes use the unified format, which alone has pages and retries. Never reverts. */
+  get isUnified(): boolean {
+    return this.#isUnified ||= this.#storage.mayConvert();
+  }
+
+  /** The groups that have any entry. Not to be changed. */
+  get groups(): ReadonlyMap<string, StoredGroup> {
+    return this.#state.groups;
+  }
+
+  /** Everything below is finished; `null`: the cursor never moved. */
   cursor(group: string): number | null {
-    return this.#cursors.get(group) ?? null;
+    return this.groups.get(group)?.position?.cursor ?? null;
   }
 
-  /** Names of the groups that have a cursor. */
-  groups(): IterableIterator<string> {
-    return this.#cursors.keys();
+  /** Dead and redriven records by offset, in no order. */
+  deadLetters(group: string): ReadonlyMap<number, Letter> {
+    return this.groups.get(group)?.letters ?? NONE;
   }
 
-  /** What was set aside, by offset, in no order. */
-  deadLetters(group: string): ReadonlyMap<number, DeadLetterState> {
-    return this.#deadLetters.get(group) ?? NONE;
+  /** The epochs of a group, or new ones if it does not exist. */
+  epochsOf(group: string): Epochs {
+    const stored = this.groups.get(group);
+    // Legacy dead letters need no position.
+    const isLegacy = stored !== undefined && this.#state.version !== Version.unified;
+    return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
 
-  /** What is known of how a dead letter came to be one. */
-  causeOf(group: string, offset: number): DeadLetterCause {
-    const cause = /^(\d+):(.*)$/s.exec(this.#causes.get(keyOf(group, offset)) ?? "");
-    return { attempts: Number(cause?.[1] ?? 0), reason: cause?.[2] ?? "" };
+  /** The epochs after a seek from `previous`, or those of a new group. */
+  nextEpochs(previous: Epochs | null): Epochs {
+    if (!this.isUnified) return LEGACY_EPOCHS;
+    const epoch = ++this.#state.lastEpoch;
+    return { created: previous?.created ?? epoch, epoch };
   }
 
-  /** Group and offset of everything that was set aside. */
-  *allDeadLetters(): Generator<readonly [group: string, offset: number]> {
-    for (const [group, letters] of this.#deadLetters) {
-      for (const offset of letters.keys()) yield [group, offset];
-    }
+  /** Writes a position. @throws {StorageError} */
+  moveCursor(group: string, position: Position): Promise<unknown> {
+    return this.#write(group, encodePosition(position));
   }
 
-  /** Writes a cursor. @throws {StorageError} */
-  async moveCursor(group: string, offset: number): Promise<void> {
-    const value = new Uint8Array(8);
-    setU64(viewOf(value), 0, offset);
-    await this.#cursorLog.put(group, value, null, 0);
-    this.#cursors.set(group, offset);
-  }
-
-  /** Writes what became of a record; `null`: nothing is outstanding. @throws {StorageError} */
-  async setAside(
+  /** Writes page `index` of `finished`, or deletes it. Needs `isUnified`. @throws {StorageError} */
+  setPage(
     group: string,
-    offset: number,
-    state: DeadLetterState | null,
-    cause?: DeadLetterCause,
-  ): Promise<void> {
-    const key = keyOf(group, offset);
-    const log = this.#deadLetterLog;
-    // In this order no crash leaves a cause without its dead letter.
-    const writes: Promise<unknown>[] = [];
-    const before = this.#causes.get(key);
-    this.#causes.delete(key);
-    if (before !== undefined) writes.push(log.delete(keyOf(group, before, offset), 0));
-    if (state === null) writes.push(log.delete(key, 0));
-    else writes.push(log.put(key, state === "dead" ? DEAD : REDRIVEN, null, 0));
-    if (cause !== undefined) {
-      // Taken apart, since a slice would keep all of a long reason in memory.
-      const reason = [...cause.reason.slice(0, MAX_REASON_LENGTH).toWellFormed()].join("");
-      const text = `${cause.attempts}:${reason}`;
-      this.#causes.set(key, text);
-      writes.push(log.put(keyOf(group, text, offset), DEAD, null, 0));
-    }
-    await Promise.all(writes);
-    this.#note(group, offset, state);
+    epoch: number,
+    index: number,
+    finished: OffsetSet | null,
+  ): Promise<unknown> {
+    const value = finished && encodePage(epoch, index, finished);
+    return this.#write(entryKey("page", group, index), value);
   }
 
-  /** Removes everything of a group; answers whether there was anything. @throws {StorageError} */
+  /** Writes or deletes a retry. Needs `isUnified`. @throws {StorageError} */
+  setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
+    return this.#write(entryKey("retry", group, offset), retry && encodeRetry(retry));
+  }
+
+  /** Writes or deletes a dead letter. @throws {StorageError} */
+  setLetter(group: string, offset: number, given: Letter | null): Promise<unknown> {
+    // Taken apart, since a slice would keep all of a long reason in memory.
+    const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
+    const letter = given && { ...given, reason };
+    if (this.isUnified) {
+      return this.#write(entryKey("letter", group, offset), letter && encodeLetter(letter));
+    }
+    const written = this.#openLegacy().then(async ({ cache, letters }) => {
+      await letters.write(cache, group, offset, letter);
+      this.#state.applyLegacy(group, offset, letter && { ...letter, finishes: false });
+    }).finally(() => this.#legacyWrites.delete(written));
+    this.#legacyWrites.add(written);
+    return written;
+  }
+
+  /** Deletes a group; returns whether it existed. @throws {StorageError} */
   async forget(group: string): Promise<boolean> {
-    const existed = this.#cursors.has(group) || this.#deadLetters.has(group);
-    const outstanding = [...this.deadLetters(group).keys()];
-    await Promise.all(outstanding.map((offset) => this.setAside(group, offset, null)));
-    await this.#cursorLog.delete(group, 0);
-    this.#cursors.delete(group);
+    const existed = this.groups.has(group);
+    const letters = this.isUnified ? [] : [...this.deadLetters(group).keys()];
+    const removed = letters.map((offset) => this.setLetter(group, offset, null));
+    await Promise.all([...removed, this.#write(group, null)]);
     return existed;
   }
 
-  /** Resolves when all that was written is on the device. @throws {StorageError} */
+  /** Resolves when all committed writes are fsynced. @throws {StorageError} */
   async sync(): Promise<void> {
-    for (const log of this.#logs) await log.flush();
+    for (const { log } of await this.#logs()) await log.flush();
   }
 
-  /** Resolves when all that was written is fsynced and on a majority. @throws {StorageError} */
+  /** Resolves when all committed writes are fsynced and on a majority. @throws {StorageError} */
   async secure(): Promise<void> {
-    for (const log of [this.#deadLetterLog, this.#cursorLog]) await log.projection.writes.secure();
+    for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
   }
 
-  /** Holds back writes to a log until the result is called, so that a generation can start. */
-  pause(name: JournalLogName): () => void {
-    return (name === "group_cursors" ? this.#cursorLog : this.#deadLetterLog).projection.pause();
-  }
-
-  /** Ends what runs in the background; the logs are closed by whoever opened them. */
+  /** Stops background work; the logs stay open. */
   async close(): Promise<void> {
-    await this.#cursorLog.close();
-    await this.#deadLetterLog.close();
+    const logs = await this.#logs();
+    this.#isClosed = true;
+    for (const { cache } of logs) await cache.close();
   }
 
-  #note(group: string, offset: number, state: DeadLetterState | null): void {
-    const known = this.#deadLetters.get(group);
-    if (state === null) {
-      known?.delete(offset);
-      if (known?.size === 0) this.#deadLetters.delete(group);
-    } else if (known === undefined) this.#deadLetters.set(group, new Map([[offset, state]]));
-    else known.set(offset, state);
+  /** Dead letters first: a cursor may have passed them. */
+  async #logs(): Promise<OpenLog[]> {
+    const legacy = await this.#legacy?.catch(() => null);
+    return legacy ? [legacy, this.#main] : [this.#main];
   }
-}
 
-function keyOf(...parts: readonly (string | number)[]): string {
-  return parts.join(SEPARATOR);
-}
+  async #openLog(
+    name: JournalLogName,
+    replay: (label: string, key: string, value: Uint8Array | null) => void,
+  ): Promise<OpenLog> {
+    const { log, keeper } = await this.#storage.open(name);
+    // The state holds every value already.
+    const environment = { ...this.#storage.environment, values: new ValueMemory(0) };
+    const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), keeper);
+    this.#storage.opened?.(name, () => cache.projection.pause());
+    return { log, cache };
+  }
 
-function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, byteLength);
-}
+  #openLegacy(): Promise<LegacyLog> {
+    if (this.#legacy !== null) return this.#legacy;
+    const letters = new LegacyDeadLetters();
+    const opening = this.#openLog("group_dead_letters", letters.replay.bind(letters));
+    return this.#legacy = opening.then((open) => {
+      for (const entry of letters.takeReplayed()) this.#state.applyLegacy(...entry);
+      return { ...open, letters };
+    }, (error) => {
+      this.#legacy = null;
+      throw error;
+    });
+  }
 
-function damaged(log: SegmentLog, what: string): StorageError {
-  return new StorageError("corruption", `${log.label}: ${what}`);
+  /** Writes or deletes a key, after converting the journal if that is due. */
+  #write(key: string, value: Uint8Array | null): Promise<unknown> {
+    if (this.#queued === null) {
+      if (this.#state.version === Version.unified || !this.isUnified) {
+        return this.#append(key, value);
+      }
+      const queued: QueuedWrite[] = this.#queued = [];
+      this.#convert().then(() => {
+        this.#queued = null;
+        for (const { run } of queued) run();
+      }, (error) => {
+        this.#queued = null;
+        for (const { reject } of queued) reject(error);
+      });
+    }
+    return new Promise((resolve, reject) => {
+      this.#queued!.push({ run: () => resolve(this.#append(key, value)), reject });
+    });
+  }
+
+  #append(key: string, value: Uint8Array | null): Promise<unknown> {
+    // The log may belong to a follower by now.
+    if (this.#isClosed) {
+      return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
+    }
+    const { cache } = this.#main;
+    const cleaned = this.#obsolete.size === 0 ? null : this.#deleteObsolete();
+    const written = value === null ? cache.erase(key) : cache.put(key, value, null, 0);
+    return cleaned === null ? written : Promise.all([cleaned, written]);
+  }
+
+  #deleteObsolete(): Promise<unknown> {
+    const obsolete = [...this.#obsolete];
+    this.#obsolete.clear();
+    // By version: a later epoch may be writing the same key.
+    return Promise.all(
+      obsolete.map(([key, version]) =>
+        this.#main.cache.deleteIf(key, version, 0).catch((error) => {
+          if (!this.#obsolete.has(key)) this.#obsolete.set(key, version);
+          throw error;
+        })
+      ),
+    );
+  }
+
+  /** Copies the dead letters. Their log is frozen from the first marker on, so this can repeat. */
+  async #convert(): Promise<void> {
+    await Promise.allSettled([...this.#legacyWrites, this.#main.cache.projection.writes.settled()]);
+    const legacy = await this.#legacy;
+    if (legacy !== null) {
+      await legacy.cache.projection.writes.secure();
+      await this.#append(VERSION_KEY, Uint8Array.of(Version.converting));
+      const unmoved = encodePosition({ ...LEGACY_EPOCHS, cursor: null });
+      await Promise.all([...this.groups].flatMap(([name, { position, letters }]) => [
+        ...position === null ? [this.#append(name, unmoved)] : [],
+        ...[...letters].map(([offset, letter]) =>
+          this.#append(entryKey("letter", name, offset), encodeLetter(letter))
+        ),
+      ]));
+    }
+    await this.#append(VERSION_KEY, Uint8Array.of(Version.unified));
+    await legacy?.cache.close();
+    this.#legacy = null;
+  }
 }

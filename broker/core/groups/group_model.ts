@@ -6,6 +6,8 @@ interface Entry {
   state: "unseen" | "claimed" | "delayed" | "owed" | "finished";
   attempts: number;
   untilMs: number;
+  /** Whether a delivery has failed since it was last finished. */
+  isRetried?: boolean;
   letter: "dead" | "redriven" | null;
 }
 
@@ -91,6 +93,7 @@ export class GroupModel {
     if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return "stale_claim fatal";
     if (entry.attempts >= this.#settings.maxAttempts) return this.deadLetter(offset);
     entry.state = delayMs === 0 ? "owed" : "delayed";
+    entry.isRetried = true;
     entry.untilMs = nowMs + delayMs;
     return "ok";
   }
@@ -130,8 +133,19 @@ export class GroupModel {
     return this.#entries.flatMap(({ letter }, offset) => letter === "dead" ? [offset] : []);
   }
 
-  /** Claims, attempts and acks above a gap are gone; cursor and dead letters are not. */
+  /** Only standing claims are lost. */
   restart(): void {
+    for (const entry of this.#entries) {
+      if (entry.state !== "claimed") continue;
+      entry.attempts--;
+      entry.state = entry.isRetried || entry.letter === "redriven" ? "owed" : "unseen";
+    }
+    this.#inherited = null;
+    this.#handedOut = this.#cursor ?? 0;
+  }
+
+  /** The legacy format also loses attempts, delays and acks above a gap. */
+  restartLegacy(): void {
     const cursor = this.#cursor ?? 0;
     for (const [offset, entry] of this.#entries.entries()) {
       const isOwed = offset < cursor && entry.letter === "redriven";
@@ -150,7 +164,10 @@ export class GroupModel {
       if (entry.attempts >= this.#settings.maxAttempts) {
         entry.letter = "dead";
         this.#finish(entry);
-      } else entry.state = "owed";
+      } else {
+        entry.state = "owed";
+        entry.isRetried = true;
+      }
     }
     this.#store();
   }
@@ -165,6 +182,7 @@ export class GroupModel {
 
   #finish(entry: Entry): void {
     entry.state = "finished";
+    entry.isRetried = false;
     entry.attempts = 0;
   }
 

@@ -4,7 +4,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { GroupWorld, resultOf } from "./group_fixture.ts";
+import { GroupWorld, resultOf, settled } from "./group_fixture.ts";
 import { GroupModel } from "./group_model.ts";
 
 type Step =
@@ -71,7 +71,10 @@ class Pair {
         return model.lapse(time.nowMs);
       case "restart":
       case "crash":
-        model.restart();
+        if (world.mayConvert) model.restart();
+        else model.restartLegacy();
+        // Nobody waits for the write of a lapse.
+        await settled();
         this.#heldUntil.clear();
         return await world[step.kind]();
       case "nack": {
@@ -135,18 +138,20 @@ class Pair {
   }
 }
 
-Deno.test("QU69 a group does what its model does, and finishes everything", async () => {
-  await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
-      const world = await GroupWorld.open(0, SETTINGS);
-      const pair = new Pair(world);
-      for (const each of steps) {
-        await pair.run(each);
-        pair.check();
-      }
-      await pair.drain();
-      await world.close();
-    }),
-    { numRuns: 300 },
-  );
-});
+for (const format of ["unified", "legacy"]) {
+  Deno.test(`QU69 a group does what its model does, and finishes everything: ${format}`, async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { maxLength: 200, size: "max" }), async (steps) => {
+        const world = await GroupWorld.open(0, { ...SETTINGS, mayConvert: format === "unified" });
+        const pair = new Pair(world);
+        for (const each of steps) {
+          await pair.run(each);
+          pair.check();
+        }
+        await pair.drain();
+        await world.close();
+      }),
+      { numRuns: 300 },
+    );
+  });
+}

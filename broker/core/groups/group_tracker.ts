@@ -28,12 +28,23 @@ const HELD_PER_MS = 1000;
 /** Records returned for later, which are held in memory, beyond which no new ones go out. */
 export const MAX_DELAYED = 100_000;
 
+/** Receives the changes of a tracker that have to survive it. */
+export interface TrackerObserver {
+  /** A record is finished; `isAhead`: the cursor has not passed it. */
+  finished(offset: number, isAhead: boolean): void;
+  /** A delivery failed, and the record is due again after `delayMs`. */
+  returned(offset: number, attempts: number, delayMs: number): void;
+  /** The records below `base` were removed. */
+  trimmed(base: number): void;
+}
+
 /** The state of one group on one shard. */
 export class GroupTracker {
   /** Everything below is finished. */
   committed: number;
   #maxAttempts: number;
   readonly #maxInFlight: number;
+  readonly #observer: TrackerObserver | undefined;
   /** Next offset that was never handed out by this tracker. */
   #highWater: number;
   /** Below it a predecessor may have handed records out. */
@@ -62,21 +73,31 @@ export class GroupTracker {
 
   /**
    * `inheritedBelow`: settles of records below are taken although this tracker did not hand them
-   * out; `owed`: records below `committed` that an operator put back.
+   * out; `owed`: finished records that an operator put back.
    */
   constructor(options: {
     readonly committed: number;
     readonly inheritedBelow: number;
+    readonly finished?: OffsetSet;
     readonly owed: readonly number[];
     readonly maxAttempts: number;
     readonly maxInFlight: number;
-  }) {
+  }, observer?: TrackerObserver) {
+    this.#observer = observer;
     this.committed = options.committed;
     this.#highWater = options.committed;
     this.#inheritedBelow = options.inheritedBelow;
     this.#maxAttempts = options.maxAttempts;
     this.#maxInFlight = options.maxInFlight;
-    for (const offset of options.owed) this.#owed.add(offset);
+    for (const [from, to] of options.finished?.runs() ?? []) this.#finished.add(from, to);
+    this.#finished.deleteBelow(this.committed);
+    for (const offset of options.owed) this.redrive(offset);
+    this.#advance();
+  }
+
+  /** Finished records above the cursor. */
+  get finishedAhead(): number {
+    return this.#finished.size;
   }
 
   /** Records that are claimed, delayed or being set aside. */
@@ -141,15 +162,19 @@ export class GroupTracker {
     if (nowMs < this.#nextLapseMs) return;
     let next = Infinity;
     let nextSpent = Infinity;
-    for (const [offset, { attempts, untilMs }] of this.#held) {
-      const isLast = attempts >= this.#maxAttempts;
+    for (const [offset, { attempts, untilMs, state }] of this.#held) {
+      // A restored delay may exceed the limit until a poll raises that again.
+      const isLast = state === "claimed" && attempts >= this.#maxAttempts;
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
         if (isLast) nextSpent = Math.min(nextSpent, untilMs);
       } else if (isLast) {
         this.bury(offset);
         this.#spent.push(offset);
-      } else this.#owe(offset, attempts);
+      } else {
+        this.#owe(offset, attempts);
+        if (state === "claimed") this.#observer?.returned(offset, attempts, 0);
+      }
     }
     // A look at very many is not taken for each of them.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
@@ -185,7 +210,9 @@ export class GroupTracker {
     };
     for (const offset of this.#reservedFor(holder.connection)) {
       if (claims.length >= max) break;
-      give(offset, this.#held.get(offset)!.attempts);
+      const { attempts } = this.#held.get(offset)!;
+      this.#observer?.returned(offset, attempts, 0);
+      give(offset, attempts);
     }
     // What is being set aside takes nobody's place.
     const hasRoom = (): boolean =>
@@ -234,9 +261,11 @@ export class GroupTracker {
   finish(offset: number): void {
     this.#drop(offset);
     this.#skippedBefore.delete(offset);
-    if (offset < this.committed) return;
-    this.#finished.add(offset);
-    this.#advance();
+    if (offset >= this.committed) {
+      this.#finished.add(offset);
+      this.#advance();
+    }
+    this.#observer?.finished(offset, offset >= this.committed);
   }
 
   /** A record turned out to be none: it is finished, and the next one says so. */
@@ -248,6 +277,7 @@ export class GroupTracker {
 
   /** Everything below `base` was removed from the log; answers how much of it was not finished. */
   trim(base: number): number {
+    this.#observer?.trimmed(base);
     let trimmed = 0;
     for (const offset of this.#held.keys()) {
       if (offset >= base) continue;
@@ -284,15 +314,18 @@ export class GroupTracker {
       this.bury(offset);
       return "spent";
     }
-    if (delayMs === 0) {
-      this.#owe(offset, deliveries);
-      return "owed";
-    }
+    this.schedule(offset, deliveries, delayMs, nowMs);
+    this.#observer?.returned(offset, deliveries, delayMs);
+    return "owed";
+  }
+
+  /** Makes an open record that has had `attempts` deliveries due after `delayMs`. */
+  schedule(offset: number, attempts: number, delayMs: number, nowMs: number): void {
+    if (delayMs === 0) return this.#owe(offset, attempts);
     this.#drop(offset);
     const untilMs = nowMs + delayMs;
     const state = "delayed";
-    this.#hold(offset, { attempts: deliveries, state, sinceMs: nowMs, untilMs, holder: null });
-    return "owed";
+    this.#hold(offset, { attempts, state, sinceMs: nowMs, untilMs, holder: null });
   }
 
   /** Lets a delivery that stands stand until `extendMs` from now; `false` when it does not. */

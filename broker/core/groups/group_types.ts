@@ -39,6 +39,8 @@ export interface GroupView {
   readonly committed: number | null;
   /** End of the records that there are. */
   readonly tail: number;
+  /** Finished records above `committed`. */
+  readonly finishedAhead: number;
   readonly inFlight: number;
   readonly owed: number;
   readonly deadLetters: number;

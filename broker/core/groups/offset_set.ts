@@ -63,6 +63,21 @@ export class OffsetSet {
     this.#bounds.splice(first, last - first, ...edges);
   }
 
+  /** Removes every offset below `offset`. */
+  deleteBelow(offset: number): void {
+    if ((this.first ?? offset) < offset) this.delete(0, offset);
+  }
+
+  /** The whole runs that have a member from `from` to before `to`, ascending. */
+  runs(from = 0, to = Infinity): [from: number, to: number][] {
+    const bounds = this.#bounds;
+    const runs: [number, number][] = [];
+    for (let at = this.#boundsTo(from) & ~1; at < bounds.length && bounds[at]! < to; at += 2) {
+      runs.push([bounds[at]!, bounds[at + 1]!]);
+    }
+    return runs;
+  }
+
   /** How many bounds are `offset` or less: an odd number for a member. */
   #boundsTo(offset: number): number {
     const bounds = this.#bounds;

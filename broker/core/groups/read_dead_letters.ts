@@ -1,6 +1,6 @@
 // The records behind dead letters, with their causes, as many as fit one answer.
 
-import type { DeadLetterCause } from "./group_journal.ts";
+import type { DeadLetterCause } from "./journal_format.ts";
 import type { GroupShard } from "./group_types.ts";
 import { readClaims } from "./read_claims.ts";
 import type { ClaimedRecord } from "./read_claims.ts";
@@ -22,5 +22,8 @@ export async function readDeadLetters(
     MAX_RECORDS,
   );
   const { records } = await readClaims(pages, held.map((offset) => ({ offset, attempts: 0 })));
-  return records.map((record) => ({ ...record, ...journal.causeOf(group, record.offset) }));
+  return records.map((record) => {
+    const { attempts = 0, reason = "" } = journal.deadLetters(group).get(record.offset) ?? {};
+    return { ...record, attempts, reason };
+  });
 }

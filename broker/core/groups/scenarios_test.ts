@@ -49,11 +49,11 @@ test("QU4 what was acked ahead is not handed out again", 3, async (world) => {
   assertEquals(await world.poll(3), "0#2 1#2");
 });
 
-test("QU5 a restart forgets acks above a gap", 4, async (world) => {
+test("QU5 a restart preserves acks above a gap", 4, async (world) => {
   await world.poll(4);
   for (const offset of [1, 2, 3]) await world.group().ack(offset);
   await world.restart();
-  assertEquals(await world.poll(4), "0#1 1#1 2#1 3#1");
+  assertEquals(await world.poll(4), "0#1");
 });
 
 test("QU6 a restart keeps the cursor", 4, async (world) => {
@@ -165,6 +165,7 @@ test("QU21, QU22 a record that runs out of attempts is set aside", 1, async (wor
     owed: 0,
     deadLetters: 1,
     oldestClaimMs: 0,
+    finishedAhead: 0,
     highestAttempts: 0,
     waiting: 0,
   });
@@ -246,6 +247,7 @@ test("QU62 what describe counts", 4, async (world) => {
     owed: 0,
     deadLetters: 0,
     oldestClaimMs: 150,
+    finishedAhead: 0,
     highestAttempts: 2,
     waiting: 0,
   });

@@ -1,7 +1,6 @@
 // The consumer groups of one shard. Rules: what is held here for a group can be dropped when
 // nothing of it is in flight (spec/semantics.md §8.11), so a group that nobody uses costs what the
-// journal holds of it; a cursor or dead letter past the end of the log is put right before it is
-// used.
+// journal holds of it; state past the end of the log is removed before it is used.
 
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
@@ -11,6 +10,7 @@ import type { GroupEnvironment } from "./group_environment.ts";
 import { Group } from "./group.ts";
 import type { GroupRecord, GroupShard } from "./group_types.ts";
 import type { GroupJournal } from "./group_journal.ts";
+import { pageOf } from "./journal_format.ts";
 import { RecordPages } from "./record_pages.ts";
 
 /** A group that was not asked for anything for this long is dropped. */
@@ -71,8 +71,7 @@ export class ShardGroups {
 
   /** Names of the groups that hold anything, in no order. */
   names(): Set<string> {
-    const names = new Set(this.#on.journal.groups());
-    for (const [group] of this.#on.journal.allDeadLetters()) names.add(group);
+    const names = new Set(this.#on.journal.groups.keys());
     for (const [name, { group }] of this.#slots) if (group.inFlight > 0) names.add(name);
     return names;
   }
@@ -145,18 +144,37 @@ async function clamp(
   { warn }: GroupEnvironment,
 ): Promise<void> {
   let isWrong = false;
-  for (const group of journal.groups()) {
-    const cursor = journal.cursor(group)!;
-    if (cursor <= tail) continue;
-    warn(`${label}: group ${group} was at offset ${cursor}, past the end of the log at ${tail}`);
-    await journal.moveCursor(group, tail);
-    isWrong = true;
-  }
-  for (const [group, offset] of journal.allDeadLetters()) {
-    if (offset < tail) continue;
-    warn(`${label}: a dead letter of group ${group} is past the end of the log: ${offset}`);
-    await journal.setAside(group, offset, null);
-    isWrong = true;
+  for (const [name, group] of journal.groups) {
+    const report = (what: string): void => {
+      warn(`${label}: ${what}`);
+      isWrong = true;
+    };
+    const past = (entries: ReadonlyMap<number, unknown>, from = tail): number[] =>
+      [...entries.keys()].filter((index) => index >= from);
+    const { position } = group;
+    if (position !== null && (position.cursor ?? 0) > tail) {
+      report(`group ${name} was at offset ${position.cursor}, past the end of the log at ${tail}`);
+      await journal.moveCursor(name, { ...position, cursor: tail });
+    }
+    const finished = group.finished();
+    if (position !== null && finished.runs(tail).length > 0) {
+      report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
+      finished.delete(tail, Infinity);
+      // The last page first: a later one may describe a run that starts below the tail.
+      const last = pageOf(tail - 1);
+      if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
+      const pages = past(group.pages, last + 1);
+      await Promise.all(pages.map((index) => journal.setPage(name, position.epoch, index, null)));
+    }
+    const retries = past(group.retries);
+    if (retries.length > 0) report(`group ${name} had retries past the end of the log at ${tail}`);
+    await Promise.all(retries.map((offset) => journal.setRetry(name, offset, null)));
+    await Promise.all(
+      past(group.letters).map((offset) => {
+        report(`a dead letter of group ${name} is past the end of the log: ${offset}`);
+        return journal.setLetter(name, offset, null);
+      }),
+    );
   }
   // A cursor that came back after a power loss or failover would skip records that are new by then.
   if (isWrong) await journal.secure();

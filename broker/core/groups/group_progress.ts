@@ -1,0 +1,185 @@
+// Restores the tracker of one group from the journal, and writes its changes back. Rules: all that
+// is settled in one turn goes into one append; a failed write is repeated with the next one; after
+// a seek or a delete has replaced it, it writes nothing.
+
+import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
+import type { GroupShard } from "./group_types.ts";
+import { pageOf } from "./journal_format.ts";
+import type { Epochs, Letter, Position, Retry } from "./journal_format.ts";
+import type { StoredGroup } from "./journal_state.ts";
+import { OffsetSet } from "./offset_set.ts";
+
+const COMMITTED = Promise.resolve();
+
+/** The progress of one group within one epoch. */
+export class GroupProgress implements TrackerObserver {
+  readonly tracker: GroupTracker;
+  readonly epochs: Epochs;
+  readonly #name: string;
+  readonly #on: GroupShard;
+  /** Unlike the tracker's set it keeps redriven offsets, so a rewritten page never says less. */
+  readonly #finished: OffsetSet;
+  /** Offsets that have a retry in the journal, or on its way there. */
+  readonly #retried = new Map<number, Retry>();
+  /** Changes not submitted yet. A legacy journal leaves them here until it is converted. */
+  #dirtyFinished = new OffsetSet();
+  readonly #dirtyRetries = new Set<number>();
+  /** The cursor that was last submitted. */
+  #cursor: number;
+  #hasPosition: boolean;
+  /** The write at the end of this turn. */
+  #gathering: PromiseWithResolvers<void> | null = null;
+  /** Covers all writes in flight. */
+  #writing: Promise<void> | null = null;
+  #isReplaced = false;
+
+  /** Continues from the journal, or from `start`, which the caller writes. */
+  constructor(name: string, on: GroupShard, start?: Position) {
+    const { journal, log, environment: { settings: { maxAttempts, maxInFlight } } } = on;
+    const stored = start === undefined ? journal.groups.get(name) : undefined;
+    this.#name = name;
+    this.#on = on;
+    this.epochs = start ?? journal.epochsOf(name);
+    this.#hasPosition = (start?.cursor ?? stored?.position ?? null) !== null;
+    const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
+    const finished = this.#finished = stored?.finished() ?? new OffsetSet();
+    const owed: number[] = [];
+    for (const [offset, { state, epoch, finishes }] of journal.deadLetters(name)) {
+      if (offset < committed || finished.has(offset)) {
+        if (state === "redriven") owed.push(offset);
+      } else if (finishes && epoch === this.epochs.epoch) this.finished(offset, true);
+    }
+    const inheritedBelow = start === undefined ? log.tail : 0;
+    const options = { committed, inheritedBelow, finished, owed, maxAttempts, maxInFlight };
+    this.tracker = new GroupTracker(options, this);
+    if (stored !== undefined) this.#restoreRetries(stored);
+  }
+
+  /** Whether the journal has all that it can store of this group. */
+  get isCommitted(): boolean {
+    return this.#writing === null && !this.#isDirty;
+  }
+
+  get #isDirty(): boolean {
+    if (this.tracker.committed > this.#cursor) return true;
+    const hasEntries = !this.#dirtyFinished.empty || this.#dirtyRetries.size > 0;
+    return hasEntries && this.#on.journal.isUnified;
+  }
+
+  finished(offset: number, isAhead: boolean): void {
+    if (isAhead) {
+      this.#finished.add(offset);
+      this.#dirtyFinished.add(offset);
+    }
+    if (!this.#retried.delete(offset)) return;
+    if (this.#on.journal.isUnified) this.#dirtyRetries.add(offset);
+    else this.#dirtyRetries.delete(offset);
+  }
+
+  returned(offset: number, attempts: number, delayMs: number): void {
+    const dueMs = delayMs === 0 ? 0 : Math.ceil(this.#on.environment.wallMs() + delayMs);
+    this.#retried.set(offset, { epoch: this.epochs.epoch, attempts, dueMs });
+    this.#dirtyRetries.add(offset);
+  }
+
+  trimmed(base: number): void {
+    for (const offset of this.#retried.keys()) if (offset < base) this.finished(offset, false);
+  }
+
+  /** Resolves when every change so far is committed. The promise may be ignored. */
+  commit(): Promise<void> {
+    if (this.#gathering !== null) return this.#gathering.promise;
+    if (this.#isReplaced || !this.#isDirty) return this.#writing ?? COMMITTED;
+    const { promise } = this.#gathering = Promise.withResolvers();
+    promise.catch(() => {});
+    void COMMITTED.then(() => this.#flush());
+    return promise;
+  }
+
+  /** Writes a dead letter of this group. @throws {StorageError} */
+  setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
+    const { journal } = this.#on;
+    return Promise.all([
+      this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
+      journal.setLetter(this.#name, offset, { ...letter, epoch: this.epochs.epoch }),
+    ]);
+  }
+
+  /** Submits what requests are waiting for, and nothing afterwards. */
+  replace(): void {
+    this.#flush();
+    this.#isReplaced = true;
+  }
+
+  #restoreRetries({ retries }: StoredGroup): void {
+    const { nowMs, wallMs, settings } = this.#on.environment;
+    const [now, wall] = [nowMs(), wallMs()];
+    for (const [offset, retry] of [...retries].sort(([one], [other]) => one - other)) {
+      if (this.tracker.whereIs(offset, Infinity) === "finished") {
+        this.#dirtyRetries.add(offset);
+        continue;
+      }
+      this.#retried.set(offset, retry);
+      // The clock that set the due time may have been wrong.
+      const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), settings.maxVisibilityMs);
+      this.tracker.schedule(offset, retry.attempts, delayMs, now);
+    }
+  }
+
+  #flush(): void {
+    if (this.#gathering === null) return;
+    const { promise, resolve, reject } = this.#gathering;
+    this.#gathering = null;
+    const { committed } = this.tracker;
+    const writes: unknown[] = [this.#writing];
+    if (committed > this.#cursor || !this.#hasPosition) writes.push(this.#writePosition(committed));
+    this.#dirtyFinished.deleteBelow(committed);
+    if (this.#isDirty) writes.push(this.#writeEntries());
+    this.#writing = promise;
+    Promise.all(writes).then(() => {
+      if (this.#writing === promise) this.#writing = null;
+      this.#finished.deleteBelow(committed);
+      resolve();
+    }, (error) => {
+      if (this.#writing === promise) this.#writing = null;
+      reject(error);
+    });
+  }
+
+  async #writePosition(cursor: number): Promise<void> {
+    const { journal } = this.#on;
+    const { created, epoch } = this.epochs;
+    this.#cursor = cursor;
+    this.#hasPosition = true;
+    try {
+      await journal.moveCursor(this.#name, { created, epoch, cursor: cursor || null });
+    } catch (error) {
+      const position = journal.groups.get(this.#name)?.position;
+      this.#hasPosition = position?.epoch === epoch;
+      this.#cursor = this.#hasPosition ? position?.cursor ?? 0 : 0;
+      throw error;
+    }
+  }
+
+  async #writeEntries(): Promise<void> {
+    const { journal } = this.#on;
+    const name = this.#name;
+    const finished = this.#finished;
+    const runs = this.#dirtyFinished.runs();
+    const retries = [...this.#dirtyRetries];
+    this.#dirtyFinished = new OffsetSet();
+    this.#dirtyRetries.clear();
+    // The page in which a run ends describes all of the run.
+    const pages = new Set(runs.map(([from]) => pageOf(finished.gapFrom(from) - 1)));
+    try {
+      await Promise.all([
+        ...[...pages].map((index) => journal.setPage(name, this.epochs.epoch, index, finished)),
+        ...retries.map((at) => journal.setRetry(name, at, this.#retried.get(at) ?? null)),
+      ]);
+    } catch (error) {
+      for (const [from, to] of runs) this.#dirtyFinished.add(from, to);
+      for (const offset of retries) this.#dirtyRetries.add(offset);
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,154 @@
+// The committed contents of a group journal (spec/storage.md §13.3). Pure. Rule: it depends on the
+// newest value of each key and not on their order, which compaction changes.
+
+import {
+  addPage,
+  decodeLetter,
+  decodePage,
+  decodePosition,
+  decodeRetry,
+  entryKey,
+  pageOf,
+  SEPARATOR,
+  Version,
+  VERSION_KEY,
+} from "./journal_format.ts";
+import type { EntryType, Letter, Page, Position, Retry } from "./journal_format.ts";
+import { OffsetSet } from "./offset_set.ts";
+
+/** The entries of one group. */
+export class StoredGroup {
+  position: Position | null = null;
+  readonly pages = new Map<number, Page>();
+  readonly retries = new Map<number, Retry>();
+  readonly letters = new Map<number, Letter>();
+
+  /** The offsets that the pages mark as finished, as a new set. */
+  finished(): OffsetSet {
+    const finished = new OffsetSet();
+    const pages = [...this.pages].sort(([one], [other]) => one - other);
+    for (const [index, page] of pages) addPage(finished, index, page);
+    return finished;
+  }
+}
+
+/** All groups of one shard. */
+export class JournalState {
+  version: number = Version.legacy;
+  /** No entry, valid or obsolete, has a later epoch. */
+  lastEpoch = 0;
+  readonly groups = new Map<string, StoredGroup>();
+  /** `null` during replay, when an entry may precede the position that makes it valid. */
+  #onObsolete: ((key: string) => void) | null = null;
+
+  /** Applies a put, or a delete (`null`). Returns false if the record is not understood. */
+  apply(key: string, value: Uint8Array | null): boolean {
+    if (key === VERSION_KEY) {
+      this.version = value?.length === 1 ? value[0]! : Infinity;
+      return this.version <= Version.unified;
+    }
+    if (!key.startsWith(SEPARATOR)) return this.#applyPosition(key, value);
+    const [, type, name, digits] = key.split(SEPARATOR);
+    const index = Number(digits);
+    if (name === undefined || !Number.isSafeInteger(index)) return false;
+    const group = this.#group(name);
+    const isKnown = type === "page"
+      ? this.#set(group.pages, index, value, decodePage)
+      : type === "retry"
+      ? this.#set(group.retries, index, value, decodeRetry)
+      : type === "letter" && this.#set(group.letters, index, value, decodeLetter);
+    if (type === "page") this.#dropCovered(name, group, index);
+    this.#dropIfEmpty(name, group);
+    return isKnown;
+  }
+
+  /** Applies a change of the legacy dead-letter log. */
+  applyLegacy(name: string, offset: number, letter: Letter | null): void {
+    const group = this.#group(name);
+    if (letter === null) group.letters.delete(offset);
+    else group.letters.set(offset, letter);
+    this.#dropIfEmpty(name, group);
+  }
+
+  /** Ends the replay. From now on obsolete entries are dropped, and their keys reported. */
+  endReplay(onObsolete: (key: string) => void): void {
+    this.#onObsolete = onObsolete;
+    for (const [name, group] of this.groups) {
+      this.#dropVoided(name, group);
+      this.#dropPages(name, group, 0, pageOf(group.position?.cursor ?? 0));
+      for (const index of group.pages.keys()) this.#dropCovered(name, group, index);
+      this.#dropIfEmpty(name, group);
+    }
+  }
+
+  #applyPosition(name: string, value: Uint8Array | null): boolean {
+    const position = value === null ? null : decodePosition(value);
+    if (value !== null && position === null) return false;
+    const group = this.#group(name);
+    const before = group.position;
+    group.position = position;
+    this.lastEpoch = Math.max(this.lastEpoch, position?.epoch ?? 0);
+    if (position?.epoch !== before?.epoch) this.#dropVoided(name, group);
+    this.#dropPages(name, group, pageOf(before?.cursor ?? 0), pageOf(position?.cursor ?? 0));
+    this.#dropIfEmpty(name, group);
+    return true;
+  }
+
+  #set<Entry extends { readonly epoch: number }>(
+    entries: Map<number, Entry>,
+    index: number,
+    value: Uint8Array | null,
+    decode: (value: Uint8Array) => Entry | null,
+  ): boolean {
+    const entry = value === null ? null : decode(value);
+    if (entry === null) entries.delete(index);
+    else entries.set(index, entry);
+    this.lastEpoch = Math.max(this.lastEpoch, entry?.epoch ?? 0);
+    return value === null || entry !== null;
+  }
+
+  #group(name: string): StoredGroup {
+    let group = this.groups.get(name);
+    if (group === undefined) this.groups.set(name, group = new StoredGroup());
+    return group;
+  }
+
+  #dropIfEmpty(name: string, { position, pages, retries, letters }: StoredGroup): void {
+    const entries = pages.size + retries.size + letters.size;
+    if (position === null && entries === 0) this.groups.delete(name);
+  }
+
+  /** Drops what a seek or a delete has voided. */
+  #dropVoided(name: string, { position, pages, retries, letters }: StoredGroup): void {
+    if (this.#onObsolete === null || this.version !== Version.unified) return;
+    for (const [index, { epoch }] of pages) {
+      if (epoch !== position?.epoch) this.#drop("page", name, pages, index);
+    }
+    for (const [offset, { epoch }] of retries) {
+      if (epoch !== position?.epoch) this.#drop("retry", name, retries, offset);
+    }
+    for (const [offset, { epoch }] of letters) {
+      if (epoch < (position?.created ?? Infinity)) this.#drop("letter", name, letters, offset);
+    }
+  }
+
+  /** Drops the pages that lie entirely within the run that leads up to page `index`. */
+  #dropCovered(name: string, group: StoredGroup, index: number): void {
+    const page = group.pages.get(index);
+    if (page !== undefined) this.#dropPages(name, group, pageOf(page.from - 1) + 1, index);
+  }
+
+  #dropPages(name: string, { pages }: StoredGroup, from: number, to: number): void {
+    if (this.#onObsolete === null || from >= to) return;
+    const candidates = to - from < pages.size
+      ? Array.from({ length: to - from }, (_, at) => from + at)
+      : pages.keys();
+    for (const index of candidates) {
+      if (index >= from && index < to) this.#drop("page", name, pages, index);
+    }
+  }
+
+  #drop(type: EntryType, name: string, entries: Map<number, unknown>, index: number): void {
+    if (entries.delete(index)) this.#onObsolete!(entryKey(type, name, index));
+  }
+}

@@ -1,0 +1,68 @@
+// The separate dead-letter log of a shard whose journal is not converted (spec/storage.md §13.4).
+// Rule: it holds only what released brokers can read.
+
+import { StorageError } from "@felix/storage";
+import type { CacheLog } from "@felix/storage";
+import { type Letter, SEPARATOR } from "./journal_format.ts";
+
+const DEAD = new Uint8Array(0);
+const REDRIVEN = new TextEncoder().encode("redriven");
+
+/** Reads and writes that log. */
+export class LegacyDeadLetters {
+  readonly #states = new Map<string, Letter["state"]>();
+  /** `attempts:reason` by key of dead letter. Stored as keys: old brokers refuse new values. */
+  readonly #causes = new Map<string, string>();
+
+  /** Takes in a record of the log called `label`. @throws {StorageError} `corruption` */
+  replay(label: string, key: string, value: Uint8Array | null): void {
+    const at = key.lastIndexOf(SEPARATOR);
+    const digits = key.slice(at + 1);
+    const offset = Number(digits);
+    const known = value === null || value.length === 0 || value.length === REDRIVEN.length;
+    if (at < 1 || !Number.isSafeInteger(offset) || `${offset}` !== digits || !known) {
+      throw new StorageError("corruption", `${label}: ${JSON.stringify(key)} is no dead letter`);
+    }
+    const nameEnd = key.indexOf(SEPARATOR);
+    if (nameEnd < at) {
+      const letter = keyOf(key.slice(0, nameEnd), offset);
+      const cause = key.slice(nameEnd + 1, at);
+      if (value !== null) this.#causes.set(letter, cause);
+      else if (this.#causes.get(letter) === cause) this.#causes.delete(letter);
+    } else if (value === null) this.#states.delete(key);
+    else this.#states.set(key, value.length === 0 ? "dead" : "redriven");
+  }
+
+  /** Yields what was replayed, once. */
+  *takeReplayed(): Generator<[group: string, offset: number, letter: Letter]> {
+    for (const [key, state] of this.#states) {
+      const [group, offset] = key.split(SEPARATOR);
+      const [, attempts = 0, reason = ""] = /^(\d+):(.*)$/s.exec(this.#causes.get(key) ?? "") ?? [];
+      const letter = { epoch: 0, finishes: false, state, attempts: Number(attempts), reason };
+      yield [group!, Number(offset), letter];
+    }
+    this.#states.clear();
+  }
+
+  /** Writes or deletes a dead letter. @throws {StorageError} */
+  async write(log: CacheLog, group: string, offset: number, letter: Letter | null): Promise<void> {
+    const key = keyOf(group, offset);
+    // In this order no crash leaves a cause without its dead letter.
+    const writes: Promise<unknown>[] = [];
+    const before = this.#causes.get(key);
+    this.#causes.delete(key);
+    if (before !== undefined) writes.push(log.erase(keyOf(group, before, offset)));
+    if (letter === null) writes.push(log.erase(key));
+    else writes.push(log.put(key, letter.state === "dead" ? DEAD : REDRIVEN, null, 0));
+    if (letter?.state === "dead") {
+      const cause = `${letter.attempts}:${letter.reason}`;
+      this.#causes.set(key, cause);
+      writes.push(log.put(keyOf(group, cause, offset), DEAD, null, 0));
+    }
+    await Promise.all(writes);
+  }
+}
+
+function keyOf(...parts: readonly (string | number)[]): string {
+  return parts.join(SEPARATOR);
+}
