@@ -359,6 +359,7 @@ export class Client implements FelixClient {
 
   #sweep(): void {
     const now = monotonicMs();
+    this.#routes.sweep();
     this.#publisher.sweep(now);
     this.#cache.sweep(now);
     this.#groups.sweep(now);

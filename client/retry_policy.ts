@@ -5,7 +5,10 @@ import type { FelixError } from "./failure/felix_error.ts";
 
 /** How often and how fast failed calls are tried again. */
 export interface ReconnectPolicy {
-  /** Tries of one call, the first included; default 5. */
+  /**
+   * Tries of one call, the first included; default 5. Unless this or a backoff is set, a call is
+   * also retried for 5 seconds while its shard has no leader.
+   */
   readonly attempts?: number;
   /** Milliseconds that the first wait is drawn below; doubles each time. Default 200. */
   readonly backoffMs?: number;
@@ -21,6 +24,17 @@ export interface ResolvedPolicy {
   readonly backoffMs: number;
   readonly maxBackoffMs: number;
   readonly deadlineMs: number;
+  /** Whether retries during a change of leader are limited by time instead of `attempts`. */
+  readonly awaitsFailover?: boolean;
+}
+
+/** How long a call waits for a new leader by default, and its longest backoff meanwhile. */
+const FAILOVER = { waitMs: 5000, maxBackoffMs: 400 };
+const LEADER_CHANGE_CODES = ["shard_unavailable", "not_leader", "leadership_lost", "draining"];
+
+/** Whether a broker answered that it cannot serve the shard, which another one may do soon. */
+export function isLeaderChange(error: FelixError): boolean {
+  return LEADER_CHANGE_CODES.includes(error.brokerCode ?? error.code);
 }
 
 /** Fills in the defaults. */
@@ -30,6 +44,7 @@ export function resolvePolicy(policy: ReconnectPolicy = {}): ResolvedPolicy {
     backoffMs: policy.backoffMs ?? 200,
     maxBackoffMs: policy.maxBackoffMs ?? 2000,
     deadlineMs: policy.deadlineMs ?? Infinity,
+    awaitsFailover: (policy.attempts ?? policy.backoffMs ?? policy.maxBackoffMs) === undefined,
   };
 }
 
@@ -103,9 +118,13 @@ export function decideRetry(
   if (failed.viaOwner && reroutes && error.code !== "stale_claim") return { kind: "reroute" };
   if (!idempotent && !failed.retrySafe) return REJECT;
   if (!idempotent && error.code === "broker_error") return REJECT;
-  if (failed.attempts >= policy.attempts) return REJECT;
+  const awaitsLeader = policy.awaitsFailover && isLeaderChange(error) &&
+    failed.elapsedMs < FAILOVER.waitMs &&
+    (failed.remainingMs ?? Infinity) > FAILOVER.maxBackoffMs + ANSWER_MARGIN_MS;
+  if (failed.attempts >= policy.attempts && !awaitsLeader) return REJECT;
   if (error.code === "not_found" && failed.notFoundMs >= NOT_FOUND_RETRY_MS) return REJECT;
-  const drawn = backoffDelayMs(policy, failed.attempts - 1, random);
+  const { maxBackoffMs } = awaitsLeader ? FAILOVER : policy;
+  const drawn = backoffDelayMs({ ...policy, maxBackoffMs }, failed.attempts - 1, random);
   const delayMs = Math.max(drawn, retryAfterMs(error));
   if (failed.elapsedMs + delayMs > policy.deadlineMs) return REJECT;
   // A timeout would hide the answer that the broker has already given.

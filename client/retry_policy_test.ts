@@ -103,7 +103,8 @@ Deno.test("an uncoded refusal of a write is final, of a read it is not", () => {
 Deno.test("attempts and the deadline bound everything", () => {
   const error = coded("shard_unavailable", "retry");
   assertEquals(decide(error, { attempts: 4 }).kind, "again");
-  assertEquals(decide(error, { attempts: 5 }).kind, "reject");
+  assertEquals(decide(error, { attempts: 5, elapsedMs: 4999 }).kind, "again");
+  assertEquals(decide(error, { attempts: 5, elapsedMs: 5000 }).kind, "reject");
   const failed: FailedAttempt = {
     error,
     idempotent: true,

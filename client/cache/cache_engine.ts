@@ -101,6 +101,7 @@ export class CacheEngine implements CacheStreamHost {
   // CacheStreamHost
 
   failed(call: CacheCall, error: FelixError): void {
+    this.#routes.failed(call.work.scope.route, error);
     const decision = judge(this.#core, call, error, call.work.viaOwner);
     if (decision.kind === "reject") return this.#reject(call, error);
     if (!call.work.reads && error.brokerCode === undefined) call.ambiguous = true;

@@ -19,6 +19,13 @@ export type Workload = Exclude<ConnectionRole, "shared">;
 const EVENT_BUSY = 64;
 /** Patience of the first dial after a broker was lost. */
 const REDIAL_MS = 1500;
+/** A dial that takes longer than this suggests that the broker is down. */
+const SLOW_DIAL_MS = 400;
+
+interface Dial {
+  readonly startedMs: number;
+  readonly abort: AbortController;
+}
 
 /** One broker. */
 export class Broker {
@@ -30,12 +37,14 @@ export class Broker {
   suspect = false;
   /** When it was lost, or said that it goes, on the monotonic clock. */
   lostMs = -Infinity;
+  /** When it was last found to have lost a shard to another broker, on the monotonic clock. */
+  replacedMs = -Infinity;
   /** What came of the last attempt to connect, unless that worked; `null` before the first. */
   trouble: string | null = null;
   readonly #core: ClientCore;
   readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
   readonly #closing = new AbortController();
-  readonly #dials = new Set<Promise<unknown>>();
+  readonly #dials = new Map<Promise<unknown>, Dial>();
   #nextPort = 0;
   /** It was lost and has not been dialled since. */
   #isLost = false;
@@ -89,20 +98,47 @@ export class Broker {
   /** Closes everything and gives up what is being opened; resolves once it has ended. */
   async close(): Promise<void> {
     this.#closing.abort(new ClosedError({ message: "client closed", operation: "connect" }));
+    for (const { abort } of this.#dials.values()) abort.abort(this.#closing.signal.reason);
     const { links } = this;
     for (const link of links) link.close();
-    await Promise.all([...this.#dials, ...links.map((link) => link.ended)]);
+    await Promise.all([...this.#dials.keys(), ...links.map((link) => link.ended)]);
+  }
+
+  /** Whether a connection attempt is taking unusually long. */
+  get hasSlowDial(): boolean {
+    return this.#slowDials().length > 0;
+  }
+
+  /**
+   * Fails slow connection attempts that began before the broker was lost or replaced as a leader,
+   * so that the calls waiting for them are routed again.
+   */
+  cancelOutdatedDials(): void {
+    const broker = this.address.text;
+    for (const { abort, startedMs } of this.#slowDials()) {
+      if (startedMs >= Math.max(this.replacedMs, this.connected ? -Infinity : this.lostMs)) {
+        continue;
+      }
+      const message = `${broker} does not answer`;
+      abort.abort(new ConnectionError("dial", { message, operation: "connect", broker }));
+    }
+  }
+
+  #slowDials(): Dial[] {
+    return [...this.#dials.values()]
+      .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS);
   }
 
   #dial(role: ConnectionRole): Promise<Link> {
-    const dialling = this.#dialNow(role);
+    const abort = this.#closing.signal.aborted ? this.#closing : new AbortController();
+    const dialling = this.#dialNow(role, abort.signal);
     const settled = dialling.then(() => undefined, () => undefined);
-    this.#dials.add(settled);
+    this.#dials.set(settled, { startedMs: monotonicMs(), abort });
     void settled.then(() => this.#dials.delete(settled));
     return dialling;
   }
 
-  async #dialNow(role: ConnectionRole): Promise<Link> {
+  async #dialNow(role: ConnectionRole, signal: AbortSignal): Promise<Link> {
     const { dialTimeoutMs } = this.#core.settings;
     this.trouble ??= `${this.address.text} has not answered yet`;
     try {
@@ -110,7 +146,7 @@ export class Broker {
       const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
       this.#isLost = false;
       const target = { address: this.address, port: this.#port(), role, timeoutMs };
-      const link = await dial(this.#core, { ...target, signal: this.#closing.signal }, {
+      const link = await dial(this.#core, { ...target, signal }, {
         onClosed: (link, info) => this.#onClosed(link, info),
         onDistrusted: () => this.#lost(),
       });

@@ -105,7 +105,7 @@ export class Fleet {
         if (isLate()) link.retireUnused();
         return broker;
       });
-      this.#becomeEntry(broker);
+      this.useAsEntry(broker);
       return broker;
     } catch (error) {
       if (!(error instanceof ConnectionError) || order.length === 1) throw error;
@@ -124,17 +124,26 @@ export class Fleet {
 
   #order(): Broker[] {
     const entry = this.#entry;
-    const others = this.endpoints().map((address) => this.broker(address))
-      .filter((broker) => broker !== entry);
-    if (!entry.suspect) return [entry, ...others];
+    return entry.suspect ? [...this.others(), entry] : [entry, ...this.#othersInOrder()];
+  }
+
+  #othersInOrder(): Broker[] {
+    return this.endpoints().map((address) => this.broker(address))
+      .filter((broker) => broker !== this.#entry);
+  }
+
+  /** Every known broker except the entry, in random order. */
+  others(): Broker[] {
+    const others = this.#othersInOrder();
     for (let at = others.length - 1; at > 0; at--) {
       const with_ = Math.floor(this.#core.random() * (at + 1));
       [others[at], others[with_]] = [others[with_]!, others[at]!];
     }
-    return [...others, entry];
+    return others;
   }
 
-  #becomeEntry(broker: Broker): void {
+  /** Makes a connected broker the entry. */
+  useAsEntry(broker: Broker): void {
     broker.suspect = false;
     this.#entry = broker;
     this.#onEntryChanged(broker);

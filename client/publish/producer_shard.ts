@@ -231,6 +231,7 @@ export class ProducerShard implements RetryState {
     if (this.#ended) return;
     const { core } = this.#host;
     if (this.attempts++ === 0) this.startedMs = monotonicMs();
+    this.#host.routes.failed(this.#scope.route, error);
     const decision = judge(core, this, error, this.#viaOwner);
     if (this.#viaOwner) this.#scope.route.forget(this.#shard, error.broker);
     if (decision.kind === "reject") return this.#giveUp(error);

@@ -89,7 +89,9 @@ function readJson(payload: Uint8Array, broker: string): PublishAnswer {
       return { id: Number(message.request_id), offset: null, refusal: refusalOf(message) };
     case "publish_refused": {
       const { reason: refused, message: text } = message;
-      const refusal = { message: text, code: "invalid_request", retry: "fatal" };
+      const refusal = typeof refused === "object" && "not_leader" in refused
+        ? { message: text, code: "not_leader", retry: "redirect" }
+        : { message: text, code: "invalid_request", retry: "fatal" };
       return { id: Number(message.request_id), offset: null, refusal, refused };
     }
     case "error":

@@ -162,7 +162,7 @@ export class Publisher implements LaneHost, WriterHost {
       return this.#failed(call, errorFromRefusal(refusal, context));
     }
     counters.publish.acked++;
-    if (owner !== undefined) this.#forwarded(call, owner);
+    if (owner !== undefined) this.#forwarded(call, broker, owner);
     call.succeed(resultOf(call, answer.offset, broker, owner !== undefined));
   }
 
@@ -220,11 +220,12 @@ export class Publisher implements LaneHost, WriterHost {
   }
 
   bindFailed(
-    _lane: PublishLane,
+    lane: PublishLane,
     calls: readonly PublishCall[],
     thrown: unknown,
   ): { kept: PublishCall[]; delayMs: number } {
     const error = asFelixError(thrown, "publish");
+    this.#routes.failed(lane.scope.route, error);
     const kept: PublishCall[] = [];
     let delayMs = 0;
     for (const call of calls) {
@@ -278,6 +279,7 @@ export class Publisher implements LaneHost, WriterHost {
 
   #failed(call: PublishCall, error: FelixError): void {
     const lane = call.work.lane!;
+    this.#routes.failed(lane.scope.route, error);
     const decision = judge(this.#core, call, error, lane.viaOwner);
     if (decision.kind === "reject") return this.#reject(call, error);
     if (error.outcomeUnknown) call.ambiguous = true;
@@ -322,10 +324,11 @@ export class Publisher implements LaneHost, WriterHost {
     if (this.#idle.length > 0) this.#settleIdle();
   }
 
-  #forwarded(call: PublishCall, owner: NonNullable<PublishAnswer["owner"]>): void {
+  #forwarded(call: PublishCall, by: string, owner: NonNullable<PublishAnswer["owner"]>): void {
     this.#core.counters.publish.forwarded++;
     const shard = call.work.lane!.shard;
     if (shard === null) return;
+    call.work.scope.route.forget(shard, by);
     this.#routes.learn(call.work.scope.route, shard, owner);
     const { resource } = call.work.scope;
     this.#core.hooks.call("onForwarded", { resource, shard, owner: owner.nodeId });

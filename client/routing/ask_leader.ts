@@ -54,7 +54,12 @@ export async function askLeader<T>(
   request: LeaderRequest<T>,
   attempt: Attempt,
 ): Promise<T> {
-  return await new Search(context, request).run(attempt);
+  try {
+    return await new Search(context, request).run(attempt);
+  } catch (error) {
+    context.routes.failed(request.route, error);
+    throw error;
+  }
 }
 
 /** One attempt: the hops from the first broker to the one that serves the shard. */
@@ -108,7 +113,12 @@ class Search<T> {
       addr: message.addr ?? null,
       generation: message.generation,
     };
-    const address = parseToldAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
+    // An owner's own denial counts at any generation: the stream may have been recreated.
+    route.forget(shard, from.address.text);
+    const known = route.owner(shard);
+    const address = known !== undefined && known.generation > message.generation
+      ? known.address
+      : parseToldAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
     const next = address === null ? null : fleet.broker(address);
     if (next === null || this.#visited.has(next) || this.#hops >= MAX_HOPS) {
       route.forget(shard);

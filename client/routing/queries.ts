@@ -90,6 +90,7 @@ export class Queries {
     kind: "stream" | "cache",
     namespace: string,
     name: string,
+    broker?: Broker,
   ): Promise<ShardOwner[]> {
     const context = { operation: "shardOwners", resource: `${namespace}/${name}` };
     const { owners } = await this.ask("shardOwners", "shard_owners_view", context, {
@@ -97,7 +98,7 @@ export class Queries {
       ...this.#names(namespace),
       name,
       kind,
-    });
+    }, broker);
     return owners.map(shardOwner);
   }
 

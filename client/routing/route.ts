@@ -65,6 +65,11 @@ export class Route {
     return this.#owners.size > 0;
   }
 
+  /** Whether the broker at `address` is the remembered owner of any shard. */
+  isLedBy(address: string): boolean {
+    return [...this.#owners.values()].some((owner) => owner.address.text === address);
+  }
+
   /** Remembers an owner; false when a newer one is known. */
   learn(shard: number, owner: KnownOwner): boolean {
     const known = this.#owners.get(shard);

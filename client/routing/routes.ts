@@ -8,7 +8,9 @@ import { FelixError } from "../failure/felix_error.ts";
 import type { Broker } from "../link/broker.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
+import { isLeaderChange } from "../retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
+import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";
 import { Route } from "./route.ts";
 
@@ -23,6 +25,7 @@ export class Routes {
   readonly #fleet: Fleet;
   readonly #queries: Queries;
   readonly #routes = new Map<string, Route>();
+  readonly #searches = new Map<Route, LeaderSearch>();
 
   /** Fills routes by `queries`. */
   constructor(core: ClientCore, fleet: Fleet, queries: Queries) {
@@ -91,12 +94,46 @@ export class Routes {
     const address = parseToldAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
     if (address === null) return false;
     const toldMs = monotonicMs();
+    const known = route.owner(shard);
+    if (known && known.generation < told.generation && known.address.text !== address.text) {
+      this.#fleet.broker(known.address).replacedMs = toldMs;
+    }
     return route.learn(shard, {
       nodeId: told.nodeId,
       address,
       generation: told.generation,
       toldMs,
     });
+  }
+
+  /** Asks other brokers who leads if a request failed in a way that a new leader could explain. */
+  failed(route: Route, error: unknown): void {
+    if (!(error instanceof FelixError)) return;
+    if (isLeaderChange(error) || error.outcomeUnknown || error.code === "connection") {
+      this.#search(route);
+    }
+  }
+
+  /** Looks for successors of leaders that do not accept connections. */
+  sweep(): void {
+    for (const broker of this.#fleet.brokers) {
+      if (!broker.hasSlowDial) continue;
+      broker.cancelOutdatedDials();
+      for (const route of this.#routes.values()) {
+        if (route.isLedBy(broker.address.text)) this.#search(route);
+      }
+    }
+  }
+
+  #search(route: Route): void {
+    if (!this.#hasOwnersToTell) return;
+    let search = this.#searches.get(route);
+    if (search === undefined) {
+      const context = { core: this.#core, fleet: this.#fleet, queries: this.#queries };
+      search = new LeaderSearch(context, route, (owner) => this.learn(route, owner.shard, owner));
+      this.#searches.set(route, search);
+    }
+    search.start();
   }
 
   /** A broker without a topology stands alone: it may answer for owners, but never names one. */

@@ -1,0 +1,67 @@
+// Asks several brokers who leads the shards of a stream or cache. A broker that is cut off from its
+// cluster keeps giving outdated answers, so the newest generation wins (spec/client.md §12.3).
+
+import type { Broker } from "../link/broker.ts";
+import type { ClientCore } from "../link/client_core.ts";
+import type { Fleet } from "../link/fleet.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import type { ShardOwner } from "../types.ts";
+import type { Queries } from "./queries.ts";
+import type { Route } from "./route.ts";
+
+/** Brokers asked in addition to the entry broker. */
+const OTHER_BROKERS = 2;
+/** Minimum time between two searches for one route. */
+const INTERVAL_MS = 200;
+
+/** The searches for one route. */
+export class LeaderSearch {
+  /** Brokers that have yet to answer; they are not asked again meanwhile. */
+  readonly #pending = new Set<Broker>();
+  #startedMs = -Infinity;
+
+  constructor(
+    readonly context: { core: ClientCore; fleet: Fleet; queries: Queries },
+    readonly route: Route,
+    readonly onOwner: (owner: ShardOwner) => void,
+  ) {}
+
+  /** Starts a search in the background, unless one has just started. */
+  start(): void {
+    const { core, fleet } = this.context;
+    if (core.closed || monotonicMs() - this.#startedMs < INTERVAL_MS) return;
+    this.#startedMs = monotonicMs();
+    const others = fleet.others().filter((broker) => !this.#pending.has(broker));
+    if (others.length === 0) return;
+    const healthy = others.filter(({ suspect }) => !suspect);
+    const { entry } = fleet;
+    const entryView = entry.connected ? this.#ask(entry) : [];
+    for (const broker of (healthy.length > 0 ? healthy : others).slice(0, OTHER_BROKERS)) {
+      void Promise.all([this.#ask(broker), entryView]).then(([view, known]) => {
+        const isNewer = known.some(({ generation }, at) =>
+          generation < (view[at]?.generation ?? 0)
+        );
+        if (isNewer && fleet.entry === entry) fleet.useAsEntry(broker);
+      });
+    }
+  }
+
+  async #ask(broker: Broker): Promise<readonly ShardOwner[]> {
+    if (this.#pending.has(broker)) return [];
+    const { core, queries } = this.context;
+    const { kind, namespace, name } = this.route;
+    this.#pending.add(broker);
+    try {
+      const owners = await queries.shardOwners(kind, namespace, name, broker);
+      if (kind === "cache" && owners.length > 0) this.route.width = owners.length;
+      for (const owner of owners) this.onOwner(owner);
+      return owners;
+    } catch (error) {
+      const fields = { broker: broker.address.text, reason: String(error) };
+      core.hooks.log("debug", "look-up failed", fields);
+      return [];
+    } finally {
+      this.#pending.delete(broker);
+    }
+  }
+}
