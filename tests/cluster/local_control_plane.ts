@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../support/poll.ts";
 import { ServerFailed, ServerProcess } from "../support/server_process.ts";
+import type { ServerProcessOptions } from "../support/server_process.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import type { TemporaryFolder } from "../support/temporary_folder.ts";
 
@@ -18,13 +19,20 @@ interface AccessFile {
 
 /** A running control plane; disposing of it removes everything. */
 export class LocalControlPlane implements AsyncDisposable {
-  readonly #process: ServerProcess;
+  #process: ServerProcess;
+  readonly #options: ServerProcessOptions;
   readonly #folder: TemporaryFolder;
   #access: AccessFile;
   readonly #suspended = new Set<number>();
 
-  private constructor(process: ServerProcess, folder: TemporaryFolder, access: AccessFile) {
+  private constructor(
+    options: ServerProcessOptions,
+    process: ServerProcess,
+    folder: TemporaryFolder,
+    access: AccessFile,
+  ) {
     this.#process = process;
+    this.#options = options;
     this.#folder = folder;
     this.#access = access;
   }
@@ -37,11 +45,12 @@ export class LocalControlPlane implements AsyncDisposable {
   static async start(
     env: Readonly<Record<string, string>> = {},
     restore?: (state: string) => Promise<void>,
+    root?: string,
   ): Promise<LocalControlPlane> {
     const folder = await temporaryFolder();
     const state = `${folder.path}/.felix/controlplane`;
     await restore?.(state);
-    const process = new ServerProcess({
+    const options = {
       module: "controlplane/main.ts",
       args: [restore === undefined ? "--memory" : "--peers", "--state", state],
       env: {
@@ -53,12 +62,13 @@ export class LocalControlPlane implements AsyncDisposable {
         ...(restore === undefined ? { FELIX_CLOCK_FAULT_FILE: `${folder.path}/clock` } : {}),
         ...env,
       },
-    });
+    };
+    const process = new ServerProcess({ ...options, root });
     const read = async (): Promise<AccessFile> =>
       JSON.parse(await Deno.readTextFile(`${state}/controlplane.json`));
     try {
       const what = "the control plane's address";
-      return new LocalControlPlane(process, folder, await poll(read, { what }));
+      return new LocalControlPlane(options, process, folder, await poll(read, { what }));
     } catch (error) {
       await process.kill();
       await folder[Symbol.asyncDispose]();
@@ -100,6 +110,14 @@ export class LocalControlPlane implements AsyncDisposable {
   /** Sets the clocks of one that is a single process. */
   setClock(text: string): Promise<void> {
     return this.#process.setClock(text);
+  }
+
+  /** Stops a group, and starts it again with this checkout's code. */
+  async restart(): Promise<void> {
+    await this.#process.stop();
+    await Deno.remove(`${this.#state}/controlplane.json`).catch(() => {});
+    this.#process = new ServerProcess(this.#options);
+    await poll(() => this.#members(), { what: "the restarted control plane" });
   }
 
   /** Freezes every member. */

@@ -14,6 +14,8 @@ export class ServerFailed extends Error {
 export interface ServerProcessOptions {
   /** Module to run, a path from the root of the repository. */
   readonly module: string;
+  /** A checkout of another release to run it from. */
+  readonly root?: string | undefined;
   /** Arguments of the module. */
   readonly args?: readonly string[];
   /** Variables on top of a clean environment: no `FELIX_*` of the caller gets in. */
@@ -64,14 +66,14 @@ export class ServerProcess implements AsyncDisposable {
   stderr = "";
 
   /** Starts it; `plan`: exactly as planned, instead of as the options say. */
-  constructor({ module, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
+  constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     this.#clockFile = env["FELIX_CLOCK_FAULT_FILE"];
     const clock = this.#clockFile ? ["--preload", "./tests/support/faulty_clock.ts"] : [];
     const flags = ["--quiet", ...SERVER_PERMISSIONS, ...clock];
     this.#child = new Deno.Command(Deno.execPath(), {
       args: [...(plan?.args ?? ["run", ...flags, module, ...args])],
-      cwd: REPOSITORY_ROOT,
+      cwd: root ?? REPOSITORY_ROOT,
       clearEnv: true,
       env: { ...(plan?.env ?? cleanEnvironment(env)) },
       // Held open for as long as the test lives: a broker can be told to stop when it closes.

@@ -81,10 +81,13 @@ export class ClusterBroker implements AsyncDisposable {
    * Starts it, for the first time or with what it had. Without its certificate it is a member as
    * those of releases that kept no copies.
    */
-  start({ isCertified = true }: { readonly isCertified?: boolean } = {}): void {
+  start(
+    { isCertified = true, root }: { isCertified?: boolean; root?: string | undefined } = {},
+  ): void {
     const { id, ports: [clients, peers, metrics], directory, partitionFile } = this.#plan;
     this.#process = new ServerProcess({
       module: "broker/main.ts",
+      root,
       env: {
         // They are read for every request, write and sync: who measures does without.
         FELIX_PEER_PARTITION_FILE: partitionFile,

@@ -1,55 +1,47 @@
-// `deno run -A tests/cluster/replication/fail_over.ts [--rounds N]`: how long a publisher with
-// default settings waits when the broker that leads its stream is killed, and when it is stopped in
-// order. Brokers and control plane have their defaults, too.
+// `deno run -A tests/cluster/replication/fail_over.ts [--rounds N]`: the longest pause of a
+// publisher, a worker and a cache client when the broker that leads their shards is killed, and
+// when it is shut down. Clients, brokers and the control plane run with their defaults.
 
 import { connect } from "@felix/client";
-import type { FelixClient } from "@felix/client";
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
-/** Publishes one record after the other. */
-class Publisher {
-  acked = 0;
+/** Makes one call after the other. */
+class Caller {
+  succeeded = 0;
   failed = 0;
+  /** The longest time between two successful calls, for each round. */
+  readonly pausesMs: number[] = [];
   longestMs = 0;
   isOver = false;
-  #lastMs = performance.now();
   readonly done: Promise<void>;
 
-  constructor(client: FelixClient) {
-    this.done = this.#run(client);
+  constructor(readonly name: string, call: () => Promise<unknown>) {
+    this.done = this.#run(call);
   }
 
-  /** Begins to count anew. */
-  reset(): void {
-    this.longestMs = this.failed = 0;
-    this.#lastMs = performance.now();
-  }
-
-  async #run(client: FelixClient): Promise<void> {
-    const stream = client.stream("events");
-    while (!this.isOver) {
+  async #run(call: () => Promise<unknown>): Promise<void> {
+    for (let lastMs = performance.now(); !this.isOver;) {
       try {
-        await stream.publish("x");
-        this.acked++;
+        await call();
+        this.succeeded++;
+        this.longestMs = Math.max(this.longestMs, performance.now() - lastMs);
+        lastMs = performance.now();
       } catch {
         this.failed++;
-        continue;
       }
-      const now = performance.now();
-      this.longestMs = Math.max(this.longestMs, now - this.#lastMs);
-      this.#lastMs = now;
     }
   }
 }
 
-async function measure(how: "kill" | "terminate", rounds: number): Promise<string> {
+async function measure(how: "kill" | "terminate", rounds: number): Promise<void> {
   await using cluster = await ReplicatedCluster.start({ settings: DEFAULT_TIMING });
   await cluster.createStream("events");
-  await cluster.settled();
+  await cluster.createCache("values");
+  await cluster.ask("POST", "/v1/placement/pause");
   const { caFile, ...access } = cluster.access;
   const token = await cluster.clientToken();
   await using client = await connect({
@@ -58,32 +50,40 @@ async function measure(how: "kill" | "terminate", rounds: number): Promise<strin
     serverName: "localhost",
     tls: { caFile },
   });
-  const publisher = new Publisher(client);
-  const pausesMs: number[] = [];
-  let failed = 0;
+  const stream = client.stream("events");
+  const group = stream.group("workers");
+  const callers = [
+    new Caller("stream", () => stream.publish("x")),
+    new Caller("queue", async () => await group.ackAll(await group.poll({ waitMs: 100 }))),
+    new Caller("cache", () => client.cache("values").put("key", "x")),
+  ];
   for (let round = 0; round < rounds; round++) {
-    await sleep(1000);
     const leader = await cluster.leaderOf("events");
-    publisher.reset();
+    if (await cluster.leaderOf("values") !== leader) await cluster.move("values", leader.id);
+    await cluster.settled();
+    await sleep(1000);
+    for (const caller of callers) caller.longestMs = 0;
     await leader[how]();
-    const acked = publisher.acked + 20;
-    await poll(() => publisher.acked >= acked, { deadlineMs: 60_000, what: "more records" });
-    pausesMs.push(publisher.longestMs);
-    failed += publisher.failed;
+    for (const caller of callers) {
+      const wanted = caller.succeeded + 20;
+      await poll(() => caller.succeeded >= wanted, { deadlineMs: 60_000, what: caller.name });
+      caller.pausesMs.push(Math.round(caller.longestMs));
+    }
     leader.start();
     await cluster.settled();
   }
-  publisher.isOver = true;
-  await publisher.done;
-  pausesMs.sort((a, b) => a - b);
-  const [middle, worst] = [pausesMs[rounds >> 1]!, pausesMs.at(-1)!].map(Math.round);
-  return `${how}: longest pause p50 ${middle} ms, worst ${worst} ms; ${failed} publishes failed`;
+  for (const caller of callers) {
+    caller.isOver = true;
+    await caller.done;
+    const sorted = caller.pausesMs.toSorted((a, b) => a - b);
+    print(
+      `${how}, ${caller.name}: longest pause p50 ${sorted[rounds >> 1]} ms, ` +
+        `worst ${sorted.at(-1)} ms; ${caller.failed} calls failed`,
+    );
+  }
 }
 
 if (import.meta.main) {
   const { values } = parseArgs({ options: { rounds: { type: "string", default: "10" } } });
-  for (const how of ["kill", "terminate"] as const) {
-    const line = await measure(how, Number(values.rounds));
-    print(line);
-  }
+  for (const how of ["kill", "terminate"] as const) await measure(how, Number(values.rounds));
 }

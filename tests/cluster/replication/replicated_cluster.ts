@@ -64,6 +64,8 @@ export interface ClusterOrigin {
   readonly canBeSlow?: boolean;
   /** Whether the control plane is a group of three, of which one can be away. */
   readonly hasControlGroup?: boolean;
+  /** A checkout of the release that it starts with; what is restarted runs this one. */
+  readonly root?: string;
   /** Clients hear of no broker but the first, as where only that one can be reached. */
   readonly hasOneEntry?: boolean;
   /**
@@ -138,6 +140,7 @@ export class ReplicatedCluster implements AsyncDisposable {
       await LocalControlPlane.start(
         { ...TIMING_OF_CONTROL_PLANE, ...settings.controlPlane },
         stored?.controlPlane ?? beginGroup,
+        origin.root,
       ),
     );
     const { caFile, certFile, keyFile } = await provideCertificates(folder.path);
@@ -155,7 +158,9 @@ export class ReplicatedCluster implements AsyncDisposable {
     const brokers = plans.map((plan) =>
       resources.use(new ClusterBroker({ ...plan, env: { ...plan.env, ...entry }, canBeSlow }))
     );
-    for (const broker of brokers) broker.start({ isCertified: stored === undefined });
+    for (const broker of brokers) {
+      broker.start({ isCertified: stored === undefined, root: origin.root });
+    }
     const cluster = new ReplicatedCluster(resources.move(), plane, caFile, namespace, brokers);
     try {
       await cluster.settled();

@@ -1,0 +1,54 @@
+// A client of one cache that notes every failed call, wrong answer and missed change.
+
+import { FelixError } from "@felix/client/errors";
+import { poll } from "../../support/poll.ts";
+import type { ReplicatedCluster } from "./replicated_cluster.ts";
+
+/** Writes to a cache and reads it, and counts, one call after the other. */
+export class CacheLoad {
+  readonly failed: string[] = [];
+  calls = 0;
+  isOver = false;
+  readonly done: Promise<void>;
+
+  constructor(readonly cluster: ReplicatedCluster, readonly cache: string) {
+    this.done = this.#run();
+  }
+
+  async flows(): Promise<void> {
+    const wanted = this.calls + 50;
+    await poll(() => this.calls > wanted, { what: `50 more calls to ${this.cache}` });
+  }
+
+  async #run(): Promise<void> {
+    await using client = await this.cluster.connect();
+    const cache = client.cache(this.cache);
+    const changes: string[] = [];
+    await using watch = await cache.watch({ key: "now" });
+    const watching = (async () => {
+      for await (const item of watch) {
+        if (item.type === "change") changes.push(new TextDecoder().decode(item.value!));
+        if (item.type === "shardClosed") this.failed.push(`the watch ended: ${item.error}`);
+      }
+    })();
+    let count = 0;
+    for (; !this.isOver; count++) {
+      try {
+        await cache.put("now", `${count}`);
+        this.calls++;
+        const found = await cache.getText("now");
+        if (found !== `${count}`) this.failed.push(`read ${found}, not ${count}`);
+        const sum = await client.counters(this.cache).add("calls", 1);
+        if (sum !== BigInt(count + 1)) this.failed.push(`the sum is ${sum}, not ${count + 1}`);
+      } catch (error) {
+        if (!(error instanceof FelixError)) throw error;
+        this.failed.push(`${error.code}: ${error.message}`);
+      }
+    }
+    await poll(() => changes.at(-1) === `${count - 1}`, { what: "the last change" });
+    await watch.close();
+    await watching;
+    const missed = changes.filter((text, at) => text !== `${at}`);
+    if (missed.length > 0) this.failed.push(`changes are missing before ${missed[0]}`);
+  }
+}
