@@ -184,8 +184,8 @@ export class ListedCatalog implements Catalog {
     const key = streamShardKey(definition, index);
     if (isServed) {
       const kept = this.#kept.get(identityOf(definition));
-      const log = definition.durable ? await this.#store?.openLog("streams", key, kept) : null;
-      const taken = this.streams.take(shard, log ?? null);
+      const log = definition.durable ? await this.#openLog(key, kept) : null;
+      const taken = this.streams.take(shard, log);
       this.groups?.serve(taken);
       return;
     }
@@ -371,13 +371,12 @@ export class ListedCatalog implements Catalog {
 
   /** Opens the logs of the shards that are served here, all of them or none but those damaged. */
   async #openLogs(keys: readonly ShardKey[], change: Change): Promise<(SegmentLog | null)[]> {
-    const store = this.#store;
-    if (store === null) return [];
+    if (this.#store === null) return [];
     const logs: (SegmentLog | null)[] = [];
     try {
       for (const key of keys) {
         const name = `shard ${key.shard} of stream ${key.tenant}/${key.namespace}/${key.name}`;
-        const open = () => unlessDamaged(store.openLog("streams", key), name, change);
+        const open = () => unlessDamaged(this.#openLog(key), name, change);
         logs.push(this.#serves({ kind: "stream", ...key }) ? await open() : null);
       }
       return logs;
@@ -385,6 +384,18 @@ export class ListedCatalog implements Catalog {
       await this.#closeLogs(keys.slice(0, logs.length));
       throw error;
     }
+  }
+
+  /**
+   * Opens the log of a shard that is about to be served. A producer's batch that a crash tore is
+   * removed, because the producer resends all of it; for a replicated shard the election does that.
+   */
+  async #openLog(key: ShardKey, retention?: RetentionPolicy): Promise<SegmentLog | null> {
+    const log = await this.#store?.openLog("streams", key, retention) ?? null;
+    if (log === null || this.#isCopied({ kind: "stream", ...key })) return log;
+    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
+    if (torn >= log.generations.commit) await log.truncate(torn);
+    return log;
   }
 
   /** Closes logs of a stream that is refused; that one does not close well is no other reason. */

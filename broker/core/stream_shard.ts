@@ -104,7 +104,7 @@ export class StreamShard implements SubscribedShard {
       return;
     }
     this.tail = log.tail;
-    this.#eventsEnd = eventsEndOf(log);
+    this.#eventsEnd = log.eventsEnd;
     this.log = new ShardLog(
       log,
       {
@@ -361,13 +361,4 @@ export class StreamShard implements SubscribedShard {
     this.#subscribers = this.#subscribers.filter(live);
     this.#subscribers.forEach((subscriber, slot) => subscriber.slot = slot);
   }
-}
-
-/** Where a log ends without the generation starts and the newest trim at its end. */
-function eventsEndOf({ tail, generations, landmarks }: SegmentLog): number {
-  const starts = new Set(generations.history.map(({ start }) => start));
-  let last = tail - 1;
-  // The generation that begins an empty log has no record of its own.
-  while (last > 0 && starts.has(last) || last === landmarks.trim?.offset) last--;
-  return last + 1;
 }

@@ -3,19 +3,49 @@
 // of records which the log has not got is removed before any can take their offsets.
 
 import { decodeLandmarks, encodeLandmarks } from "../format/landmarks.ts";
-import { RecordKind, versionFor } from "../format/record.ts";
+import { type LogRecord, RecordKind, versionFor } from "../format/record.ts";
+import { CorruptionError } from "../storage_error.ts";
 import { readDerived, removeDerived, saveDerived } from "./derived_file.ts";
-import { Landmarks } from "./landmarks.ts";
+import { isControl, Landmarks } from "./landmarks.ts";
 import { observeLog } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
 
 /** Name of the file. */
 export const LANDMARKS_FILE = "landmarks";
+const MAX_STEP_RECORDS = 64;
 
 /** Makes `state.landmarks` what the records lead to. `firstMark`: as for `openProducers`. */
 export async function openLandmarks(state: LogState, firstMark: number | null): Promise<void> {
-  const { active, base } = state;
-  const landmarks = state.landmarks = new Landmarks();
+  state.landmarks = new Landmarks();
+  await findTrimAndCommit(state, firstMark);
+  state.landmarks.controlRun = { from: await findEventsEnd(state), to: state.tail };
+}
+
+/** Reads backwards from the tail, in growing steps, to the offset after the last event. */
+async function findEventsEnd(state: LogState): Promise<number> {
+  const oldest = versionFor(RecordKind.generationStart);
+  let end = state.tail;
+  for (let step = 1; end > state.base && state.segmentOf(end - 1).version >= oldest; step *= 2) {
+    const from = Math.max(state.base, end - Math.min(step, MAX_STEP_RECORDS));
+    let found = from;
+    const observe = (offset: number, { kind }: LogRecord): void => {
+      if (!isControl(kind)) found = offset + 1;
+    };
+    try {
+      await observeLog(state, { observe }, from, end);
+    } catch (error) {
+      // Damage in a sealed segment fails its readers, not the opening of the log.
+      if (error instanceof CorruptionError) return end;
+      throw error;
+    }
+    if (found > from) return found;
+    end = from;
+  }
+  return end;
+}
+
+async function findTrimAndCommit(state: LogState, firstMark: number | null): Promise<void> {
+  const { active, base, landmarks } = state;
   let from = firstPossible(state);
   if (from === null) return;
   const saved = await readUpTo(state, active.base);

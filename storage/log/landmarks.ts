@@ -12,6 +12,11 @@ export interface Trim extends TrimBody {
   readonly offset: number;
 }
 
+/** Whether a record takes an offset but holds no event. */
+export function isControl(kind: RecordKind | undefined): boolean {
+  return kind === RecordKind.trim || kind === RecordKind.generationStart;
+}
+
 /** What has to be known of a log without reading it. */
 export class Landmarks {
   /** The newest trim; `null`: none is held. */
@@ -20,9 +25,15 @@ export class Landmarks {
   commit = -1;
   /** A follower hears that a trim is committed with the next records, which may end in another. */
   #earlier: Trim | null = null;
+  /** The newest run of control records, from its first offset to after its last. */
+  controlRun: { from: number; to: number } = { from: 0, to: 0 };
 
   /** Takes in the record at `offset`; records come in their order. */
   observe(offset: number, { kind, payload }: Pick<NewRecord, "kind" | "payload">): void {
+    if (isControl(kind)) {
+      const { from, to } = this.controlRun;
+      this.controlRun = { from: to === offset ? from : offset, to: offset + 1 };
+    }
     if (kind === RecordKind.commit) this.commit = offset;
     const body = kind === RecordKind.trim ? decodeTrimBody(payload) : null;
     if (body === null || body.before > offset) return;

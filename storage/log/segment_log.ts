@@ -116,6 +116,12 @@ export class SegmentLog {
     return this.#state.producers;
   }
 
+  /** `tail` without the trims and generation starts at the end of the log. */
+  get eventsEnd(): number {
+    const { from, to } = this.#state.landmarks.controlRun;
+    return to === this.tail ? from : this.tail;
+  }
+
   /** The newest trim and commit that are written, durable or not. */
   get landmarks(): Readonly<Pick<Landmarks, "trim" | "commit">> {
     return this.#state.landmarks;

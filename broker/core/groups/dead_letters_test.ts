@@ -130,6 +130,13 @@ test("QU54 generation starts are passed over", 3, async (world) => {
   assertEquals(world.group().describe().committed, 4);
 });
 
+test("a poll for one job that meets only generation starts is not empty", 1, async (world) => {
+  for (const generation of [7, 8]) await world.log.beginGeneration(generation);
+  await world.restart();
+  await world.append(1);
+  assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
+});
+
 test("a generation that starts while the shard is served is passed over too", 2, async (world) => {
   const subscriber = subscribed(world.shard, "earliest");
   world.shard.log!.pause();
