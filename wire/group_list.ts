@@ -40,6 +40,8 @@ export interface GroupListEntry {
   readonly highest_attempts: number;
   /** Polls that wait for records; brokers of 0.1.0 do not say. */
   readonly waiting?: number;
+  /** Finished records above `committed`; absent: none, or not known. */
+  readonly finished?: number;
 }
 
 /** A page of groups, each with all its shards. */
@@ -77,7 +79,8 @@ export function readGroupListAnswer(body: unknown): GroupListAnswer {
   for (const each of groups) {
     const entry = members(each);
     const isEntry = typeof entry["group"] === "string" && isCount(entry["committed"] ?? 0) &&
-      NUMBERS.every((name) => isCount(entry[name])) && isCount(entry["waiting"] ?? 0);
+      NUMBERS.every((name) => isCount(entry[name])) && isCount(entry["waiting"] ?? 0) &&
+      isCount(entry["finished"] ?? 0);
     if (!isEntry) throw malformed();
   }
   return body as GroupListAnswer;

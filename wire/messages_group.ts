@@ -231,6 +231,8 @@ export interface GroupDescribeMessage {
   readonly group: string;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** Asks for `finished` in the answer; other brokers may ignore it. */
+  readonly with_finished?: boolean;
 }
 
 /** Deletes the group. */
@@ -311,6 +313,8 @@ export interface GroupInfoMessage {
   readonly dead_letters: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** Finished records above `committed`, if the request asked for it. */
+  readonly finished?: bigint;
 }
 
 /** Whether the group existed. */

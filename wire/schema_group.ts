@@ -137,6 +137,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("shard", U32),
     required("group", TEXT),
     required("request_id", U64),
+    optional("with_finished", BOOL),
   ),
   message(
     "group_delete",
@@ -169,6 +170,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("owed", U64),
     required("dead_letters", U64),
     required("request_id", U64),
+    optional("finished", U64),
   ),
   message("group_deleted", required("existed", BOOL), required("request_id", U64)),
   message(

@@ -50,5 +50,6 @@ function entryOf(shard: ShardGroups, index: number, group: string): GroupListEnt
     oldest_claim_ms: Math.round(view.oldestClaimMs),
     highest_attempts: view.highestAttempts,
     waiting: view.waiting,
+    ...(view.finishedAhead === 0 ? {} : { finished: view.finishedAhead }),
   };
 }

@@ -52,7 +52,7 @@ export async function manageGroup(
       return { type: "group_position", offset: BigInt(offset), moved, request_id };
     }
     case "group_describe": {
-      const { committed, tail, inFlight, owed, deadLetters } = group.describe();
+      const { committed, tail, inFlight, owed, deadLetters, finishedAhead } = group.describe();
       return {
         type: "group_info",
         ...(committed === null ? {} : { committed: BigInt(committed) }),
@@ -60,6 +60,7 @@ export async function manageGroup(
         in_flight: BigInt(inFlight),
         owed: BigInt(owed),
         dead_letters: BigInt(deadLetters),
+        ...(request.with_finished ? { finished: BigInt(finishedAhead) } : {}),
         request_id,
       };
     }

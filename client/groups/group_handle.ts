@@ -47,7 +47,12 @@ const DESCRIBE: GroupRequest<"group_info"> = {
   feature: "groupAdmin",
   answer: "group_info",
   idempotent: true,
-  message: (fields, request_id) => ({ type: "group_describe", ...fields, request_id }),
+  message: (fields, request_id) => ({
+    type: "group_describe",
+    ...fields,
+    with_finished: true,
+    request_id,
+  }),
 };
 
 /** The handle behind the interface. */
@@ -207,7 +212,7 @@ export class FelixGroup implements GroupHandle {
         shard,
         committed: answer.committed ?? null,
         tail: answer.tail,
-        lag: answer.tail - (answer.committed ?? 0n),
+        lag: answer.tail - (answer.committed ?? 0n) - (answer.finished ?? 0n),
         inFlight: Number(answer.in_flight),
         owed: Number(answer.owed),
         deadLetters: Number(answer.dead_letters),

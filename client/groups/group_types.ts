@@ -48,7 +48,7 @@ export interface GroupShard {
   readonly committed: Offset | null;
   /** The next offset of the stream. */
   readonly tail: Offset;
-  /** Offsets between the two. */
+  /** Offsets from `committed` to `tail`, except those that the broker reports as finished. */
   readonly lag: bigint;
   /** Claimed records. */
   readonly inFlight: number;

@@ -51,7 +51,7 @@ function entryOf(entry: GroupListEntry): StreamGroupShard {
     shard: entry.shard,
     committed: entry.committed === null ? null : BigInt(entry.committed),
     tail: BigInt(entry.tail),
-    lag: BigInt(entry.tail - (entry.committed ?? 0)),
+    lag: BigInt(entry.tail - (entry.committed ?? 0) - (entry.finished ?? 0)),
     inFlight: entry.in_flight,
     owed: entry.owed,
     deadLetters: entry.dead_letters,

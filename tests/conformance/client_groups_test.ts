@@ -29,6 +29,25 @@ Deno.test("a killed broker remembers acks that it need not have synced", async (
   assertEquals(await committed(0), 20n);
 });
 
+Deno.test("acks after a delayed job reduce the lag and survive a kill", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  {
+    await using felix = await connectTo(broker);
+    const group = felix.group("events", "workers");
+    await felix.stream("events").publishBatch(["later", "a", "b"]);
+    const [later, ...others] = await group.poll({ maxRecords: 3 });
+    await later!.nack({ delayMs: 600_000 });
+    await group.ackAll(others);
+  }
+  await broker.kill();
+  await broker.restart();
+  await using felix = await connectTo(broker);
+  const group = felix.group("events", "workers");
+  assertEquals((await group.describe()).shards[0]!.lag, 1n);
+  assertEquals((await felix.stream("events").groups())[0]!.lag, 1n);
+  assertEquals(await group.poll({ waitMs: 0 }), []);
+});
+
 Deno.test({
   name: "a worker goes on over restarts and kills of its broker",
   sanitizeOps: true,

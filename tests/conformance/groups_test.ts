@@ -93,7 +93,7 @@ test("every request of a group, and what a restart leaves", async (broker) => {
   await using connection = await RawConnection.connect(broker);
   const stream = await connection.stream();
   assertEquals(await ask(stream, "dead_letters"), { type: "group_dead_letter_list", offsets: [3] });
-  assertEquals(await ask(stream, "poll", { max_records: 2 }), "1=b#1 2=c#1");
+  assertEquals(await ask(stream, "poll", { max_records: 2 }), "1=b#2 2=c#1");
   assertEquals(await ask(stream, "seek", { start: "latest" }), {
     type: "group_position",
     offset: 5,

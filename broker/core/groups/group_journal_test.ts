@@ -223,7 +223,7 @@ Deno.test("a conversion survives a crash after any record, whatever the next bro
     assertEquals([await observe(world), world.openedLogs], ["4#1 | ", ["group_cursors"]]);
   }));
 
-Deno.test("an open journal converts when it may, with what was in memory or in flight", async () => {
+Deno.test("an open journal converts with what was in memory or in flight", async () => {
   const world = await busyWorld({ mayConvert: false });
   assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
   const inFlight = world.group().deadLetter(1, "late");
