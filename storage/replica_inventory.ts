@@ -40,8 +40,8 @@ export class ReplicaInventory {
   }
 
   /**
-   * If the root is a copy, or an operator has marked it as restored, marks the replicated logs among
-   * `directories` as unverified. Resolves to how many that were.
+   * If the root is a copy, or an operator has marked it as restored, marks the replicated logs
+   * among `directories` as unverified. Resolves to their number.
    */
   async detectRestore(directories: Iterable<string>): Promise<number> {
     const recorded = this.#disk.list(this.#path)?.filter((name) => name.startsWith(IDENTITY)) ?? [];

@@ -336,6 +336,6 @@ function lockRoot(disk: Disk, root: string, owner: string): DiskLock {
   const path = `${root}/LOCK`;
   const lock = disk.lock(path, owner);
   if (lock !== null) return lock;
-  const holder = disk.holder(path).replace(OWNER_SUFFIX, "").trim();
+  const holder = disk.holder(path).split("\n")[0];
   throw new StorageError("locked", `${root} is in use by another process (${holder})`);
 }

@@ -252,8 +252,8 @@ export class ListedCatalog implements Catalog {
   }
 
   /**
-   * Makes the writers of a stream's shard wait until the result is called, and its workers for up to
-   * `maxMs`: another broker is about to lead it.
+   * Makes the writers of a stream's shard wait until the result is called, and its workers for up
+   * to `maxMs`: another broker is about to lead it.
    */
   hold(held: ShardKey, maxMs: number): () => void {
     const shard = this.#find(held);

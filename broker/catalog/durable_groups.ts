@@ -2,7 +2,7 @@
 // Rule: a journal that exists is reconciled with the stream's log before anything is appended to
 // that log, because a cursor past its end would skip the new records.
 
-import { ownKeeper, StorageError } from "@felix/storage";
+import { ownKeeper, shardLabel, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { GroupJournal, ShardGroups } from "../core/mod.ts";
 import type { GroupEnvironment, JournalLeader, JournalLogName, StreamShard } from "../core/mod.ts";
@@ -43,7 +43,7 @@ export class DurableGroups {
   readonly #options: DurableGroupsOptions;
   readonly #shards = new Map<StreamShard, ShardGroups | Promise<ShardGroups>>();
   /** What is being closed: its logs may be another life's of the same shard soon. */
-  readonly #closing = new Set<Promise<void>>();
+  readonly #closing = new Map<Promise<void>, string>();
   readonly #holds = new Map<StreamShard, Hold>();
   readonly #replicated = new WeakMap<StreamShard, Replicated>();
   #draining = false;
@@ -139,7 +139,7 @@ export class DurableGroups {
     if (opening === undefined) return;
     this.#shards.delete(shard);
     const closing = this.#close(shard, opening);
-    this.#closing.add(closing);
+    this.#closing.set(closing, shardLabel(keyOf(shard)));
     await closing.finally(() => this.#closing.delete(closing));
   }
 
@@ -163,7 +163,9 @@ export class DurableGroups {
     const replicated = this.#replicationOf(shard);
     const open = (name: JournalLogName): Promise<SegmentLog> =>
       whileServed(shard, () => replicated.leader?.open(name) ?? store.openLog(KIND_OF[name], key));
-    await Promise.allSettled(this.#closing);
+    for (const [closing, label] of this.#closing) {
+      if (label === shardLabel(key)) await closing.catch(() => {});
+    }
     let journal: GroupJournal | undefined;
     try {
       const log = await whileServed(shard, () => store.openLog("streams", key));

@@ -23,7 +23,7 @@ export interface CopiedLead {
   confirm(): Promise<void>;
 }
 
-/** A write that appended nothing was decided by local state alone, so it is confirmed like a read. */
+/** A write that appended nothing was decided by local state, so it is confirmed like a read. */
 async function write<Result>(
   lead: CopiedLead,
   run: () => Promise<Result>,

@@ -113,7 +113,7 @@ export class PeerLink {
     return this.#peers!.counters;
   }
 
-  /** Says which of its shards' brokers cannot be reached, at every look, until `signal` is aborted. */
+  /** Says which peers cannot be reached, at every look, until `signal` is aborted. */
   async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;

@@ -25,7 +25,7 @@ const QUIESCE_MS = 1000;
 /** How long it then waits for other brokers to be named leaders. */
 const HAND_OVER_MS = 3000;
 const POLL_MS = 20;
-/** Silence that a leader without a lease tolerates, until a heartbeat has said the lease's length. */
+/** Silence that a leader without a lease tolerates, before its first heartbeat. */
 const DEFAULT_SILENCE_MS = 3000;
 
 /** What a driver needs. */
@@ -90,8 +90,10 @@ export class ReplicationDriver {
     if (this.has(shard)) return this.replicaOf(shard)!.assign(assigned);
     const { self } = this.#setup;
     const { leader, followers } = assigned.set;
-    // A shard that has never had a follower is served without replication.
-    if (followers.length === 0 || leader !== self && !followers.includes(self)) return;
+    if (leader !== self && !followers.includes(self)) return;
+    // A shard without followers is served without replication, once its generation has started.
+    const isAlone = followers.length === 0;
+    if (isAlone && (!await this.#lacksGeneration(shard.kind, assigned) || this.#isStopped)) return;
     const replica: Replica = new Replica(this.#setup, shard.kind, assigned, () => {
       const isFirst = this.#changed.size === 0;
       this.#changed.add(replica);
@@ -99,6 +101,7 @@ export class ReplicationDriver {
     });
     this.#replicas.set(labelOf(shard), replica);
     this.#cancelTick ??= this.#setup.later(TICK_MS, () => this.#tick());
+    if (isAlone) await replica.settled();
   }
 
   /** Closes the replicas of deleted streams and caches, before their files are removed. */
@@ -263,6 +266,18 @@ export class ReplicationDriver {
     for (const leader of this.#probeQueue.splice(-PROBES_PER_TICK)) leader.probe();
     const { later } = this.#setup;
     this.#cancelTick = this.#replicas.size === 0 ? null : later(TICK_MS, () => this.#tick());
+  }
+
+  /**
+   * Whether a log ends in an earlier generation. Records appended to it would pass for that
+   * generation's, of which a former member may bring others.
+   */
+  async #lacksGeneration(kind: ReplicatedShard["kind"], assigned: AssignedShard): Promise<boolean> {
+    const { store, self, storeId, retentionOf } = this.#setup;
+    const { shard, set, stores } = assigned;
+    if (stores[self] !== storeId || !store.has(`${kind}s`, shard)) return false;
+    const log = await store.openLog(`${kind}s`, shard, kind === "stream" ? retentionOf(shard) : {});
+    return (log.generations.history.at(-1)?.generation ?? Infinity) < set.generation;
   }
 
   #leaderships(): Leader[] {

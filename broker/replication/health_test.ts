@@ -144,6 +144,18 @@ Deno.test("health: committed records that a leader contradicts are set aside", a
   assertEquals([await held(b), b.logged.includes("log_set_aside")], ["xy", true]);
 });
 
+Deno.test("health: a damaged journal that no other voter has does not stop a move", async () => {
+  const brokers = new TestDrivers();
+  const [a] = [await brokers.start("a"), await brokers.start("b")];
+  await (await a.store.openLog("groups", SHARD)).append(record("cursor"));
+  await a.store.closeLog("groups", SHARD);
+  const [segment] = filesOf(a.disk, /log$/);
+  a.disk.setBytes(segment!, a.disk.bytes(segment!).with(0, 0));
+  await brokers.assign({ replicas: ["b"], successor: "b", successor_is_learner: true });
+  await brokers.elapse();
+  assertEquals([a.report?.caughtUp, a.store.replicas.setAsideLogs], [["b"], 1]);
+});
+
 for (const fault of ["full", "io", "hung"] as const) {
   Deno.test(`health: a leader whose disk is ${fault} resigns`, async () => {
     const { brokers, a, b } = await three();
@@ -183,6 +195,17 @@ Deno.test("a restarted leader needs a new generation with Leader consistency too
   await brokers.assign({ ...B_LEARNS, generation: 3 });
   await pass();
   assertEquals(await held(b), "xnew");
+});
+
+Deno.test("a follower that restarts as the only replica starts its generation", async () => {
+  const { brokers, restart, b } = await three(false);
+  const alone = { ...LED_BY_B, replicas: [] };
+  const again = await restart("b", b.disk);
+  await brokers.assign(alone);
+  assertEquals(again.driver.logOf(SHARD)?.generations.history.at(-1), { generation: 2, start: 1 });
+  const later = await restart("b", again.disk);
+  await brokers.assign(alone);
+  assertEquals(later.driver.has(SHARD), false, "from then on it needs no replication");
 });
 
 Deno.test("a lost generation history is rebuilt from the log", async () => {

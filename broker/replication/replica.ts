@@ -260,6 +260,11 @@ export class Replica {
     this.#become({ kind: "stopped", logs: this.#logs });
   }
 
+  /** Resolves when the steps that are queued now have run. */
+  settled(): Promise<void> {
+    return this.#steps;
+  }
+
   /** Stops; resolves when the logs are closed. */
   async close(): Promise<void> {
     this.stop();
@@ -392,7 +397,10 @@ export class Replica {
 
   get #mayOpen(): boolean {
     // P5: while it counts towards a majority, a replica that lacks records is worse than none.
-    const mayRebuild = this.#damage === null || this.set.learners.includes(this.#setup.self);
+    const damage = this.#damage;
+    const mayRebuild = damage === null || this.set.learners.includes(this.#setup.self) ||
+      // No other voter has the journal, and it must not take the stream down with it.
+      !this.#hasPeers && isGroupLog(damage.name);
     return this.isMember && mayRebuild && this.#state.kind !== "stopped";
   }
 

@@ -136,7 +136,7 @@ export class ShardLogs {
   async setAside(name: ShardLogName): Promise<void> {
     const { store, log } = this.#setup;
     if (!store.has(KIND_OF[name], this.#shard)) return;
-    log.warn("damaged log set aside; the replica is rebuilt from its leader", {
+    log.warn("damaged log set aside; it is rebuilt from another replica, if there is one", {
       code: "log_set_aside",
       shard: labelOf(this.#shard),
       directory: await store.setAside(KIND_OF[name], this.#shard),

@@ -62,7 +62,7 @@ export async function takeLead(
     if (!isCurrent()) return { kind: "superseded" };
     // A batch that a crash tore was never acknowledged, and its producer sends all of it again.
     const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
-    if (voters.length > 0 && logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
+    if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
     if (!isCurrent()) return { kind: "superseded" };
     return { kind: "leads", start: await beginGeneration(copy, self, needsRecord) };
   } catch (error) {

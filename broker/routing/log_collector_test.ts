@@ -70,7 +70,7 @@ Deno.test("collector: a directory that awaits its adoption is left alone", async
   assertEquals(await after({ ...AT_B, stores: { b: "disk" } }), [2, 0]);
 });
 
-Deno.test("collector: only the deletion of its own incarnation removes an unknown log", async () => {
+Deno.test("collector: only the deletion of its incarnation removes an unknown log", async () => {
   const key = { tenant_id: "t1", namespace: "ns", stream: "orders" };
   const deletion = (incarnation: number) => [{ seq: 0, key, deleted: { shards: 1, incarnation } }];
   const deleted = await broker([], deletion(KEY.incarnation));

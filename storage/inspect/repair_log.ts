@@ -68,7 +68,7 @@ export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
   const path = lockFileOf(directory);
   const lock = disk.lock(path, owner);
   if (lock === null) {
-    const holder = disk.holder(path).trim();
+    const holder = disk.holder(path).split("\n")[0];
     const held = `${path} is held by another process (${holder}); stop it first`;
     throw new StorageError("locked", held);
   }
