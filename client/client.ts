@@ -31,7 +31,7 @@ import { Publisher } from "./publish/publisher.ts";
 import { Queries } from "./routing/queries.ts";
 import { Routes } from "./routing/routes.ts";
 import { TurnClock } from "./turn_clock.ts";
-import { backgroundInterval, monotonicMs } from "./runtime/runtime.ts";
+import { backgroundInterval } from "./runtime/runtime.ts";
 import { resolveSettings } from "./settings.ts";
 import type { Settings } from "./settings.ts";
 import { FelixStream } from "./stream_handle.ts";
@@ -152,6 +152,11 @@ export class Client implements FelixClient {
     } finally {
       guard.dispose();
     }
+    // A blocked event loop sends no keep-alives: brokers may have dropped the connections.
+    const stallMs = Math.max(settings.idleTimeoutMs - settings.keepAliveMs, 4 * SWEEP_MS);
+    this.#core.clock.watchStalls(stallMs, () => {
+      for (const broker of this.#fleet.brokers) broker.retire();
+    });
     this.#stops.push(backgroundInterval(() => this.#sweep(), SWEEP_MS));
     if (settings.discovery) {
       const again = (): void => void this.#discover(this.#fleet.entry);
@@ -358,13 +363,13 @@ export class Client implements FelixClient {
   }
 
   #sweep(): void {
-    const now = monotonicMs();
+    const now = this.#core.clock.now();
     this.#routes.sweep();
     this.#publisher.sweep(now);
     this.#cache.sweep(now);
     this.#groups.sweep(now);
     for (const broker of this.#fleet.brokers) {
-      for (const link of broker.links) link.router.sweep(now);
+      for (const link of broker.links) link.sweep(now);
     }
   }
 

@@ -58,6 +58,7 @@ export const WATCH = {
   from: true,
   shard: true,
   onLag: true,
+  resumeDeadlineMs: true,
 } as const;
 export const GROUP = {
   namespace: true,

@@ -7,13 +7,30 @@ import { monotonicMs } from "./runtime/runtime.ts";
 export class TurnClock {
   #ms = 0;
   #fresh = false;
+  #stallMs = Infinity;
+  #onStall = (): void => {};
+
+  /** Calls `onStall` before a reading that comes more than `stallMs` after the previous one. */
+  watchStalls(stallMs: number, onStall: () => void): void {
+    this.now();
+    this.#stallMs = stallMs;
+    this.#onStall = onStall;
+  }
+
+  /** Reports a stall, if there was one. Call it before choosing a connection. */
+  noticeStall(): void {
+    this.now();
+  }
 
   /** Milliseconds since a fixed point that never go back. */
   now(): number {
     if (this.#fresh) return this.#ms;
     this.#fresh = true;
     queueMicrotask(this.#expire);
-    return this.#ms = monotonicMs();
+    const beforeMs = this.#ms;
+    this.#ms = monotonicMs();
+    if (this.#ms - beforeMs > this.#stallMs) this.#onStall();
+    return this.#ms;
   }
 
   readonly #expire = (): void => {

@@ -159,6 +159,8 @@ export interface CacheWatchMessage {
   readonly subscription_id?: bigint;
   /** This implementation only: a removal by expiry is to have its `expires_at_millis`, not 0. */
   readonly tell_expiry?: boolean;
+  /** This implementation only: the log that was read so far; empty asks for its id. */
+  readonly log_id?: string;
 }
 
 /** Accepts a watch. */
@@ -173,6 +175,8 @@ export interface CacheWatchStartedMessage {
   readonly resnapshot: boolean;
   /** How many current values come first. */
   readonly retained_count?: bigint;
+  /** This implementation only: opaque id of the log, if it was asked for. */
+  readonly log_id?: string;
 }
 
 /** One change; `value` absent = removed. */

@@ -39,6 +39,8 @@ export interface GroupPollMessage {
   readonly visibility_ms: bigint;
   /** Raises the group's delivery limit on this shard; other brokers may ignore it. */
   readonly max_attempts?: number;
+  /** This implementation only: asks for `log_id` and `visible_ms` in the answer. */
+  readonly tell_claim?: boolean;
 }
 
 /** Finishes a record. */
@@ -59,6 +61,8 @@ export interface GroupAckMessage {
   readonly offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: the log that the record was claimed from. */
+  readonly log_id?: string;
 }
 
 /** Gives a record back. */
@@ -85,6 +89,10 @@ export interface GroupNackMessage {
   readonly attempts: number;
   /** Stored with the dead letter if this was the last delivery. */
   readonly reason?: string;
+  /** This implementation only: the log that the record was claimed from. */
+  readonly log_id?: string;
+  /** This implementation only: the delivery does not count as an attempt. */
+  readonly unstarted?: boolean;
 }
 
 /** Extends a claim. */
@@ -109,6 +117,8 @@ export interface GroupExtendMessage {
   readonly extend_ms: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: the log that the record was claimed from. */
+  readonly log_id?: string;
 }
 
 /** Sets a record aside. */
@@ -131,6 +141,8 @@ export interface GroupDeadLetterMessage {
   readonly request_id: bigint;
   /** This implementation only: why, kept with the dead letter. */
   readonly reason?: string;
+  /** This implementation only: the log that the record was claimed from. */
+  readonly log_id?: string;
 }
 
 /** Asks for the dead letters. */
@@ -261,6 +273,10 @@ export interface GroupRecordsMessage {
   readonly records: readonly GroupRecord[];
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
+  /** This implementation only: opaque id of the log, if it was asked for. */
+  readonly log_id?: string;
+  /** This implementation only: how long after the poll arrived the claims lapse. */
+  readonly visible_ms?: bigint;
 }
 
 /** A claim's new time. */

@@ -23,6 +23,8 @@ export interface SubscribeMessage {
   readonly queue_capacity?: number;
   /** First offset not wanted: the subscription ends before it. */
   readonly end?: bigint;
+  /** This implementation only: the log that was read so far; empty asks for its id. */
+  readonly log_id?: string;
 }
 
 /** Accepts a subscribe. */
@@ -37,6 +39,8 @@ export interface SubscribedMessage {
   readonly live_offset?: bigint;
   /** Broker-side queue, in published batches. */
   readonly queue_capacity?: number;
+  /** This implementation only: opaque id of the log, if it was asked for. */
+  readonly log_id?: string;
 }
 
 /** Refuses a start that cannot be read. */
@@ -51,6 +55,8 @@ export interface SubscribeCursorErrorMessage {
   readonly available: bigint;
   /** Headers of the trim that hid the offset. */
   readonly trim_headers?: Uint8Array;
+  /** This implementation only: what the reader got from `available` on was lost. */
+  readonly diverged?: boolean;
 }
 
 /** First frame of an event stream. */

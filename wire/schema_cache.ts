@@ -95,6 +95,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     omitted("retained", BOOL, false),
     optional("subscription_id", U64),
     optional("tell_expiry", BOOL),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_watch_started",
@@ -102,6 +103,7 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("resume_offset", U64),
     required("resnapshot", BOOL),
     optional("retained_count", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "cache_event",

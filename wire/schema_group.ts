@@ -41,6 +41,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     omitted("reclaim", BOOL, false),
     omitted("visibility_ms", U64, 0n),
     optional("max_attempts", U32),
+    optional("tell_claim", BOOL),
   ),
   message(
     "group_ack",
@@ -51,6 +52,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("offset", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "group_nack",
@@ -64,6 +66,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     omitted("delay_ms", U64, 0n),
     omitted("attempts", U32, 0),
     optional("reason", TEXT),
+    optional("log_id", TEXT),
+    optional("unstarted", BOOL),
   ),
   message(
     "group_extend",
@@ -76,6 +80,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("attempts", U32),
     required("extend_ms", U64),
     required("request_id", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "group_dead_letter",
@@ -87,6 +92,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("offset", U64),
     required("request_id", U64),
     optional("reason", TEXT),
+    optional("log_id", TEXT),
   ),
   message(
     "group_dead_letters",
@@ -148,7 +154,13 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("request_id", U64),
   ),
-  message("group_records", required("records", list(GROUP_RECORD)), required("request_id", U64)),
+  message(
+    "group_records",
+    required("records", list(GROUP_RECORD)),
+    required("request_id", U64),
+    optional("log_id", TEXT),
+    optional("visible_ms", U64),
+  ),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
   message(
     "group_dead_letter_list",

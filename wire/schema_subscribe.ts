@@ -2,6 +2,7 @@
 // stand in the order in which they are written.
 
 import {
+  BOOL,
   BYTES,
   defaulted,
   list,
@@ -30,6 +31,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     optional("shard", U32),
     optional("queue_capacity", U32),
     optional("end", U64),
+    optional("log_id", TEXT),
   ),
   message(
     "subscribed",
@@ -37,6 +39,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     optional("start_offset", U64),
     optional("live_offset", U64),
     optional("queue_capacity", U32),
+    optional("log_id", TEXT),
   ),
   message(
     "subscribe_cursor_error",
@@ -44,6 +47,7 @@ export const SUBSCRIBE_MESSAGES: readonly MessageSchema[] = [
     required("requested", U64),
     required("available", U64),
     optional("trim_headers", BYTES),
+    optional("diverged", BOOL),
   ),
   message("event_stream_hello", required("subscription_id", U64)),
   message(

@@ -252,15 +252,17 @@ export class ListedCatalog implements Catalog {
   }
 
   /**
-   * Makes the writers of a stream's shard wait until the result is called, and its workers for up
-   * to `maxMs`: another broker is about to lead it.
+   * Makes the writers and workers of a stream's shard wait until the result is called, for up to
+   * `maxMs`: another broker is about to lead it.
    */
   hold(held: ShardKey, maxMs: number): () => void {
     const shard = this.#find(held);
     if (shard?.served !== true) return () => {};
     const resume = this.pause(held);
+    if (shard.log !== null) shard.log.moveHoldMs = maxMs;
     this.groups?.hold(shard, maxMs);
     return () => {
+      if (shard.log !== null) shard.log.moveHoldMs = null;
       this.groups?.release(shard);
       resume();
     };

@@ -59,6 +59,11 @@ export class CopiedCache {
   /** `log` is led here. */
   constructor(readonly log: CacheLog, readonly lead: CopiedLead) {}
 
+  /** Which leader generation wrote which records. */
+  get generations(): CacheLog["generations"] {
+    return this.log.generations;
+  }
+
   get(key: string, nowMs: number): Promise<VersionedValue | null> {
     return read(this.lead, this.log.get(key, nowMs));
   }

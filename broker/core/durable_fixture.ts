@@ -15,6 +15,7 @@ export interface DurableWorld {
   readonly disk: SimulatedDisk;
   readonly log: SegmentLog;
   readonly shard: StreamShard;
+  readonly pipeline: PublishPipeline;
   /** Publishes one batch; the outcome comes when it does. */
   publish(...texts: string[]): Promise<PublishOutcome>;
   /** The same, at this offset or not at all. */
@@ -72,6 +73,7 @@ export async function durableWorld(
     disk,
     log,
     shard,
+    pipeline,
     disconnect: () => pipeline.closeBudget(budget),
     publish: (...texts) => publish(null, texts),
     publishAt: (expected, ...texts) => publish({ kind: "batch", expected }, texts),

@@ -262,3 +262,17 @@ Deno.test("of what a cluster wrote readers see commits' events [ST18]", async ()
   const error = await again.replay(subscriber).then(() => null, (error) => error);
   assertEquals(error?.code, "corruption");
 });
+
+Deno.test("a publish held by a stuck move is refused and never written", async () => {
+  const { shard, pipeline, publish, publishAt } = await world();
+  shard.log!.pause();
+  shard.log!.moveHoldMs = 300;
+  const held = Promise.all([publish("a"), publishAt(0, "b")]);
+  pipeline.expire(300);
+  const moving = { kind: "refused", code: "moving" } as const;
+  assertEquals(await held, [moving, moving]);
+  assertEquals([pipeline.queuedJobs, pipeline.queuedBytes], [0, 0]);
+  const later = publish("c");
+  shard.log!.proceed();
+  assertEquals(await later, written(0));
+});

@@ -22,7 +22,7 @@ export type PublishOutcome =
   /** Nothing was appended: another broker serves the shard. */
   | { readonly kind: "refused"; readonly code: "not_served" }
   /** Nothing was appended: too few copies of the shard answer. */
-  | { readonly kind: "refused"; readonly code: "stalled" }
+  | { readonly kind: "refused"; readonly code: "stalled" | "moving" }
   /** Nothing was appended: a producer's batch whose number does not fit. */
   | SequenceRefusal
   /** Nothing was appended: the batch would not begin where it was to. */
@@ -58,6 +58,8 @@ export interface PublishJob {
   readonly condition?: PublishCondition | null;
   /** Somebody waits for the outcome. */
   readonly acked: boolean;
+  /** Whether it was acknowledged on enqueue, so that it can no longer be refused. */
+  readonly settled?: boolean;
   /** Called exactly once, possibly within `submit` or `pump`. */
   settle(outcome: PublishOutcome): void;
   /** Called when a job that had to wait has found room and is queued. */

@@ -19,6 +19,8 @@ const NOT_FOUND: PublishOutcome = Object.freeze({ kind: "refused", code: "not_fo
 const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_served" });
 /** Too few copies of the shard answer: it is not written at all. */
 const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
+/** The shard is still moving to another broker: nothing was written. */
+export const MOVING: PublishOutcome = Object.freeze({ kind: "refused", code: "moving" });
 /** An unacked publish was dropped. */
 export const SHED: PublishOutcome = Object.freeze({ kind: "shed" });
 /** It may be appended, or may yet be. */

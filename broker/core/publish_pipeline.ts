@@ -14,7 +14,7 @@ import type { KeepFailure } from "./keeper.ts";
 import { Patience } from "./patience.ts";
 import { publishUnder } from "./publish_condition.ts";
 import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
-import { APPEND_FAILED, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
+import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
 import { refused, SHED, UNKNOWN } from "./publish_outcomes.ts";
 import { MAX_APPEND_JOBS } from "./publish_counters.ts";
 import type { PublishCounters } from "./publish_counters.ts";
@@ -115,7 +115,8 @@ export class PublishPipeline {
       job.settle(job.acked ? refusal ?? OVERLOADED : SHED);
       return "settled";
     }
-    const deadlineMs = job.acked ? nowMs + this.#settings.ackWaitMs : Infinity;
+    const waitMs = shard.log?.moveHoldMs ?? this.#settings.ackWaitMs;
+    const deadlineMs = job.acked ? nowMs + waitMs : Infinity;
     const publish = new QueuedPublish(job, this.#lanes.of(shard, job.tenant), deadlineMs);
     let room = this.admission.enter(publish);
     if (room !== "room" && !this.#pumping) {
@@ -227,6 +228,10 @@ export class PublishPipeline {
     if (publish.state === WAITING) {
       this.#counters.full(publish.job.tenant, true);
       this.#giveUp(publish, OVERLOADED);
+    } else if (publish.isHeldByMove) {
+      publish.isWithdrawn = true;
+      this.#settle(publish, MOVING);
+      if (this.#queue.unpark(publish.lane)) this.#askForPump();
     } else this.#settle(publish, UNKNOWN);
   };
 
@@ -237,8 +242,8 @@ export class PublishPipeline {
   }
 
   #runLane(lane: Lane<QueuedPublish>): void {
-    const { shard } = lane.jobs.front!.job;
-    const refusal = refusalBy(shard);
+    const { job: { shard }, isWithdrawn } = lane.jobs.front!;
+    const refusal = isWithdrawn ? MOVING : refusalBy(shard);
     if (refusal === null && (!shard.mayAppend() || this.#patience.holds(lane))) {
       this.#queue.park(lane);
       return;
@@ -341,7 +346,7 @@ export class PublishPipeline {
     const queue = this.#queue;
     const first = queue.take(lane);
     taken.push(first);
-    if (first.count === 0 || first.condition !== null) return;
+    if (first.isWithdrawn || first.count === 0 || first.condition !== null) return;
     let bytesBehind = 0;
     while (taken.length < MAX_APPEND_JOBS) {
       const next = queue.behind(lane);

@@ -40,6 +40,8 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   state: 0 | 1 | 2 | 3 = ADMITTING;
   /** The job has had its outcome. */
   settled = false;
+  /** It was refused while in its lane, and must not be appended. */
+  isWithdrawn = false;
   /** It had to wait for room. */
   waited = false;
   /** `body` is the pipeline's own copy. */
@@ -68,8 +70,15 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
 
   /** Whether it may be in one append with `first`, which is plain too. */
   goesWith(first: QueuedPublish): boolean {
-    return this.count > 0 && this.condition === null && this.publisher === first.publisher &&
+    return !this.isWithdrawn && this.count > 0 && this.condition === null &&
+      this.publisher === first.publisher &&
       (this.blocks === null) === (first.blocks === null);
+  }
+
+  /** Whether it waits in the lane of a moving shard, unwritten and unacknowledged. */
+  get isHeldByMove(): boolean {
+    const { shard: { log }, settled } = this.job;
+    return log !== null && log.moveHoldMs !== null && !settled && this.body !== NO_BYTES;
   }
 
   /** Copies the body, which so far is a view of somebody's read buffer. */

@@ -62,7 +62,7 @@ async function read(
   { log }: StreamShard,
   { from, maxRecords, maxBytes }: PageRequest,
   until: number,
-): Promise<PageResult> {
+): Promise<PageResult & { kind: "page" }> {
   invariant(log !== null, "B12: a durable stream has a log");
   const records: ReadRecord[] = [];
   let next = from;
@@ -102,7 +102,9 @@ export async function offsetForTime(shard: StreamShard, micros: number): Promise
         if (isLater) high = middle;
         else low = middle + 1;
       }
-      return low >= tail ? null : low;
+      // The search may have ended on a generation start or a trim.
+      const page = await read(shard, { from: low, end: tail, maxRecords: 1, maxBytes: 1 }, tail);
+      return page.records[0]?.offset ?? null;
     } catch (error) {
       // What retention removed meanwhile was the oldest there was.
       if (!(error instanceof TrimmedError)) throw error;

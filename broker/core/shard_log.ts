@@ -66,6 +66,8 @@ export interface ShardLogOwner {
 
 /** The log of one durable shard. */
 export class ShardLog {
+  /** While the shard is moving, how long a publish may wait; otherwise `null`. */
+  moveHoldMs: number | null = null;
   readonly #log: SegmentLog;
   #keeper: Keeper | SharedKeeper;
   readonly #owner: ShardLogOwner;
@@ -140,6 +142,11 @@ export class ShardLog {
   get trimHeaders(): Uint8Array | null {
     const trim = this.#trim;
     return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
+  }
+
+  /** Which leader generation wrote which records. */
+  get generations(): SegmentLog["generations"] {
+    return this.#log.generations;
   }
 
   /** The newest trim and commit that are staged, kept or not. */

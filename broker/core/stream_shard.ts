@@ -133,6 +133,11 @@ export class StreamShard implements SubscribedShard {
     return this.log?.endBehind(this.tail) ?? this.tail;
   }
 
+  /** Offset after the newest event: `tail` without trailing generation starts and trims. */
+  get eventsEnd(): number {
+    return this.#eventsEnd;
+  }
+
   /** Subscriptions now. */
   get subscribers(): number {
     return this.#subscribers.length;

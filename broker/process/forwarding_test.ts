@@ -114,9 +114,9 @@ Deno.test("forwarding: the shard's broker decides what a token allows [RO6]", as
     const stream = await client.stream();
     await stream.send(publish({ ...RECORD, requestId: 1, payloads: ["x"] }));
     const ack = await ackOf(stream);
-    assertStringIncludes(ack.message, "forbidden");
+    assertStringIncludes(ack.message, token === "late" ? "is served by b" : "forbidden");
     const put = { type: "cache_put", ...KEY, value: valueOf("1"), ttl_ms: null, request_id: 1 };
-    assertEquals((await stream.ask(put))["code"], "forbidden");
+    assertEquals((await stream.ask(put))["code"], token === "late" ? "not_leader" : "forbidden");
     const get = await stream.ask({ type: "cache_get", ...KEY, request_id: 2 });
     assertEquals(get["type"], token === "late" ? "error" : "cache_value");
   }

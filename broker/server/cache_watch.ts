@@ -11,6 +11,7 @@ import { cacheShardOf } from "./cache_shard.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
 import { encodeRedirect, notServed } from "./elsewhere.ts";
+import { LogIdentity } from "./log_identity.ts";
 import { offers } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import type { Outbox } from "./outbox.ts";
@@ -40,6 +41,11 @@ export async function watchCache(
   if (room !== null) await room;
   const wanted = find(context, peer, request);
   if ("code" in wanted) return refuse(context, peer, outbox, wanted);
+  const identity = request.log_id === undefined
+    ? undefined
+    : new LogIdentity(wanted.cache.definition.incarnation, wanted.log.generations);
+  const otherLog = identity?.refusal(request.log_id!, request.from_offset, peer.readsCodes);
+  if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
   const refusal = connection.reserveSubscription(id);
   if (refusal !== null) return refuse(context, peer, outbox, refusal);
@@ -68,7 +74,7 @@ export async function watchCache(
     context,
     stream,
     watch,
-    { id, peer, lastMessage: last, tellsExpiry: request.tell_expiry === true },
+    { id, peer, identity, lastMessage: last, tellsExpiry: request.tell_expiry === true },
     () => {
       connection.releaseSubscription(id);
       context.metrics.cache.watches--;
@@ -82,6 +88,7 @@ export async function watchCache(
     subscription_id: id,
     resume_offset: BigInt(watch.resumeOffset),
     resnapshot: watch.resnapshot,
+    ...(identity ? { log_id: identity.id } : {}),
     ...(request.retained ? { retained_count: BigInt(watch.currentValues) } : {}),
   }, outbox.writer);
   outbox.flush();

@@ -13,6 +13,7 @@ import type { Feed } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
 import { appendEvents, NO_EVENTS, sharedFrame, upTo } from "./event_frames.ts";
 import type { FrameContent } from "./event_frames.ts";
+import type { LogIdentity } from "./log_identity.ts";
 import type { Peer } from "./negotiation.ts";
 import { QuietReader } from "./quiet_reader.ts";
 import { errorMessage } from "./refusal.ts";
@@ -43,6 +44,8 @@ export interface EventStreamOptions extends EventStreamContent {
   readonly start: number;
   /** An `error` may carry code and retry class. */
   readonly peer: Peer;
+  /** Present if the client asked for `log_id`. */
+  readonly identity?: LogIdentity | undefined;
 }
 
 /** Writes the events of one subscription until either side ends it. */
@@ -282,6 +285,11 @@ export class EventStream implements Deliverer, Feed {
     const { settings, writers } = this.#context;
     const { subMaxBytesPerWrite } = settings;
     const subscriber = this.#subscriber;
+    const update = this.#options.identity?.update();
+    if (update) {
+      encodeMessage(update, this.#scratch = writers.borrow());
+      return this.#scratch.written();
+    }
     let batch = this.#take();
     if (batch.length === 0) return null;
     this.#behind = batch.length > 1 || subscriber.queuedEnvelopes > 0;

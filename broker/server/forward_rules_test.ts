@@ -94,3 +94,9 @@ Deno.test("forward: a redirect is followed at once, but never in a circle", () =
   assertEquals(said(stepAfter(later, [B, C], false, LEFT_MS)), "ask b", "it leads again");
   assertEquals(said(stepAfter(later, [C, B, C], false, LEFT_MS)).split(":")[0], "exhausted");
 });
+
+Deno.test("a client whose forwarded token has expired is redirected to the leader", () => {
+  const answer = { kind: "refused", code: "unauthorized", detail: "expired" } as const;
+  const step = stepAfter(answer, [{ node: "b", generation: 1 }], false, 1000);
+  assertEquals(step, { kind: "refuse", outcome: "refused", refusal: null });
+});

@@ -20,16 +20,17 @@ import type {
   GroupListRequest,
   GroupNackMessage,
   GroupPollMessage,
-  GroupRecordsMessage,
   Message,
 } from "@felix/wire";
 import { objectPath } from "../auth/object_path.ts";
 import { GroupRefused, isGroupName, UnkeptError } from "../core/mod.ts";
-import type { Group, GroupRecord, RecordOrigin, ShardGroups, StreamShard } from "../core/mod.ts";
+import type { Group, ShardGroups, StreamShard } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import { confirmed } from "./confirmed.ts";
 import { encodeRedirect, namesOf, notServed } from "./elsewhere.ts";
+import { recordMessage, withOrigins } from "./group_records.ts";
 import { listGroups } from "./list_groups.ts";
+import { LogIdentity } from "./log_identity.ts";
 import { manageGroup } from "./manage_group.ts";
 import type { ManageRequest } from "./manage_group.ts";
 import { offers } from "./negotiation.ts";
@@ -164,7 +165,7 @@ export class GroupRequests {
     const refuse = (error: unknown) => this.#refuse(request, this.#refusalOf(operation, error));
     const { groups } = target;
     const isLate = request.type === "group_poll" && this.#context.draining();
-    const shard = isLate ? REFUSAL.draining : target.shard;
+    const shard = isLate ? REFUSAL.draining : inSameLog(request, target.shard);
     if ("code" in shard) {
       this.#answers.add(ANSWER_BYTES, DONE, () => this.#refuse(request, shard), refuse);
     } else if (groups === null || request.type !== "group_ack" || this.#holdOf(shard) !== null) {
@@ -252,7 +253,7 @@ export class GroupRequests {
     const group = target.groups.group(request.group);
     switch (request.type) {
       case "group_poll":
-        return await this.#poll(request, target.groups, group);
+        return await this.#poll(request, shard, target.groups, group);
       case "group_ack":
       case "group_nack":
       case "group_extend":
@@ -263,13 +264,19 @@ export class GroupRequests {
     }
   }
 
-  async #poll(request: GroupPollMessage, groups: ShardGroups, group: Group): Promise<Message> {
+  async #poll(
+    request: GroupPollMessage,
+    shard: StreamShard,
+    groups: ShardGroups,
+    group: Group,
+  ): Promise<Message> {
     const { consumer, request_id } = request;
     if (consumer !== undefined && !isConsumerName(consumer)) {
       const message = `a consumer's name has 1 to ${MAX_CONSUMER_BYTES} bytes`;
       throw new GroupRefused("invalid_request", "fatal", message);
     }
     const { subject } = this.#peer.grants;
+    const startedMs = this.#context.nowMs();
     const records = await group.poll({
       maxRecords: request.max_records,
       waitMs: Number(request.wait_ms),
@@ -284,6 +291,11 @@ export class GroupRequests {
       gone: this.#gone.signal,
     });
     this.#context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
+    const waitedMs = Math.floor(this.#context.nowMs() - startedMs);
+    const claim = request.tell_claim && {
+      log_id: LogIdentity.of(shard).id,
+      visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
+    };
     const tellsSkipped = offers(this.#peer, FEATURE_GROUP_SKIPPED);
     const messages = records.map((record) => recordMessage(record, tellsSkipped));
     const tellsOrigins = offers(this.#peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
@@ -292,6 +304,7 @@ export class GroupRequests {
       records: tellsOrigins
         ? withOrigins(messages, await groups.originsOf(records), this.#peer)
         : messages,
+      ...claim,
       request_id,
     };
   }
@@ -309,7 +322,8 @@ export class GroupRequests {
         settled.ack++;
         break;
       case "group_nack":
-        await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
+        if (request.unstarted) await group.refund(offset, request.attempts);
+        else await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
         settled.nack++;
         break;
       case "group_dead_letter":
@@ -356,32 +370,12 @@ export class GroupRequests {
   }
 }
 
-type GroupRecordMessage = GroupRecordsMessage["records"][number];
-
-function withOrigins(
-  records: readonly GroupRecordMessage[],
-  origins: readonly (RecordOrigin | null)[],
-  peer: Peer,
-): GroupRecordMessage[] {
-  return records.map((record, at) => {
-    if (!origins[at]) return record;
-    const { publisher, timestampMicros: micros } = origins[at];
-    return {
-      ...record,
-      ...(publisher !== null && offers(peer, FEATURE_GROUP_PUBLISHER) ? { publisher } : {}),
-      ...(offers(peer, FEATURE_RECORD_TIMESTAMPS) ? { timestamp_micros: BigInt(micros) } : {}),
-    };
-  });
-}
-
-function recordMessage(record: GroupRecord, tellsSkipped: boolean): GroupRecordMessage {
-  const { offset, payload, attempts, skippedBefore } = record;
-  return {
-    offset: BigInt(offset),
-    payload,
-    attempts,
-    skipped_before: tellsSkipped ? BigInt(skippedBefore) : 0n,
-  };
+/** Refuses to settle a record that merely has the offset of the one that was claimed. */
+function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
+  if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
+  if (LogIdentity.of(shard).shares(request.log_id, request.offset)) return shard;
+  const message = "the claimed record was lost in a failover, or its stream was recreated";
+  return { code: "stale_claim", retry: "fatal", message };
 }
 
 function isConsumerName(name: string): boolean {

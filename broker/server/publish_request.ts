@@ -95,6 +95,10 @@ export function refusalOf(
         return streamNotFound(tenant, namespace, stream);
       }
       if (outcome.code === "not_served") return notServed(context, namesOf(request.shard));
+      if (outcome.code === "moving") {
+        const message = "the shard is moving to another broker; nothing was written, try again";
+        return { code: "shard_unavailable", message, reason: "moving" };
+      }
       if (outcome.code === "stalled") {
         const message = "too few copies of the shard answer; nothing was written";
         return { code: "shard_unavailable", message, reason: "not_ready" };

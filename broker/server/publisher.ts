@@ -251,7 +251,8 @@ export class Publisher {
     const submitted = this.#context.pipeline.submit(request, now);
     if (submitted === "waiting") this.#waiting = true;
     else if (
-      acked && stamp === null && !this.#acksFollowWrite && !request.settled && !shard.log?.isQuorum
+      acked && stamp === null && !this.#acksFollowWrite && !request.settled &&
+      (shard.log === null || !shard.log.isQuorum && shard.log.moveHoldMs === null)
     ) {
       request.settled = true;
       this.#accepted("ok", request);

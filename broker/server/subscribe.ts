@@ -21,6 +21,7 @@ import { encodeRedirect, namesOf } from "./elsewhere.ts";
 import { EventStream } from "./event_stream.ts";
 import type { EventStreamContent } from "./event_stream.ts";
 import { findShard } from "./find_shard.ts";
+import { LogIdentity } from "./log_identity.ts";
 import { offers, offersHigh } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import type { Outbox } from "./outbox.ts";
@@ -54,6 +55,10 @@ export async function subscribe(
   if (room !== null) await room;
   const shard = shardFor(context, peer, request);
   if ("code" in shard) return refuse(context, peer, outbox, shard);
+  const identity = request.log_id === undefined ? undefined : LogIdentity.of(shard);
+  const next = typeof request.start === "object" ? request.start.offset : undefined;
+  const otherLog = identity?.refusal(request.log_id!, next, peer.readsCodes);
+  if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
   const refusal = connection.reserveSubscription(id);
   if (refusal !== null) return refuse(context, peer, outbox, refusal);
@@ -79,6 +84,7 @@ export async function subscribe(
     return refuse(context, peer, outbox, REFUSAL.noStreamCredit);
   }
   const onGone = (): void => {
+    identity?.freeze();
     const { historyFrom } = subscriber;
     const last = lastMessage(context, peer, id, { shard, historyFrom }, offsets);
     // A clean end would tell the client that the stream has ended.
@@ -89,6 +95,7 @@ export async function subscribe(
     id,
     start: result.start,
     ...content,
+    identity,
     peer,
   }, () => {
     shard.onGone.delete(onGone);
@@ -103,7 +110,8 @@ export async function subscribe(
   connection.subscriptions.set(id, events);
   await events.hello();
   const positions = offsets ? result : null;
-  encodeMessage(subscribedMessage(id, request, subscriber, positions), outbox.writer);
+  const answer = subscribedMessage(id, request, subscriber, positions);
+  encodeMessage(identity ? { ...answer, log_id: identity.id } : answer, outbox.writer);
   outbox.flush();
   events.start();
   if (!shard.active) onGone();

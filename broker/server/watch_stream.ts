@@ -9,6 +9,7 @@ import type { CacheChange, CacheWatch } from "@felix/storage";
 import type { SendStream } from "@felix/transport";
 import type { Feed } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
+import type { LogIdentity } from "./log_identity.ts";
 import type { Peer } from "./negotiation.ts";
 import { QuietReader } from "./quiet_reader.ts";
 import { errorMessage } from "./refusal.ts";
@@ -36,6 +37,8 @@ export interface WatchStreamOptions {
   readonly tellsExpiry: boolean;
   /** Why a watch ends whose cache is gone from here; `restart`: where it can go on, if known. */
   readonly lastMessage: (restart: number | null) => Message;
+  /** Present if the client asked for `log_id`. */
+  readonly identity?: LogIdentity | undefined;
 }
 
 /** Writes the changes of one watch until either side ends it. */
@@ -72,6 +75,7 @@ export class WatchStream implements Deliverer, Feed {
     this.peer = options.peer;
     this.#onEnd = onEnd;
     watch.onReady = (): void => {
+      if (watch.ended) options.identity?.freeze();
       if (!this.#busy) context.turn.deliverLater(this);
     };
   }
@@ -150,8 +154,10 @@ export class WatchStream implements Deliverer, Feed {
   /** The frames of the next write; `null` when there is no change at hand. */
   #next(): ByteWriter | null {
     let change = this.#watch.take();
-    if (change === undefined) return null;
+    const update = this.#options.identity?.update();
+    if (change === undefined && !update) return null;
     const out = this.#context.writers.borrow();
+    if (update) encodeMessage(update, out);
     const { subMaxBytesPerWrite } = this.#context.settings;
     for (; change !== undefined; change = this.#watch.take()) {
       encodeMessage(eventOf(change, this.#options.tellsExpiry), out);

@@ -81,7 +81,6 @@ export class CacheEngine implements CacheStreamHost {
 
   /** Ends calls whose time is over. */
   sweep(nowMs: number): void {
-    if (this.#inflight === 0) return;
     for (const call of this.#waiting) call.expire(nowMs);
     for (const call of this.#parked) call.expire(nowMs);
     for (const { open } of this.#streams.values()) {

@@ -245,7 +245,7 @@ export class FelixCache implements CacheHandle {
   async watch(options: WatchOptions): Promise<CacheWatch> {
     this.#core.hooks.optionNames.check("cache.watch", options, known.WATCH);
     const passes = (item: FeedItem): item is WatchItem => item.type !== "snapshotEnd";
-    const purpose = { passes, resumeDeadlineMs: RESUME_DEADLINE_MS };
+    const purpose = { passes, resumeDeadlineMs: options.resumeDeadlineMs ?? RESUME_DEADLINE_MS };
     const resolved = resolveWatch(options);
     return await this.#watches.open(this.#scope.route, resolved, purpose, options);
   }

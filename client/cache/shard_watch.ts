@@ -13,7 +13,7 @@ import type { FelixError } from "../failure/felix_error.ts";
 import { asFelixError } from "../link/retrier.ts";
 import { backoffDelayMs } from "../retry_policy.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
-import { breach, endOf, readEventStream } from "../subscribe/read_event_stream.ts";
+import { breach, endOf, logIdIn, readEventStream } from "../subscribe/read_event_stream.ts";
 import type { FrameReceiver, StreamContext, StreamEnd } from "../subscribe/read_event_stream.ts";
 import { ChangeItem } from "./change_item.ts";
 import { WatchPosition } from "./watch_position.ts";
@@ -55,6 +55,7 @@ export class ShardWatch implements FrameReceiver {
   readonly #position: WatchPosition;
   readonly #queue: Deque<Queued> = new Deque();
   #bytes = 0;
+  #logId = "";
   #ended = false;
   /** Whether it counts as active. */
   #counted = false;
@@ -125,8 +126,10 @@ export class ShardWatch implements FrameReceiver {
     const context = this.#streamContext();
     if (flags !== 0) throw breach(context, `frame flags ${flags} on a watch`);
     const message = decodeMessage(payload);
-    if (message.type !== "cache_event") return endOf(message, context);
-    this.#event(message);
+    const logId = logIdIn(message);
+    if (logId !== null) this.#logId = logId;
+    else if (message.type === "cache_event") this.#event(message);
+    else return endOf(message, context);
     return null;
   }
 
@@ -160,6 +163,7 @@ export class ShardWatch implements FrameReceiver {
 
   #accept(asked: WatchStart, { started }: OpenWatch): void {
     const { resume_offset, resnapshot, retained_count = 0n } = started;
+    this.#logId = started.log_id ?? "";
     this.#position.accepted(asked, {
       resumeOffset: resume_offset,
       resnapshot,
@@ -275,6 +279,7 @@ export class ShardWatch implements FrameReceiver {
   ): Promise<OpenWatch> {
     return openWatch(this.#setup, {
       start,
+      logId: this.#logId,
       hint,
       guard,
       ...(policy === undefined ? {} : { policy }),

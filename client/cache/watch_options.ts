@@ -37,6 +37,7 @@ export function resolveWatch(options: WatchOptions): ResolvedWatch {
     refuse(`shard must be a whole number or "all", not ${shard}`);
   }
   if (onLag !== "rewatch" && onLag !== "end") refuse(`onLag must be rewatch or end, not ${onLag}`);
+  if (!((options.resumeDeadlineMs ?? 1) >= 1)) refuse("resumeDeadlineMs must be at least 1");
   return {
     filter: { key, prefix },
     retained,

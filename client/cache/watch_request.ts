@@ -32,6 +32,8 @@ export interface WatchTarget {
 /** How it is asked for. */
 export interface WatchAttempt {
   readonly start: WatchStart;
+  /** The log that `start` refers to; empty if unknown. */
+  readonly logId: string;
   /** Where the shard is said to be now; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
@@ -50,7 +52,7 @@ export async function openWatch(target: WatchTarget, attempt: WatchAttempt): Pro
   const { start } = attempt;
   const open = await openEventStream(context, {
     operation: WATCH_OPERATION,
-    message: watchMessage(target, start),
+    message: { ...watchMessage(target, start), log_id: attempt.logId },
     accepted: "cache_watch_started",
     route,
     shard,

@@ -35,6 +35,7 @@ networkTest("a key is watched [watch.delivers_changes_for_the_filter, CA16]", as
     key: "k",
     retained: false,
     tell_expiry: true,
+    log_id: "",
   }]);
   assertEquals<unknown>(structuredClone(await watched.next()), {
     type: "change",

@@ -6,11 +6,15 @@ import { CursorError } from "./classes.ts";
 
 /** The error for an offset that cannot be read. */
 export function cursorError(
-  { reason, requested, available, trim_headers }: SubscribeCursorErrorMessage,
+  { reason, requested, available, trim_headers, diverged }: SubscribeCursorErrorMessage,
   context: FailureContext,
 ): CursorError {
   return new CursorError(reason === "too_old" ? "cursor_too_old" : "cursor_in_future", {
-    message: `offset ${requested} cannot be read (${reason}); ${available} can`,
+    ...(diverged ? { detail: { reason: "diverged" } } : {}),
+    message: diverged
+      ? `the records read from offset ${available} on were lost in a failover; ` +
+        "read again from there to get those that replaced them"
+      : `offset ${requested} cannot be read (${reason}); ${available} can`,
     ...context,
     requested,
     available,

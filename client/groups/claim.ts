@@ -13,7 +13,13 @@ import type { CallOptions, Offset } from "../types.ts";
 import type { HeldClaim } from "./claim_types.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
-import { ackRequest, deadLetterRequest, extendRequest, nackRequest } from "./settle_request.ts";
+import {
+  ackRequest,
+  deadLetterRequest,
+  extendRequest,
+  nackRequest,
+  releaseRequest,
+} from "./settle_request.ts";
 import type { SettleRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
@@ -39,13 +45,21 @@ export class FelixClaim implements HeldClaim {
   readonly publisher?: string;
   readonly time: Date | undefined;
   readonly skippedBefore: bigint;
+  readonly #logId: string | undefined;
   readonly #parts: ClaimParts;
   #lapsesMs: number;
   #settling: Promise<void> | null = null;
   #settled = false;
 
   /** A record that was received; its claim lapses at `lapsesMs` on the monotonic clock. */
-  constructor(parts: ClaimParts, shard: number, record: GroupRecord, lapsesMs: number) {
+  constructor(
+    parts: ClaimParts,
+    shard: number,
+    record: GroupRecord,
+    lapsesMs: number,
+    logId?: string,
+  ) {
+    this.#logId = logId;
     this.#parts = parts;
     this.shard = shard;
     this.offset = record.offset;
@@ -63,6 +77,10 @@ export class FelixClaim implements HeldClaim {
 
   get lapsesMs(): number {
     return this.#lapsesMs;
+  }
+
+  get logId(): string | undefined {
+    return this.#logId;
   }
 
   get settled(): boolean {
@@ -95,6 +113,10 @@ export class FelixClaim implements HeldClaim {
       "nacks",
       options,
     );
+  }
+
+  async release(): Promise<void> {
+    await this.#settle(releaseRequest(this.#parts.scope, this), "nacks", {});
   }
 
   async extend(extendMs: number, options: CallOptions = {}): Promise<number> {

@@ -52,6 +52,8 @@ export interface ClaimControl {
 export interface HeldClaim extends Claim {
   /** When it lapses, on the monotonic clock. */
   readonly lapsesMs: number;
+  /** Gives the record back without using an attempt. */
+  release(): Promise<void>;
 }
 
 /** A record that this client has claimed; it is owed to the group until it is settled. */
@@ -70,7 +72,7 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly time?: Date | undefined;
   /** Offsets right before this one that hold no record for the group. */
   readonly skippedBefore: bigint;
-  /** When the claim lapses, estimated on the safe side. */
+  /** When the claim lapses, as the broker granted; an estimate with older brokers. */
   readonly deadline: Date;
   /** Whether it was acked, nacked or set aside. */
   readonly settled: boolean;

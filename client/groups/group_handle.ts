@@ -288,9 +288,11 @@ export class FelixGroup implements GroupHandle {
   ): Promise<HeldClaim[]> {
     const { shard, visibilityMs } = request;
     const asked = { ...request, scope: this.#scope, consumer: this.#consumer };
-    const { records, claimedAtMs } = await this.#groups.polls.poll(asked, options);
-    const lapsesMs = claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
-    return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs));
+    const answer = await this.#groups.polls.poll(asked, options);
+    const { records, claimedAtMs, logId } = answer;
+    const lapsesMs = answer.lapsesMs ??
+      claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
+    return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, logId));
   }
 
   #knownShards(): number[] | null {

@@ -73,14 +73,20 @@ class GroupCall implements PipelinedCall {
   }
 }
 
+/** A stream without requests for this long is closed. */
+const IDLE_MS = 60_000;
+
 /** One such stream. */
 export class GroupStream implements ChannelUser {
   readonly #channel: Channel;
   readonly #pending: Unanswered<GroupCall>;
   readonly #ended: () => void;
+  readonly #link: Link;
+  #usedMs = Infinity;
 
   /** Takes over an authenticated channel; `ended` is told once. */
   constructor(link: Link, channel: Channel, ended: () => void) {
+    this.#link = link;
     this.#ended = ended;
     this.#channel = channel;
     this.#pending = new Unanswered(link, channel, "group");
@@ -95,6 +101,11 @@ export class GroupStream implements ChannelUser {
   /** Call when an answer is overdue: the connection takes nothing new from then on. */
   distrust(): void {
     this.#channel.distrust();
+  }
+
+  /** Whether nothing suggests that its connection has failed. */
+  get isTrusted(): boolean {
+    return this.#link.open;
   }
 
   /** Whether new requests may be given to it. */
@@ -116,6 +127,7 @@ export class GroupStream implements ChannelUser {
     }
     const named = serves(with_, "groupClaimControl");
     this.#channel.append(request.message(BigInt(sent.requestId), named), call);
+    this.#usedMs = sent.sentMs;
     this.#pending.push(call);
     this.#channel.flushSoon();
     return call.answer;
@@ -124,7 +136,7 @@ export class GroupStream implements ChannelUser {
   /** Ends the stream when it is stuck, or when it is idle and nothing new may go this way. */
   sweep(nowMs: number, stallMs: number): void {
     this.#pending.sweep(nowMs, stallMs, () => undefined);
-    if (!this.usable && this.#pending.size === 0) void this.#channel.finish();
+    if (nowMs - this.#usedMs > IDLE_MS && this.#pending.size === 0) void this.#channel.finish();
   }
 
   onFrame(flags: number, payload: Uint8Array): void {

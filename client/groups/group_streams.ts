@@ -1,12 +1,14 @@
-// The streams to brokers that carry many group requests at a time: one to a broker, opened when it
-// is first needed. Rule: one that is stuck is ended, so that what waits there is asked elsewhere.
+// The streams to brokers that carry many group requests at a time: one for each shard, because
+// answers come in order and a moving shard holds its own back. Rule: one that is stuck is ended, so
+// that what waits there is asked elsewhere.
 
 import type { Broker } from "../link/broker.ts";
 import { endedAtOnce } from "../link/link.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
+import type { Route } from "../routing/route.ts";
 import type { GroupScope } from "./group_scope.ts";
 import { GroupStream } from "./group_stream.ts";
-import type { SentAs } from "./group_stream.ts";
+import type { SentAs, StreamRequest } from "./group_stream.ts";
 
 /**
  * Milliseconds without an answer after which a stream is stuck. On a connection that is suspect
@@ -19,10 +21,12 @@ interface BrokerStream {
   opening: Promise<GroupStream> | null;
 }
 
-/** One stream to each broker. */
+type Target = Pick<StreamRequest, "scope" | "shard">;
+
+/** One stream for each shard and broker. */
 export class GroupStreams {
   readonly #context: LeaderContext;
-  readonly #streams = new Map<Broker, BrokerStream>();
+  readonly #streams = new Map<Broker, Map<Route, BrokerStream[]>>();
   /** All streams, those included that another one has taken the place of. */
   readonly #unended = new Set<GroupStream>();
 
@@ -46,15 +50,18 @@ export class GroupStreams {
   }
 
   /** The stream to a broker, if it is open and takes requests. */
-  ready(broker: Broker): GroupStream | null {
-    const open = this.#streams.get(broker)?.open;
+  ready(broker: Broker, { scope, shard }: Target): GroupStream | null {
+    const open = this.#streams.get(broker)?.get(scope.route)?.[shard]?.open;
     return open?.usable ? open : null;
   }
 
   /** The same, opened if need be. @throws {ConnectionError} */
-  async take(broker: Broker): Promise<GroupStream> {
-    let streams = this.#streams.get(broker);
-    if (streams === undefined) this.#streams.set(broker, streams = { open: null, opening: null });
+  async take(broker: Broker, { scope, shard }: Target): Promise<GroupStream> {
+    let routes = this.#streams.get(broker);
+    if (routes === undefined) this.#streams.set(broker, routes = new Map());
+    let shards = routes.get(scope.route);
+    if (shards === undefined) routes.set(scope.route, shards = []);
+    const streams = shards[shard] ??= { open: null, opening: null };
     if (streams.open?.usable) return streams.open;
     const stream = await (streams.opening ??= this.#open(broker, streams));
     if (!stream.usable) throw endedAtOnce("group", broker.address.text);
@@ -64,7 +71,7 @@ export class GroupStreams {
   /** Ends streams that are stuck or no longer of use. */
   sweep(nowMs: number): void {
     for (const stream of [...this.#unended]) {
-      stream.sweep(nowMs, stream.usable ? STALL_MS.trusted : STALL_MS.suspect);
+      stream.sweep(nowMs, stream.isTrusted ? STALL_MS.trusted : STALL_MS.suspect);
     }
   }
 

@@ -372,3 +372,20 @@ networkTest("failures are typed", async () => {
   const lost = await assertRejects(() => group.delete(), OutcomeUnknownError);
   assertInstanceOf(lost.cause, ConnectionError);
 });
+
+networkTest("a request held for one shard shares no stream with another shard", async () => {
+  const streams: BrokerStream[] = [];
+  await using broker = await ScriptedBroker.start({
+    message(stream, message) {
+      if (message.type !== "group_ack") return false;
+      streams.push(stream);
+      stream.send({ type: "cache_ok", request_id: message.request_id });
+      return true;
+    },
+  }, { memory: new MemoryBroker({ orders: 2 }) });
+  await using client = await connectTo(broker);
+  for (const shard of [0, 1, 0]) {
+    await client.group("orders", "g").claimed({ shard, offset: 0n }).ack();
+  }
+  assert(streams[0] !== streams[1] && streams[0] === streams[2]);
+});

@@ -12,7 +12,7 @@ export interface StreamGroupOptions {
   readonly shards?: "all" | number;
   /** Name of this member, 1 to 128 bytes; needed for `reclaim`. */
   readonly consumer?: string;
-  /** Milliseconds that a claim is taken to hold when a poll names no time; default 30 000. */
+  /** Milliseconds that a claim is taken to hold if the broker does not say; default 30 000. */
   readonly assumedVisibilityMs?: number;
 }
 

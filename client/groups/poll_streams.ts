@@ -49,5 +49,5 @@ export class PollStreams {
 }
 
 function usable({ link, channel }: PollStream): boolean {
-  return channel.writable && link.open;
+  return channel.usable && link.open;
 }

@@ -3,7 +3,7 @@
 // answered in its time makes its connection suspect, seconds before QUIC gives it up; and where the
 // last poll brought something, the next one need not wait and shares a stream with others.
 
-import type { GroupPollMessage, GroupRecord } from "@felix/wire";
+import type { GroupPollMessage, GroupRecord, GroupRecordsMessage } from "@felix/wire";
 import { CallGuard } from "../call_guard.ts";
 import { ProtocolError, UnsupportedError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
@@ -22,7 +22,7 @@ import { groupFields, groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { GroupStreams } from "./group_streams.ts";
 import { PollStreams } from "./poll_streams.ts";
-import { nackRequest } from "./settle_request.ts";
+import { releaseRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 
 /** Milliseconds that an answer may take beyond the time that the broker was asked to wait. */
@@ -54,6 +54,10 @@ export interface PollAnswer {
   readonly records: readonly GroupRecord[];
   /** The earliest that they can have been claimed, on the monotonic clock. */
   readonly claimedAtMs: number;
+  /** When the claims lapse, on the monotonic clock, if the broker said. */
+  readonly lapsesMs: number | undefined;
+  /** The log that they were claimed from, if the broker said. */
+  readonly logId: string | undefined;
 }
 
 /** Polls of all groups. */
@@ -136,7 +140,8 @@ export class Polls {
     const broker = this.#shared.brokerOf(scope, shard);
     if (broker === null) return null;
     try {
-      const stream = this.#shared.ready(broker) ?? await this.#shared.take(broker);
+      const stream = this.#shared.ready(broker, request) ??
+        await this.#shared.take(broker, request);
       if (!neededFeatures(request).every((feature) => stream.serves(feature))) return null;
       const sentAtMs = monotonicMs();
       const watch = this.#watch(stream, request, 0);
@@ -150,7 +155,7 @@ export class Polls {
       }, this.#shared.sentAs(1)).finally(watch.stop);
       watch.answered();
       if (answer instanceof Redirect || answer.type !== "group_records") return null;
-      const found = this.#answerOf(answer.records, sentAtMs);
+      const found = this.#answerOf(answer, sentAtMs);
       this.#note(request, found);
       return found.records.length === 0 && waitMs > 0 ? null : found;
     } catch (error) {
@@ -166,9 +171,10 @@ export class Polls {
   }
 
   /** An answer that was under way for longer than this would have met a dead connection. */
-  #answerOf(records: readonly GroupRecord[], sentAtMs: number): PollAnswer {
+  #answerOf({ records, visible_ms, log_id }: GroupRecordsMessage, sentAtMs: number): PollAnswer {
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
-    return { records, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
+    const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
+    return { records, lapsesMs, logId: log_id, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
   }
 
   async #ask(
@@ -198,7 +204,7 @@ export class Polls {
     }
     if (answer.type === "group_records" && answer.request_id === requestId) {
       this.#streams.giveBack(broker, stream);
-      return this.#answerOf(answer.records, sentAtMs);
+      return this.#answerOf(answer, sentAtMs);
     }
     const error = new ProtocolError({
       message: `a poll was answered with another ${answer.type}`,
@@ -234,9 +240,9 @@ export class Polls {
     return { stop, answered };
   }
 
-  #giveBack({ scope, shard }: PollRequest, { records }: PollAnswer): void {
+  #giveBack({ scope, shard }: PollRequest, { records, logId }: PollAnswer): void {
     for (const { offset, attempts } of records) {
-      const back = this.#settles.settle(nackRequest(scope, { shard, offset, attempts }, 0));
+      const back = this.#settles.settle(releaseRequest(scope, { shard, offset, attempts, logId }));
       // Where even this fails, the claim lapses by itself.
       back.catch(() => undefined);
     }
@@ -258,6 +264,7 @@ function pollMessage(
     request_id,
     ...(consumer === undefined ? {} : { consumer }),
     reclaim,
+    tell_claim: true,
     visibility_ms: BigInt(Math.round(visibilityMs)),
     ...(maxAttempts === Infinity ? {} : { max_attempts: Math.min(maxAttempts, 2 ** 32 - 1) }),
   };

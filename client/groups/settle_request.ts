@@ -2,6 +2,7 @@
 // delivery it is about wherever the broker understands that, so that a late one is refused instead
 // of taking the record from its new holder.
 
+import type { GroupNackMessage } from "@felix/wire";
 import { groupFields } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { StreamRequest } from "./group_stream.ts";
@@ -19,10 +20,12 @@ export interface Delivery {
   readonly shard: number;
   readonly offset: bigint;
   readonly attempts: number;
+  /** The log that it was claimed from, if the broker said. */
+  readonly logId?: string | undefined;
 }
 
 /** Finishes a record. */
-export function ackRequest(scope: GroupScope, { shard, offset }: Delivery): SettleRequest {
+export function ackRequest(scope: GroupScope, { shard, offset, logId }: Delivery): SettleRequest {
   return {
     operation: "group.ack",
     scope,
@@ -34,6 +37,7 @@ export function ackRequest(scope: GroupScope, { shard, offset }: Delivery): Sett
       type: "group_ack",
       ...groupFields(scope, shard),
       offset,
+      ...logField(logId),
       request_id,
     }),
   };
@@ -46,7 +50,7 @@ export function nackRequest(
   delayMs: number,
   reason?: string,
 ): SettleRequest {
-  const { shard, offset, attempts } = delivery;
+  const { shard, offset, attempts, logId } = delivery;
   return {
     operation: "group.nack",
     scope,
@@ -58,6 +62,7 @@ export function nackRequest(
       type: "group_nack",
       ...groupFields(scope, shard),
       offset,
+      ...logField(logId),
       request_id,
       delay_ms: BigInt(Math.round(delayMs)),
       attempts: named ? attempts : 0,
@@ -66,10 +71,23 @@ export function nackRequest(
   };
 }
 
+/** Gives back a record that was never worked on; older brokers count an attempt all the same. */
+export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleRequest {
+  const nack = nackRequest(scope, delivery, 0);
+  return {
+    ...nack,
+    message: (id, named) => ({ ...nack.message(id, named) as GroupNackMessage, unstarted: true }),
+  };
+}
+
+function logField(log_id: string | undefined): { readonly log_id?: string } {
+  return log_id === undefined ? {} : { log_id };
+}
+
 /** Makes a claim hold for `extendMs` from now. */
 export function extendRequest(
   scope: GroupScope,
-  { shard, offset, attempts }: Delivery,
+  { shard, offset, attempts, logId }: Delivery,
   extendMs: number,
 ): SettleRequest {
   return {
@@ -83,6 +101,7 @@ export function extendRequest(
       type: "group_extend",
       ...groupFields(scope, shard),
       offset,
+      ...logField(logId),
       attempts,
       extend_ms: BigInt(Math.round(extendMs)),
       request_id,
@@ -100,7 +119,7 @@ function reasonField(reason: string | undefined): { readonly reason?: string } {
 /** Sets a record aside. */
 export function deadLetterRequest(
   scope: GroupScope,
-  { shard, offset }: Delivery,
+  { shard, offset, logId }: Delivery,
   reason?: string,
 ): SettleRequest {
   return {
@@ -115,6 +134,7 @@ export function deadLetterRequest(
       ...groupFields(scope, shard),
       ...reasonField(reason),
       offset,
+      ...logField(logId),
       request_id,
     }),
   };

@@ -1,4 +1,4 @@
-// Everything that settles claims, of all groups of one client. The rule: all of it goes to a broker
+// Everything that settles claims, of all groups of one client. The rule: that of one shard goes
 // on one stream, straight away while all is well; only a request that failed, or one with a signal
 // or a time limit of its own, pays for retries. Each is safe to send twice.
 
@@ -46,11 +46,12 @@ export class Settles {
     if (this.#closed) {
       throw new ClosedError({ message: "the client is closed", operation: request.operation });
     }
+    this.#context.core.clock.noticeStall();
     this.#unanswered++;
     try {
       const plain = options.signal === undefined && options.timeoutMs === undefined;
       const broker = plain ? this.#streams.brokerOf(request.scope, request.shard) : null;
-      const stream = broker === null ? null : this.#streams.ready(broker);
+      const stream = broker === null ? null : this.#streams.ready(broker, request);
       if (broker === null || stream === null) return await this.#retrying(request, options, null);
       try {
         const answer = await stream.ask(request, this.#streams.sentAs(1));
@@ -101,7 +102,7 @@ export class Settles {
           throw error;
         }
         const ask = async (broker: Broker): Promise<SettleAnswer | Redirect> => {
-          const stream = await this.#streams.take(broker);
+          const stream = await this.#streams.take(broker, request);
           guard.check();
           sent = true;
           const answer = await stream.ask(request, this.#streams.sentAs(attempt.attempts));

@@ -18,7 +18,7 @@ import type {
   Verdict,
   WorkerStats,
 } from "./worker_types.ts";
-import { settlementOf, verdictOfFailure } from "./worker_verdict.ts";
+import { isVerdict, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
 /** Milliseconds between two looks at what is due. */
@@ -124,6 +124,10 @@ export class ClaimWorker implements GroupWorker {
   #onTick(): void {
     const nowMs = monotonicMs();
     const plan = this.#plan;
+    for (const job of [...this.#waiting]) {
+      // A claim that lapses would count as an attempt.
+      if (job.isStale(nowMs + TICK_MS) && this.#waiting.remove(job)) this.#release(plan!, job);
+    }
     if (plan !== null && this.#settings.heartbeat) {
       for (const job of this.#jobs.values()) {
         if (job.state !== "waiting" && job.state !== "running") continue;
@@ -188,6 +192,8 @@ export class ClaimWorker implements GroupWorker {
   #receive(claim: HeldClaim): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
+    // After a lossy failover or in a recreated stream, the offset may hold another record.
+    if (known !== undefined && !hasSamePayload(known.claim, claim)) this.#lose(this.#plan!, known);
     if (known !== undefined && known.state !== "returning" && !known.signal.aborted) {
       known.adopt(claim, monotonicMs());
       return false;
@@ -201,10 +207,7 @@ export class ClaimWorker implements GroupWorker {
 
   async #run(plan: WorkerPlan, job: WorkerJob): Promise<void> {
     const { shard } = job.claim;
-    if (job.isStale(monotonicMs())) {
-      plan.released(shard);
-      return await this.#settle(plan, job, { kind: "nack", delayMs: 0 });
-    }
+    if (job.isStale(monotonicMs())) return this.#release(plan, job);
     job.state = "running";
     plan.running++;
     const settlement = await this.#handle(job);
@@ -223,21 +226,23 @@ export class ClaimWorker implements GroupWorker {
     const { retry } = this.#settings;
     let verdict: Verdict;
     try {
-      verdict = await this.#handler(claim, { signal }) ?? "ack";
+      const result = await this.#handler(claim, { signal });
+      verdict = isVerdict(result) ? result : "ack";
       this.#counts.handled++;
     } catch (error) {
       this.#counts.failed++;
       if (error instanceof Error || typeof error === "string") job.failure = String(error);
-      verdict = this.#judge(error, claim);
+      verdict = await this.#judge(error, claim);
     }
     if (signal.aborted || claim.settled) return null;
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());
   }
 
-  #judge(error: unknown, claim: Claim): Verdict {
+  async #judge(error: unknown, claim: Claim): Promise<Verdict> {
     const otherwise = verdictOfFailure(this.#settings.retry, claim.attempts);
     try {
-      return this.#onError?.(error, claim) ?? otherwise;
+      const result = await this.#onError?.(error, claim);
+      return isVerdict(result) ? result : otherwise;
     } catch {
       return otherwise;
     }
@@ -248,7 +253,7 @@ export class ClaimWorker implements GroupWorker {
     plan.settling++;
     const done = await job.settle(settlement);
     plan.settling--;
-    if (done === "nack") this.#counts.nacked++;
+    if (done === "nack" || done === "release") this.#counts.nacked++;
     else if (done === "deadLetter") this.#counts.deadLettered++;
     else if (done === "stale") this.#counts.staleClaims++;
     this.#over(job);
@@ -276,10 +281,13 @@ export class ClaimWorker implements GroupWorker {
   }
 
   #returnWaiting(plan: WorkerPlan): void {
-    for (const job of this.#waiting.takeAll()) {
-      plan.released(job.claim.shard);
-      void this.#settle(plan, job, { kind: "nack", delayMs: 0 });
-    }
+    for (const job of this.#waiting.takeAll()) this.#release(plan, job);
+  }
+
+  /** Returns a job whose handler never started. */
+  #release(plan: WorkerPlan, job: WorkerJob): void {
+    plan.released(job.claim.shard);
+    void this.#settle(plan, job, { kind: "release" });
   }
 
   async #drain(): Promise<void> {
@@ -317,4 +325,8 @@ export class ClaimWorker implements GroupWorker {
 
 function keyOf({ shard, offset }: Claim): string {
   return `${shard}/${offset}`;
+}
+
+function hasSamePayload({ payload: one }: Claim, { payload: other }: Claim): boolean {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }

@@ -14,8 +14,8 @@ const SETTLE_AGAIN_MS = 250;
 const WORTH_BEGINNING = 0.2;
 
 /**
- * Milliseconds after which a claim is extended for the first time, at most. How long a broker holds
- * one shows only in its answer to that, and may be much less than what was asked for.
+ * Milliseconds after which a claim is extended for the first time, at most. Older brokers tell how
+ * long they hold one only in answer to that, and it may be much less than what was asked for.
  */
 const FIRST_EXTEND_MS = 500;
 
@@ -103,9 +103,9 @@ export class WorkerJob {
 
   async #settleOnce(settlement: Settlement): Promise<Settlement["kind"]> {
     const { claim } = this;
-    if (settlement.kind === "ack") {
-      await claim.ack();
-      return "ack";
+    if (settlement.kind === "ack" || settlement.kind === "release") {
+      await claim[settlement.kind]();
+      return settlement.kind;
     }
     const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;
     try {

@@ -13,7 +13,7 @@ export interface HandlerContext {
   readonly signal: AbortSignal;
 }
 
-/** Works on one record. Returning nothing acks it; throwing gives it back after a while. */
+/** Works on one record. Any result but a verdict acks it; throwing gives it back after a while. */
 export type ClaimHandler = (
   claim: Claim,
   context: HandlerContext,

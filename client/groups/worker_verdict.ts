@@ -6,15 +6,21 @@ import type { Verdict, WorkerRetry } from "./worker_types.ts";
 /** How failed records come again, with defaults filled in. */
 export type ResolvedRetry = Required<WorkerRetry>;
 
-/** What to do with a claim. */
+/** What to do with a claim; `release` returns it without using an attempt. */
 export type Settlement =
-  | { readonly kind: "ack" | "deadLetter" }
+  | { readonly kind: "ack" | "deadLetter" | "release" }
   | { readonly kind: "nack"; readonly delayMs: number };
 
 /** Milliseconds until a record comes again: uniform below a bound that doubles each time. */
 export function redeliveryDelayMs(retry: ResolvedRetry, attempts: number, random: number): number {
   const doublings = Math.min(Math.max(attempts - 1, 0), 30);
   return random * Math.min(retry.maxMs, retry.baseMs * 2 ** doublings);
+}
+
+/** Whether a handler's result is a verdict: in JavaScript it can be anything. */
+export function isVerdict(result: unknown): result is Verdict {
+  return result === "ack" || result === "nack" || result === "deadLetter" ||
+    Boolean((result as { nack?: unknown } | null | undefined)?.nack);
 }
 
 /** What a verdict means for a record that was delivered `attempts` times. */

@@ -14,12 +14,16 @@ import { errorFromRefusal } from "../failure/broker_failure.ts";
 import { AuthError, ConnectionError, ProtocolError } from "../failure/classes.ts";
 import type { FelixError } from "../failure/felix_error.ts";
 import type { Negotiated } from "../features.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import { tokenLife } from "../token/token_life.ts";
 import type { Channel, ChannelUser } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { refusalOf } from "./refusal.ts";
 
 /** Largest frame that a broker reads from a stream before `auth` (spec/wire.md §1.6). */
 const MAX_AUTH_BYTES = 65_536;
+/** Minimum time between two looks for a newer token for one stream. */
+const RENEW_MS = 5000;
 
 /** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
 const PLAIN: Negotiated = {
@@ -136,6 +140,8 @@ async function authenticateOnce(
   channel.flushSoon();
   try {
     channel.negotiated = await stage.answer;
+    const leftMs = (tokenLife(token)?.expiresMs ?? Infinity) - Date.now();
+    channel.credential = { token, renewAtMs: monotonicMs() + Math.max(leftMs, RENEW_MS) };
     return channel;
   } catch (error) {
     channel.abandon(error);
@@ -163,6 +169,14 @@ export async function authenticate(
     if (other === token) throw error;
     return await authenticateOnce(core, open, other, more);
   }
+}
+
+/** Supersedes a stream whose token has expired, before the broker's leeway ends and cuts it off. */
+export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number): void {
+  const { credential } = channel;
+  if (credential === null || nowMs < credential.renewAtMs || !channel.usable) return;
+  credential.renewAtMs = nowMs + RENEW_MS;
+  askForToken(core).then((token) => channel.isSuperseded ||= token !== credential.token, () => {});
 }
 
 async function askForToken(core: ClientCore): Promise<string> {

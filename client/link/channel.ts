@@ -39,6 +39,10 @@ const NOBODY: ChannelUser = {
 export class Channel {
   /** What the broker said in `auth_ok`; set once authenticated. */
   negotiated: Negotiated | null = null;
+  /** Its token, and when to look for a newer one, on the monotonic clock. */
+  credential: { readonly token: string; renewAtMs: number } | null = null;
+  /** Whether its token has expired and been replaced: new requests take another stream. */
+  isSuperseded = false;
   /** Address of the broker. */
   readonly broker: string;
   /** Call when it gave no proper answer: its connection takes nothing new from then on. */
@@ -98,6 +102,11 @@ export class Channel {
   /** Whether frames may still be appended. */
   get writable(): boolean {
     return !this.#ended && !this.#finishing && this.#stopGrace === null;
+  }
+
+  /** Whether new requests should be given to it. */
+  get usable(): boolean {
+    return this.writable && !this.isSuperseded;
   }
 
   /** Where the next frame is appended; call `flushSoon` afterwards. */

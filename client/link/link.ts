@@ -12,7 +12,7 @@ import { servedFeatures } from "../features.ts";
 import type { Negotiated } from "../features.ts";
 import { LONGEST_TIMER_MS } from "../timeout.ts";
 import type { ConnectionInfo, ConnectionRole } from "../types.ts";
-import { authenticate } from "./authenticate.ts";
+import { authenticate, renewIfExpired } from "./authenticate.ts";
 import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
@@ -107,7 +107,8 @@ export class Link {
     if (more === 0) {
       const spare = this.#spare;
       this.#spare = null;
-      if (spare !== null && !spare.ended) return spare;
+      if (spare?.usable) return spare;
+      void spare?.finish();
     }
     this.#opening++;
     try {
@@ -132,6 +133,12 @@ export class Link {
       },
     };
     return this.#negotiated = channel.negotiated!;
+  }
+
+  /** Looks after time limits and expired tokens. */
+  sweep(nowMs: number): void {
+    this.router.sweep(nowMs);
+    for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
   }
 
   /** Takes nothing new from now on; closes when what it carries has ended. */

@@ -128,6 +128,7 @@ export async function withRetries<T>(
   };
   for (;;) {
     guard.check();
+    core.clock.noticeStall();
     state.attempts++;
     const attempt: Attempt = { attempts: state.attempts, forgetOwner: null };
     try {

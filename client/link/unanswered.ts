@@ -40,7 +40,7 @@ export class Unanswered<C extends PipelinedCall> {
 
   /** Whether further requests may be sent. */
   get usable(): boolean {
-    return this.#channel.writable && this.#link.open;
+    return this.#channel.usable && this.#link.open;
   }
 
   /** How many there are. */
@@ -89,8 +89,9 @@ export class Unanswered<C extends PipelinedCall> {
     return requestId === undefined ? this.takeOldest("unsupported") : this.take(Number(requestId));
   }
 
-  /** Ends the stream when a request waits for `stallMs`; else shows each to `visit`. */
+  /** Ends the stream when a request waits for `stallMs` or it is retired; visits each request. */
   sweep(nowMs: number, stallMs: number, visit: (call: C) => void): void {
+    if (!this.usable && this.size === 0) void this.#channel.finish();
     for (const call of this.#calls) {
       if (nowMs - call.sentMs < stallMs) {
         visit(call);

@@ -85,6 +85,7 @@ export class BrokerWriters {
     if (known !== undefined) {
       const writer = await known;
       if (writer.usable) return writer;
+      await writer.handOver();
       if (writers.get(key) === known) writers.delete(key);
       return await this.#of(writers, key, acquire);
     }

@@ -72,3 +72,9 @@ Deno.test("anything else breaks the stream", () => {
   assertThrows(() => ofMessage({ type: "error", message: "no" }), FelixError);
   assertThrows(() => readAnswer(0x0004, new Uint8Array(8), "h:1"), ProtocolError);
 });
+
+Deno.test("a publish refused by a former leader is a redirect", () => {
+  const reason = { not_leader: { node_id: "b" } };
+  const { refusal } = ofMessage({ type: "publish_refused", request_id: 1n, reason, message: "m" });
+  assertEquals(refusal, { message: "m", code: "not_leader", retry: "redirect" });
+});

@@ -75,7 +75,7 @@ export class PublishWriter implements ChannelUser {
 
   /** Whether new calls may be given to it. */
   get usable(): boolean {
-    return this.#channel.writable && this.#link.open;
+    return this.#channel.usable && this.#link.open;
   }
 
   /** Sends a call now or when there is room. */
@@ -100,8 +100,18 @@ export class PublishWriter implements ChannelUser {
     await this.#channel.whenEnded;
   }
 
+  /** Resolves when a successor with a newer token cannot overtake its unacked publishes. */
+  async handOver(): Promise<void> {
+    if (this.#channel.isSuperseded && this.#link.open && this.#isIdle) await this.finish();
+  }
+
+  get #isIdle(): boolean {
+    return this.#queue.size === 0 && this.#pending.size === 0;
+  }
+
   /** Ends calls whose time is over, and the stream when it is stuck. */
   sweep(nowMs: number): void {
+    if (!this.usable && this.#isIdle) void this.#channel.finish();
     for (const call of this.#queue) call.expire(nowMs);
     for (const call of this.#pending) {
       if (nowMs - call.sentMs < this.#host.stallMs) {

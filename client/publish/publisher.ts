@@ -124,6 +124,7 @@ export class Publisher implements LaneHost, WriterHost {
 
   /** Ends calls whose time is over. */
   sweep(nowMs: number): void {
+    for (const writer of this.#allWriters()) writer.sweep(nowMs);
     if (this.#active === 0) return;
     for (const call of this.#waitingForBytes.values()) call.expire(nowMs);
     for (const call of this.#backingOff) call.expire(nowMs);
@@ -131,7 +132,6 @@ export class Publisher implements LaneHost, WriterHost {
       for (const call of scope.starting) call.expire(nowMs);
       for (const lane of scope.lanes) for (const call of lane.waiting) call.expire(nowMs);
     }
-    for (const writer of this.#allWriters()) writer.sweep(nowMs);
   }
 
   /** Fails what is left and ends all streams. */

@@ -96,6 +96,13 @@ export class Route {
     if (this.width === null) this.widthAskedMs = -Infinity;
   }
 
+  /** Forgets everything: the stream or cache was recreated. */
+  reset(): void {
+    this.#owners.clear();
+    this.forgetWidth();
+    this.askAgain();
+  }
+
   /** The width must be asked for again. */
   forgetWidth(): void {
     this.width = null;

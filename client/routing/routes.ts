@@ -109,6 +109,7 @@ export class Routes {
   /** Asks other brokers who leads if a request failed in a way that a new leader could explain. */
   failed(route: Route, error: unknown): void {
     if (!(error instanceof FelixError)) return;
+    if (error.code === "not_found" && !error.retryable) route.reset();
     if (isLeaderChange(error) || error.outcomeUnknown || error.code === "connection") {
       this.#search(route);
     }

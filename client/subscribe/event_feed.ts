@@ -5,7 +5,7 @@
 import { parseToldAddress } from "../address.ts";
 import type { BrokerAddress } from "../address.ts";
 import { CallGuard } from "../call_guard.ts";
-import { ClosedError, CursorError, TimeoutError } from "../failure/classes.ts";
+import { ClosedError, CursorError, NotFoundError, TimeoutError } from "../failure/classes.ts";
 import type { FelixError } from "../failure/felix_error.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
 import type { Route } from "../routing/route.ts";
@@ -54,6 +54,7 @@ export class EventFeed implements EventSink {
   onMoved: MoveListener = () => undefined;
   /** Whether reading waits for room in the buffer. */
   paused = false;
+  logId = "";
   readonly #context: LeaderContext;
   readonly #route: Route;
   readonly #options: ShardOptions;
@@ -245,6 +246,7 @@ export class EventFeed implements EventSink {
     while (open !== null && !this.#ended) {
       const reader = new EventReader(open.source, open.id, open.link.broker, this.#options.end);
       this.#open = open;
+      this.logId = open.logId;
       this.#reader = reader;
       const end = await reader.run(this);
       open.link.subscriptionEnded();
@@ -338,11 +340,14 @@ export class EventFeed implements EventSink {
     try {
       const policy = { ...core.settings.policy, attempts: Infinity };
       const open = await this.#openAt(start, hint, guard, policy);
-      this.#resumed(start, next);
+      // `onCursorError` may have moved the start back.
+      const isRewound = typeof start === "bigint" && (open.startOffset ?? start) < start;
+      this.#resumed(isRewound ? open.startOffset! : start, next);
       return open;
     } catch (error) {
       if (this.#ended) return null;
-      if (error instanceof CursorError) this.#end(error);
+      const isRecreated = error instanceof NotFoundError && !error.retryable;
+      if (isRecreated || error instanceof CursorError) this.#end(error);
       else this.#lost(next, error instanceof TimeoutError ? cause ?? error : error);
       return null;
     } finally {
@@ -376,6 +381,7 @@ export class EventFeed implements EventSink {
       route: this.#route,
       options: this.#options,
       start,
+      logId: this.logId,
       hint,
       guard,
       ...(policy === undefined ? {} : { policy }),

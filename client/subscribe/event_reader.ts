@@ -13,7 +13,7 @@ import {
 import type { EventStream } from "../link/event_router.ts";
 import type { EventRun } from "./event.ts";
 import { PayloadSlab } from "./payload_slab.ts";
-import { breach, endOf, readEventStream } from "./read_event_stream.ts";
+import { breach, endOf, logIdIn, readEventStream } from "./read_event_stream.ts";
 import type { StreamContext, StreamEnd } from "./read_event_stream.ts";
 
 /** A batch as it came in. */
@@ -26,6 +26,8 @@ export interface IncomingBatch {
 
 /** Who takes batches. */
 export interface EventSink {
+  /** Identifies the log being read; empty if unknown. The reader keeps it up to date. */
+  logId: string;
   /** Takes a batch; false = read no further. */
   take(batch: IncomingBatch): boolean;
   /** A promise to wait for before more is read; `null` = go on. */
@@ -89,6 +91,11 @@ export class EventReader {
 
   #message(payload: Uint8Array, sink: EventSink): StreamEnd | null {
     const message = decodeMessage(payload);
+    const logId = logIdIn(message);
+    if (logId !== null) {
+      sink.logId = logId;
+      return null;
+    }
     switch (message.type) {
       case "event":
         return this.#json([message.payload], message.offset, sink);

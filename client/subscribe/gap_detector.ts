@@ -12,17 +12,17 @@ const FINE: BatchVerdict = { duplicates: 0, dropped: 0n };
 export class GapDetector {
   #expected: bigint | null = null;
   /** Nothing below it is wanted any more. */
-  #floor = 0n;
+  #floor: bigint | null = null;
   #passed = 0n;
 
   /** The first offset not seen yet; `null` before the first event. */
   get next(): bigint | null {
-    return this.#expected ?? (this.#floor > 0n ? this.#floor : null);
+    return this.#expected ?? this.#floor;
   }
 
   /** Looks at a batch of `count` events from `base` on, `skipped` empty offsets before it. */
   see(base: bigint, count: number, skipped: bigint): BatchVerdict {
-    const expected = this.#expected ?? this.#floor;
+    const expected = this.next ?? 0n;
     const end = base + BigInt(count);
     if (base < expected) {
       const repeated = expected - base;
@@ -52,7 +52,7 @@ export class GapDetector {
   /** Reading starts again at a place that is not known. */
   reset(): void {
     this.#expected = null;
-    this.#floor = 0n;
+    this.#floor = null;
     this.#passed = 0n;
   }
 }

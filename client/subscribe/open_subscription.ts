@@ -15,6 +15,7 @@ export interface OpenSubscription {
   readonly id: bigint;
   readonly source: EventStream;
   readonly link: Link;
+  readonly logId: string;
   readonly startOffset: bigint | null;
   readonly liveOffset: bigint | null;
 }
@@ -42,7 +43,7 @@ export async function openSubscription(
   });
   const { start_offset, live_offset } = started;
   const offsets = { startOffset: start_offset ?? null, liveOffset: live_offset ?? null };
-  return { id, source, link, ...offsets };
+  return { id, source, link, logId: started.log_id ?? "", ...offsets };
 }
 
 function checkServed(link: Link, { message, route, shard }: OpenRequest): void {

@@ -96,6 +96,11 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
   }
 }
 
+/** The new id of the log, if `message` announces one (spec/wire.md §4.5). */
+export function logIdIn(message: Message): string | null {
+  return message.type === "extension" && message.name === "log_id" ? String(message.body) : null;
+}
+
 /** What came is not the protocol. */
 export function breach(context: StreamContext, message: string, cause?: unknown): ProtocolError {
   return new ProtocolError({ message, ...context, cause });

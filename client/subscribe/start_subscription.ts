@@ -20,6 +20,8 @@ export interface StartRequest {
   readonly route: Route;
   readonly options: ShardOptions;
   readonly start: StartPosition;
+  /** The log that `start` refers to; empty if unknown. */
+  readonly logId: string;
   /** Where the shard is said to be; tried first. */
   readonly hint: BrokerAddress | null;
   readonly guard: CallGuard;
@@ -37,7 +39,7 @@ export async function startSubscription(
   const { guard, options, origin } = request;
   const open = (start: StartPosition): Promise<OpenSubscription> =>
     openSubscription(context, {
-      message: subscribeMessage(context, origin, start, options),
+      message: { ...subscribeMessage(context, origin, start, options), log_id: request.logId },
       route: request.route,
       shard: options.shard,
       hint: request.hint,

@@ -37,7 +37,7 @@ export interface SubscribeOptions extends CallOptions {
   readonly onCursorError?: "throw" | "nearest" | "earliest" | "latest";
   /** Resume after moves and lost connections; default true. */
   readonly follow?: boolean;
-  /** Milliseconds that a resume may take; default 30 000. */
+  /** Milliseconds that a resume may take, or `Infinity`; default 30 000. */
   readonly resumeDeadlineMs?: number;
 }
 
@@ -126,6 +126,8 @@ export function resolveSubscribe(
       "onCursorError",
     ),
     follow: options.follow ?? true,
-    resumeDeadlineMs: count(options.resumeDeadlineMs, "resumeDeadlineMs", 30_000, 1),
+    resumeDeadlineMs: options.resumeDeadlineMs === Infinity
+      ? Infinity
+      : count(options.resumeDeadlineMs, "resumeDeadlineMs", 30_000, 1),
   };
 }

@@ -129,6 +129,11 @@ export class Generations {
     return generations;
   }
 
+  /** The generation that began last, with or without a record. */
+  get latest(): Epoch | undefined {
+    return this.#history.at(-1);
+  }
+
   /** Generations that wrote what is held, oldest first. */
   get history(): readonly Epoch[] {
     const { base, tail } = this.state;

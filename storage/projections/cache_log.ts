@@ -95,6 +95,11 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#log.label;
   }
 
+  /** Which leader generation wrote which records. */
+  get generations(): SegmentLog["generations"] {
+    return this.#log.generations;
+  }
+
   /** Every change below is visible. */
   get frontier(): number {
     return this.projection.writes.applied;

@@ -99,6 +99,20 @@ export class Group {
       : state.commit();
   }
 
+  /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */
+  refund(offset: number, attempts: number): Promise<void> | null {
+    const state = this.#current();
+    if (!state.tracker.refund(offset, attempts)) throw stale(offset, attempts);
+    this.#waiting.changed();
+    return state.commit();
+  }
+
+  /** How long the claims of a poll hold that asks for `wantedMs`; 0 asks for the default. */
+  visibilityFor(wantedMs: number): number {
+    const { visibilityMs, maxVisibilityMs } = this.#on.environment.settings;
+    return Math.min(wantedMs || visibilityMs, maxVisibilityMs);
+  }
+
   /** Lets a claim hold `extendMs` from now; answers what was granted. @throws {GroupRefused} */
   extend(offset: number, attempts: number, extendMs: number): number {
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
@@ -187,9 +201,10 @@ export class Group {
     const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);
     const nowMs = environment.nowMs();
     this.#expire(nowMs);
+    const committed = tracker.committed || journal.cursor(this.#name);
     return {
-      committed: tracker.committed || journal.cursor(this.#name),
-      tail: shard.tail,
+      committed,
+      tail: Math.min(shard.tail, Math.max(shard.eventsEnd, committed ?? 0)),
       finishedAhead: tracker.finishedAhead,
       inFlight: tracker.inFlight,
       owed: tracker.owed,
@@ -301,7 +316,7 @@ export class Group {
       tracker.allowAttempts(request.maxAttempts ?? 0);
       await this.#trim(state);
       const { maxVisibilityMs } = settings;
-      const visibilityMs = Math.min(request.visibilityMs || settings.visibilityMs, maxVisibilityMs);
+      const visibilityMs = this.visibilityFor(request.visibilityMs);
       const isShared = shard.log?.isShared ?? false;
       const claimed = tracker.claim({
         nowMs: nowMs(),

@@ -238,6 +238,16 @@ export class GroupTracker {
     }
   }
 
+  /** Undoes a record's latest delivery, lapsed or not; `false` if `attempts` names another. */
+  refund(offset: number, attempts: number): boolean {
+    const state = this.#held.get(offset)?.state ?? "claimed";
+    if (state !== "claimed" || attempts === 0 || this.attemptsOf(offset) !== attempts) return false;
+    // The lapse was journaled as a failed delivery.
+    if (this.#owed.has(offset)) this.#observer?.returned(offset, attempts - 1, 0);
+    this.#owe(offset, attempts - 1);
+    return true;
+  }
+
   /** Where an offset stands that a client names; `tail`: end of the log. */
   whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
     if (offset >= tail) return "outside";

@@ -1,9 +1,11 @@
 // What a client with default settings sees of failures and routine operations. All time is virtual.
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
+import { CursorError, NotFoundError, StaleClaimError } from "@felix/client/errors";
 import type { SimulatedBroker } from "../../simulation/cluster/broker.ts";
 import type { SimulatedCluster as Cluster } from "../../simulation/cluster/cluster.ts";
+import { currentProcess, SimulatedProcess } from "../../simulation/cluster/scheduler.ts";
 import { poll, sleep } from "../../support/poll.ts";
 import { CACHE, QUEUE } from "../campaign/ground.ts";
 
@@ -26,8 +28,28 @@ function settled(cluster: Cluster): Promise<unknown> {
   return poll(async () => await cluster.problem() === null, { what: "replicas", everyMs: 500 });
 }
 
-function isolate({ scheduler }: Cluster, name: string, except = ""): void {
-  scheduler.partitions.add((...ends) => ends.includes(name) && !ends.includes(except));
+function isolate({ scheduler }: Cluster, name: string, except = ""): () => void {
+  const drops = (...ends: string[]) => ends.includes(name) && !ends.includes(except);
+  scheduler.partitions.add(drops);
+  return () => scheduler.partitions.delete(drops);
+}
+
+/** A client on a host of its own, named `reader`. */
+function remoteClient(cluster: Cluster): Promise<FelixClient> {
+  const host = new SimulatedProcess(cluster.scheduler, "reader", "192.0.2.201");
+  return new Promise((resolve) => host.after(0, () => resolve(cluster.connect())));
+}
+
+/** A token that expires in 10 s: the control plane's clock is set back while it issues one. */
+async function shortToken({ plane }: Cluster): Promise<string> {
+  plane.process.wallOffsetMs = 10_000 - 86_400_000;
+  const { felix_token } = await plane.ask<{ felix_token: string }>(
+    "POST",
+    "/internal/bootstrap/tenants/t1/dev-token",
+    { principal: "operator", audience: "felix-broker" },
+  );
+  plane.process.wallOffsetMs = 0;
+  return felix_token;
 }
 
 /** One call for each path through the client. */
@@ -90,5 +112,147 @@ export const SCENARIOS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await Promise.all(calls.map((call) => call()));
     assertEquals((await subscription.next())?.text(), "x");
     await poll(() => mirror.has("k") && worker.stats().handled === 1n, { what: "the readers" });
+  },
+
+  async "readers notice records lost with Leader consistency"(cluster) {
+    const leader = await oneLeader(cluster);
+    const reader = await remoteClient(cluster);
+    const stream = reader.stream(QUEUE);
+    const strict = await stream.subscribe();
+    const lenient = await stream.subscribe({ onCursorError: "nearest" });
+    const mirror = await reader.cache(CACHE).mirror({ prefix: "" });
+    const write = async (client: FelixClient, names: string[]) => {
+      await client.stream(QUEUE).publishBatch(names);
+      for (const name of names) await client.cache(CACHE).put(name, "v");
+    };
+    isolate(cluster, leader.id, "reader");
+    await write(reader, ["x", "y"]);
+    await sleep(100);
+    const heal = isolate(cluster, "reader");
+    leader.kill();
+    await sleep(15_000);
+    await write(await cluster.connect(), ["a", "b", "c"]);
+    heal();
+    for (const text of "xyabc") assertEquals((await lenient.next())?.text(), text);
+    await assertRejects(() => Array.fromAsync(strict), CursorError, "lost in a failover");
+    await poll(() => [...new Map(mirror.entries()).keys()].sort().join("") === "abc", {
+      what: "the mirror",
+    });
+  },
+
+  async "readers and claims notice a recreated stream after a long outage"(cluster) {
+    const stream = (await remoteClient(cluster)).stream(QUEUE);
+    await stream.publish("old");
+    const subscription = await stream.subscribe({ resumeDeadlineMs: Infinity });
+    const [claim] = await stream.group("g").poll();
+    const heal = isolate(cluster, "reader");
+    await cluster.deleteStream(QUEUE);
+    await cluster.createStream(QUEUE);
+    await sleep(45_000);
+    await (await cluster.connect()).stream(QUEUE).publishBatch(["a", "b", "c"]);
+    heal();
+    await assertRejects(() => subscription.next(), NotFoundError, "recreated");
+    await assertRejects(() => claim!.ack(), StaleClaimError, "recreated");
+  },
+
+  async "a change of leader is not a record"(cluster) {
+    const leader = await oneLeader(cluster);
+    const client = await cluster.connect();
+    const stream = client.stream(QUEUE);
+    await stream.publish("x");
+    await CALLS.poll!(client);
+    const later = new Date();
+    await leader.stop();
+    assertEquals((await stream.group("calls").describe()).shards[0]!.lag, 0n);
+    assertEquals(await stream.offsetAt(later), null);
+    assertEquals((await stream.publish("y")).offset, await stream.offsetAt(later));
+  },
+
+  async "any result acks, an unstarted job uses no attempt, and deadlines are the broker's"(
+    cluster,
+  ) {
+    const stream = (await cluster.connect()).stream(QUEUE);
+    await stream.publishBatch(["started", "prefetched"]);
+    const group = stream.group("g", { assumedVisibilityMs: 5000 });
+    const handler = () => sleep(4000).then(() => true as never);
+    const worker = group.consume(handler, { concurrency: 1 });
+    await poll(() => worker.stats().held === 2, { what: "both jobs" });
+    await worker.stop();
+    const [claim] = await group.poll();
+    assertEquals([claim!.text(), claim!.attempts], ["prefetched", 1]);
+    assert(Math.abs(claim!.deadline.getTime() - Date.now() - 30_000) < 200);
+    await claim!.ack();
+    assertEquals((await group.describe()).shards[0]!.lag, 0n);
+  },
+
+  async "calls succeed after the event loop was blocked"(cluster) {
+    const client = await cluster.connect();
+    const callAll = () => Promise.all(Object.values(CALLS).map((call) => call(client)));
+    await callAll();
+    const process = currentProcess()!;
+    const woken = sleep(0);
+    process.pause();
+    cluster.scheduler.events.after(10_000, () => process.resume());
+    await woken;
+    await callAll();
+  },
+
+  async "a write in flight when its stream's first token runs out succeeds"(cluster) {
+    const client = await cluster.connect({ token: () => shortToken(cluster) });
+    // Brokers accept a token for 60 s after it has expired.
+    for (const [pauseMs, busyMs] of [[0, 0], [67_000, 4500]] as const) {
+      await sleep(pauseMs);
+      await Promise.all([CALLS.publish!, CALLS.put!].map(async (call) => {
+        const endMs = performance.now() + busyMs;
+        do await call(client); while (performance.now() < endMs);
+      }));
+    }
+  },
+
+  async "a rolling restart with 10-second tokens fails no call"(cluster) {
+    await cluster.plane.ask("POST", "/v1/tenants/t1/namespaces/ns/streams", {
+      stream: "wide",
+      kind: "Stream",
+      delivery: "AtLeastOnce",
+      durable: true,
+      shards: 2,
+      consistency: "Quorum",
+      replication_factor: 3,
+    });
+    await sleep(3000);
+    const client = await cluster.connect({ token: () => shortToken(cluster) });
+    const wide = client.stream("wide");
+    const producer = await wide.producer();
+    const subscription = await client.stream(QUEUE).subscribe();
+    const watch = await client.cache(CACHE).watch({ key: "k" });
+    const worker = wide.group("g").consume(() => {});
+    const calls: typeof CALLS = {
+      ...CALLS,
+      named: () => wide.publish("x", { shard: 1 }),
+      produce: () => producer.publish("x"),
+      add: () => client.counters(CACHE).add("n", 1),
+      putIf: () => client.cache(CACHE).putIf("once", "v", "absent"),
+    };
+    const failures: string[] = [];
+    const note = (name: string) => (error: unknown) => failures.push(`${name}: ${error}`);
+    Array.fromAsync(subscription).catch(note("subscription"));
+    Array.fromAsync(watch).then(
+      (items) => note("watch")(Deno.inspect(items.at(-1))),
+      note("watch"),
+    );
+    worker.done.catch(note("worker"));
+    let isRunning = true;
+    const loops = Object.entries(calls).map(async ([name, call]) => {
+      for (; isRunning; await sleep(200)) await call(client).catch(note(name));
+    });
+    await sleep(8000);
+    for (const broker of cluster.brokers) {
+      await broker.stop();
+      broker.start();
+      await settled(cluster);
+    }
+    isRunning = false;
+    await Promise.all(loops);
+    assertEquals(failures, []);
   },
 };

@@ -1,0 +1,84 @@
+// Tells whether an offset that a client remembers still belongs to the log it was read from
+// (spec/wire.md §4.5). An id is `incarnation.generation.start`; clients treat it as opaque.
+
+import type { Epoch } from "@felix/storage";
+import type { Message } from "@felix/wire";
+import type { StreamShard } from "../core/mod.ts";
+import { errorMessage } from "./refusal.ts";
+import type { Refusal } from "./refusal.ts";
+
+interface Generations {
+  readonly history: readonly Epoch[];
+  readonly latest: Epoch | undefined;
+}
+
+const RECREATED: Refusal = {
+  code: "not_found",
+  retry: "fatal",
+  message: "the stream or cache was deleted and recreated: open a new reader without an old offset",
+};
+
+/** The identity of a shard's log, as one client was told. */
+export class LogIdentity {
+  readonly #incarnation: number;
+  #generations: Generations | undefined;
+  #told: Epoch | undefined;
+
+  constructor(incarnation: number | undefined, generations: Generations | undefined) {
+    this.#incarnation = incarnation ?? 0;
+    this.#generations = generations;
+    this.#told = generations?.latest;
+  }
+
+  /** The identity of a stream's shard. */
+  static of({ stream, log }: StreamShard): LogIdentity {
+    return new LogIdentity(stream.definition.incarnation, log?.generations);
+  }
+
+  /** What the client sends back as `log_id`. */
+  get id(): string {
+    const told = this.#told;
+    return `${this.#incarnation}${told === undefined ? "" : `.${told.generation}.${told.start}`}`;
+  }
+
+  /** The message that must precede further events if a new generation has begun. */
+  update(): Message | null {
+    const latest = this.#generations?.latest;
+    if (latest?.generation === this.#told?.generation) return null;
+    this.#told = latest;
+    return { type: "extension", name: "log_id", body: this.id };
+  }
+
+  /** Ignores later generations: the log may follow another leader while events are still queued. */
+  freeze(): void {
+    this.#generations &&= { history: [], latest: this.#generations.latest };
+  }
+
+  /** Whether the record at `offset` of the log `id` is the one that this log has there. */
+  shares(id: string, offset: bigint): boolean {
+    return id === this.id || offset < (this.#commonEnd(id) ?? 0);
+  }
+
+  /** The answer to a reader of the log `id` that cannot resume at `next`; `null` if it can. */
+  refusal(id: string, next: bigint | undefined, readsCodes: boolean): Message | null {
+    const end = this.#commonEnd(id);
+    if (end === null) return errorMessage(RECREATED, readsCodes);
+    if (next === undefined || next <= end) return null;
+    const offsets = { requested: next, available: BigInt(end) };
+    return { type: "subscribe_cursor_error", reason: "in_future", ...offsets, diverged: true };
+  }
+
+  /** The offset from which the log `id` may differ from this one; `null`: another incarnation. */
+  #commonEnd(id: string): number | null {
+    if (id === "") return Infinity;
+    const match = /^(\d{1,16})(?:\.(\d{1,16})\.(\d{1,16}))?$/.exec(id);
+    if (match === null || Number(match[1]) !== this.#incarnation) return null;
+    if (match[2] === undefined) return Infinity;
+    const generation = Number(match[2]);
+    const history = this.#generations?.history ?? [];
+    const end = history.find((epoch) => epoch.generation > generation)?.start ?? Infinity;
+    const before = history.findLast((epoch) => epoch.generation <= generation);
+    const neverArrived = before !== undefined && before.generation < generation;
+    return neverArrived ? Math.min(end, Number(match[3])) : end;
+  }
+}
