@@ -12,9 +12,8 @@ export function createQuery(
   return consistency === undefined && replicationFactor >= 3 ? { consistency: "auto" } : {};
 }
 
-/** Makes `incarnation` a non-enumerable bigint, so that `JSON.stringify` works on the result. */
+/** Makes `incarnation` non-enumerable, so that `JSON.stringify` works on the result. */
 export function serializable<Info extends { readonly incarnation?: bigint }>(info: Info): Info {
   if (info.incarnation === undefined) return info;
-  const value = BigInt(info.incarnation);
-  return Object.defineProperty(info, "incarnation", { value, enumerable: false });
+  return Object.defineProperty(info, "incarnation", { enumerable: false });
 }

@@ -33,15 +33,6 @@ const MAX_ITEMS = 256;
 /** Most warnings in one response, to keep its headers small. */
 const MAX_WARNINGS = 16;
 
-/** A string: released admin clients turn a number into a bigint, which JSON cannot serialize. */
-const INCARNATION = { incarnation: z.string().optional() };
-const StreamView = z.object({ ...StreamBody.shape, ...INCARNATION }).openapi("StreamView");
-const CacheView = z.object({ ...CacheBody.shape, ...INCARNATION }).openapi("CacheView");
-
-type View<Resource> = Resource extends unknown
-  ? Omit<Resource, "incarnation"> & { readonly incarnation?: string }
-  : never;
-
 const CreateQuery = z.object({
   consistency: z.enum(["auto"]).optional().openapi({
     description: "Overrides the body: the existing resource's consistency, else Quorum for three " +
@@ -55,7 +46,7 @@ const KINDS = {
     tag: "Streams",
     table: "streams",
     created: NewStream,
-    kept: StreamView,
+    kept: StreamBody,
     patch: StreamPatch,
     content: "records",
   },
@@ -63,7 +54,7 @@ const KINDS = {
     tag: "Caches",
     table: "caches",
     created: NewCache,
-    kept: CacheView,
+    kept: CacheBody,
     patch: CachePatch,
     content: "entries",
   },
@@ -84,8 +75,8 @@ const NewResources = z.object({
 }, `1 to ${MAX_ITEMS} streams and caches together`).openapi("NewResources");
 
 const Resources = z.object({
-  streams: z.array(z.object({ status: Status, stream: StreamView })),
-  caches: z.array(z.object({ status: Status, cache: CacheView })),
+  streams: z.array(z.object({ status: Status, stream: StreamBody })),
+  caches: z.array(z.object({ status: Status, cache: CacheBody })),
 }).openapi("Resources");
 
 /** Adds the routes. */
@@ -104,8 +95,8 @@ export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCo
   }, async ({ path, body: { streams, caches }, request }) => {
     const made = await create(context, request, path, { streams, caches });
     return {
-      streams: made.streams.map(({ status, resource }) => ({ status, stream: viewOf(resource) })),
-      caches: made.caches.map(({ status, resource }) => ({ status, cache: viewOf(resource) })),
+      streams: made.streams.map(({ status, resource }) => ({ status, stream: resource })),
+      caches: made.caches.map(({ status, resource }) => ({ status, cache: resource })),
     };
   });
 }
@@ -134,7 +125,7 @@ function addKind(
       const object = tenantObject(kind, tenant, namespace, nameOf(resource));
       return scopes.some((scope) => within(scope, object));
     };
-    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible).map(viewOf);
+    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible);
     return pageFrom(rows, query, (resource) => keyOf(tenant, namespace, nameOf(resource)));
   });
   route(`POST ${all}`, {
@@ -153,7 +144,7 @@ function addKind(
         defaultConsistency(store.state, body as Stream | Cache);
     }
     const made = await create(context, request, path, { [table]: [{ ...body, consistency }] });
-    return viewOf(made[table][0]!.resource);
+    return made[table][0]!.resource;
   });
   route(`GET ${one}`, {
     summary: `Show a ${kind}`,
@@ -161,7 +152,7 @@ function addKind(
     answers: { 200: json(kept, `The ${kind}`) },
   }, ({ path: { tenant, namespace, [kind]: name } }) => {
     const resource = keptOf().get(keyOf(tenant, namespace, name));
-    return viewOf(found(resource, `${kind} ${tenant}/${namespace}/${name}`));
+    return found(resource, `${kind} ${tenant}/${namespace}/${name}`);
   });
   route(`PATCH ${one}`, {
     summary: `Change a ${kind}'s settings`,
@@ -182,7 +173,7 @@ function addKind(
       [resource],
       () => [...patchWarnings(resource, { ...asked }), ...settingWarnings(store.state, resource)],
     );
-    return viewOf(resource);
+    return resource;
   });
   route(`DELETE ${one}`, {
     summary: `Delete a ${kind} and its ${content}`,
@@ -240,13 +231,6 @@ function warn(
     warningsOf(resource).map((warning) => `${nameOf(resource)}: ${warning}`)
   ).slice(0, MAX_WARNINGS);
   if (warnings.length > 0) request.header("x-felix-warnings", JSON.stringify(warnings));
-}
-
-function viewOf<Resource extends Stream | Cache>(resource: Resource): View<Resource> {
-  const { incarnation, ...settings } = resource;
-  return (incarnation === undefined
-    ? settings
-    : { ...settings, incarnation: `${incarnation}` }) as View<Resource>;
 }
 
 /** From 1 to 2^53 - 1. */
