@@ -60,7 +60,7 @@ export interface CatalogOptions {
   /** What caches on logs share; a store needs it. */
   readonly cacheEnvironment?: CacheEnvironment;
   /** What consumer groups share; a store needs it. */
-  readonly groupEnvironment?: GroupEnvironment;
+  readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs">;
   /** Whether group journals may be converted to the unified format; absent: they may. */
   readonly mayConvertJournals?: () => boolean;
   /** What is kept of a durable stream's shard where the stream itself does not say. */
@@ -110,7 +110,7 @@ export class ListedCatalog implements Catalog {
     this.groups = new DurableGroups({
       store,
       logs,
-      groups,
+      groups: { wallMs: logs.nowMs, ...groups },
       mayConvert: options.mayConvertJournals ?? (() => true),
       isCopied: (shard) => this.#isCopied({ kind: "stream", ...shard }),
     });

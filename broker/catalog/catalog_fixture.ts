@@ -26,7 +26,6 @@ export function freshCatalog(
       },
       counters: groupCounters(),
       nowMs: () => 0,
-      wallMs: () => 0,
       after: () => () => {},
       warn: () => {},
     },

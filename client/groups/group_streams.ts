@@ -16,6 +16,9 @@ import type { SentAs, StreamRequest } from "./group_stream.ts";
  */
 const STALL_MS = { trusted: 10_000, suspect: 500 };
 
+/** Streams to one broker; further shards share them, because a connection allows only 1,024. */
+const MAX_LANES = 128;
+
 interface BrokerStream {
   open: GroupStream | null;
   opening: Promise<GroupStream> | null;
@@ -26,7 +29,10 @@ type Target = Pick<StreamRequest, "scope" | "shard">;
 /** One stream for each shard and broker. */
 export class GroupStreams {
   readonly #context: LeaderContext;
-  readonly #streams = new Map<Broker, Map<Route, BrokerStream[]>>();
+  readonly #streams = new Map<Broker, BrokerStream[]>();
+  /** Which of a broker's streams each shard uses. */
+  readonly #lanes = new WeakMap<Route, number[]>();
+  #shards = 0;
   /** All streams, those included that another one has taken the place of. */
   readonly #unended = new Set<GroupStream>();
 
@@ -50,22 +56,26 @@ export class GroupStreams {
   }
 
   /** The stream to a broker, if it is open and takes requests. */
-  ready(broker: Broker, { scope, shard }: Target): GroupStream | null {
-    const open = this.#streams.get(broker)?.get(scope.route)?.[shard]?.open;
+  ready(broker: Broker, target: Target): GroupStream | null {
+    const open = this.#streams.get(broker)?.[this.#laneOf(target)]?.open;
     return open?.usable ? open : null;
   }
 
   /** The same, opened if need be. @throws {ConnectionError} */
-  async take(broker: Broker, { scope, shard }: Target): Promise<GroupStream> {
-    let routes = this.#streams.get(broker);
-    if (routes === undefined) this.#streams.set(broker, routes = new Map());
-    let shards = routes.get(scope.route);
-    if (shards === undefined) routes.set(scope.route, shards = []);
-    const streams = shards[shard] ??= { open: null, opening: null };
+  async take(broker: Broker, target: Target): Promise<GroupStream> {
+    let lanes = this.#streams.get(broker);
+    if (lanes === undefined) this.#streams.set(broker, lanes = []);
+    const streams = lanes[this.#laneOf(target)] ??= { open: null, opening: null };
     if (streams.open?.usable) return streams.open;
     const stream = await (streams.opening ??= this.#open(broker, streams));
     if (!stream.usable) throw endedAtOnce("group", broker.address.text);
     return stream;
+  }
+
+  #laneOf({ scope: { route }, shard }: Target): number {
+    let lanes = this.#lanes.get(route);
+    if (lanes === undefined) this.#lanes.set(route, lanes = []);
+    return lanes[shard] ??= this.#shards++ % MAX_LANES;
   }
 
   /** Ends streams that are stuck or no longer of use. */

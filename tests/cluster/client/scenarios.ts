@@ -2,8 +2,14 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { CursorError, NotFoundError, StaleClaimError } from "@felix/client/errors";
+import {
+  CursorError,
+  NotFoundError,
+  OffsetMismatchError,
+  StaleClaimError,
+} from "@felix/client/errors";
 import type { SimulatedBroker } from "../../simulation/cluster/broker.ts";
+import { SCRATCH } from "../../simulation/cluster/cluster.ts";
 import type { SimulatedCluster as Cluster } from "../../simulation/cluster/cluster.ts";
 import { currentProcess, SimulatedProcess } from "../../simulation/cluster/scheduler.ts";
 import { poll, sleep } from "../../support/poll.ts";
@@ -232,6 +238,17 @@ export const SCENARIOS: Record<string, (cluster: Cluster) => Promise<void>> = {
       produce: () => producer.publish("x"),
       add: () => client.counters(CACHE).add("n", 1),
       putIf: () => client.cache(CACHE).putIf("once", "v", "absent"),
+      delete: () => client.cache(CACHE).delete("once"),
+      commit: () => wide.commit("x", { shard: 0 }),
+      state: () => wide.state("k", { shard: 0 }),
+      async trim() {
+        const stream = client.stream(SCRATCH);
+        const next = (await stream.publish("x")).offset! + 1n;
+        // A new leader's start record takes an offset, which is a mismatch and no failure.
+        await stream.publish("y", { expectedOffset: next })
+          .then(() => stream.trim(next, { expectedOffset: next + 1n }))
+          .catch((error) => assert(error instanceof OffsetMismatchError, error));
+      },
     };
     const failures: string[] = [];
     const note = (name: string) => (error: unknown) => failures.push(`${name}: ${error}`);
