@@ -24,6 +24,8 @@ export interface Assignment extends ShardKey {
   readonly joining?: string;
   /** Nor does the one that joins. */
   readonly joining_is_learner?: boolean;
+  /** The last generation whose records an operator gave up. */
+  readonly abandoned_generation?: number;
   /** How a key picks its shard; absent: `modulo`. */
   readonly routing?: "modulo" | "jump_hash";
   /** Which data directory holds a copy, by broker. */

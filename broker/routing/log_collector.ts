@@ -1,6 +1,6 @@
 // Frees the disk of logs that this broker no longer needs (spec/replication.md §13.1). Rule: a log
-// is deleted only on positive evidence, namely its own deletion in the control plane's feed or an
-// orderly hand-over. A log that the control plane merely does not know is reported and left alone.
+// is deleted only on positive evidence: its deletion is in the control plane's feed, or other
+// brokers continue it. One that the control plane merely does not know is reported and left alone.
 
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
@@ -54,10 +54,10 @@ interface Deletion {
 /** The collector of one broker. */
 export class LogCollector {
   readonly #options: LogCollectorOptions;
-  /** The last assignment of each shard that this broker is a member of. */
-  readonly #held = new Map<string, AssignedShard>();
-  /** Shards that it has left. `isOrderly`: their new members continue this broker's log. */
-  readonly #left = new Map<string, { readonly shard: CatalogShard; readonly isOrderly: boolean }>();
+  /** Shards that this broker is a member of. */
+  readonly #held = new Set<string>();
+  /** Shards that it has left, and may still have logs of. */
+  readonly #left = new Map<string, CatalogShard>();
   #removing: { readonly label: string; readonly done: Promise<unknown> } | null = null;
   #nextScanMs = 0;
   #check = { atMs: 0, delayMs: CHECK_MS };
@@ -71,14 +71,12 @@ export class LogCollector {
   async observe(shard: CatalogShard): Promise<void> {
     const { map } = this.#options;
     const label = labelOf(shard);
-    const [before, now] = [this.#held.get(label), map.copiesOf(shard)];
-    this.#held.delete(label);
+    const now = map.copiesOf(shard);
     if (now !== null && this.#isMember(now)) {
-      this.#held.set(label, now);
+      this.#held.add(label);
       this.#left.delete(label);
-    } else if (now !== null && before !== undefined) {
-      const isOrderly = continues(before, now, map.nodeId) && !map.copies?.inspect(shard)?.failure;
-      this.#left.set(label, { shard: { ...before.shard, kind: shard.kind }, isOrderly });
+    } else if (this.#held.delete(label) && now !== null) {
+      this.#left.set(label, { ...now.shard, kind: shard.kind });
       this.#check = { atMs: 0, delayMs: CHECK_MS };
     }
     if (this.#removing?.label === label) await this.#removing.done;
@@ -120,8 +118,7 @@ export class LogCollector {
       );
     for (const shard of [...map.streams.values(), ...map.caches.values()].flatMap(claim)) {
       const label = labelOf(shard);
-      if (this.#held.has(label) || this.#left.has(label)) continue;
-      this.#left.set(label, { shard, isOrderly: false });
+      if (!this.#held.has(label)) this.#left.set(label, shard);
     }
     for (const feed of ["streams", "caches"]) {
       for (let since = 0; unknown.size > 0;) {
@@ -155,17 +152,36 @@ export class LogCollector {
       labelOf({ ...item, tenant: item.tenant_id, name: item.stream }),
       item,
     ]));
-    for (const [label, { shard, isOrderly }] of this.#left) {
+    for (const [label, shard] of this.#left) {
       const [now, listed] = [map.copiesOf(shard), assignments.get(label)];
       if (now !== null && now.shard.incarnation === shard.incarnation && !this.#isMember(now)) {
         const isComplete = listed?.generation === now.set.generation &&
           listed.copies?.every(({ durable_offset }) => durable_offset !== undefined);
         if (!isComplete) continue;
-        const removal = this.#remove(shard, isOrderly);
+        const removal = this.#isContinued(shard, listed).then((is) => this.#remove(shard, is));
         this.#removing = { label, done: removal.catch(() => {}) };
         await removal;
       }
       this.#left.delete(label);
+    }
+  }
+
+  /** Whether the members of `listed` hold every committed record of this broker's log. */
+  async #isContinued(shard: CatalogShard, listed: Assignment & AssignedCopies): Promise<boolean> {
+    const { store, map } = this.#options;
+    const kind = `${shard.kind}s` as const;
+    // Earlier releases registered no replica, and did not record that a shard was abandoned.
+    if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
+    if (map.copies?.inspect(shard)?.failure) return false;
+    try {
+      const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
+      const written = history.at(-1)?.generation ?? 0;
+      // Metadata that was restored from a backup names an older generation, or shorter logs.
+      return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
+        listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
+    } catch (error) {
+      if (error instanceof StorageError && error.code === "corruption") return false;
+      throw error;
     }
   }
 
@@ -190,15 +206,6 @@ export class LogCollector {
     return [set.leader, ...set.followers].includes(map.nodeId) ||
       Object.values(stores).includes(storeId);
   }
-}
-
-/** Whether `self` left a set in a way that gave up no record. */
-function continues({ set, successor }: AssignedShard, next: AssignedShard, self: string): boolean {
-  const members = [next.set.leader, ...next.set.followers];
-  const others = [set.leader, ...set.followers].filter((node) => node !== self);
-  const isLedOn = next.set.leader === set.leader || set.isDraining && next.set.leader === successor;
-  return next.set.generation > set.generation && isLedOn &&
-    others.every((node) => members.includes(node));
 }
 
 function shardsOf(resource: Resource): CatalogShard[] {

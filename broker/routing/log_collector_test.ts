@@ -16,7 +16,10 @@ const AT_B = { generation: 2, leader: "b", replicas: [] };
 async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
-  for (const kind of ["streams", "groups"] as const) await store.openLog(kind, KEY);
+  await store.openLog("groups", KEY);
+  const log = await store.openLog("streams", KEY);
+  await store.replicas.register(store.directoryOf("streams", KEY), log);
+  await log.beginGeneration(1);
   const map = new ClusterMap({ node_id: "a", addr: "a:1" }, "disk");
   map.streams.applySnapshot({ items: streams, next_seq: 0 });
   map.caches.applySnapshot({ items: [], next_seq: 0 });
@@ -41,7 +44,7 @@ async function broker(streams = [QUORUM_STREAM], feed: object[] = []) {
     await collector.collect(nowMs += 1e6);
     return [[...store.directories()].length, store.replicas.setAsideLogs];
   };
-  return { after, warned };
+  return { after, warned, log, store };
 }
 
 Deno.test("collector: a moved shard is deleted once its new leader has reported", async () => {
@@ -51,17 +54,20 @@ Deno.test("collector: a moved shard is deleted once its new leader has reported"
   assertEquals([await after(AT_B), warned], [[0, 0], []]);
 });
 
-Deno.test("collector: a follower that is no longer wanted is deleted", async () => {
-  const { after } = await broker();
-  await after({ leader: "b", replicas: ["a"] });
-  assertEquals(await after(AT_B), [0, 0]);
+Deno.test("collector: a replica replaced while its broker was down is deleted", async () => {
+  assertEquals(await (await broker()).after(AT_B), [0, 0]);
 });
 
-Deno.test("collector: a replica that was given up, or left unseen, is set aside", async () => {
-  for (const before of [{ leader: "b", replicas: ["a", "c"] }, { replicas: ["b"] }, null]) {
-    const { after, warned } = await broker();
-    await after(before);
-    assertEquals([await after(AT_B), warned[0]], [[0, 2], "log_set_aside"]);
+Deno.test("collector: a log that the new members may not continue is set aside", async () => {
+  for (const doubt of ["abandoned", "older metadata", "shorter logs", "earlier release"]) {
+    const { after, warned, log, store } = await broker();
+    if (doubt === "older metadata") await log.generations.accept(5);
+    if (doubt === "shorter logs") await log.generations.advance(1);
+    if (doubt === "earlier release") {
+      await store.replicas.unregister(store.directoryOf("streams", KEY));
+    }
+    const assigned = doubt === "abandoned" ? { ...AT_B, abandoned_generation: 1 } : AT_B;
+    assertEquals([await after(assigned), warned[0]], [[0, 2], "log_set_aside"], doubt);
   }
 });
 

@@ -44,6 +44,9 @@ export const AssignmentBody = ShardKeyBody.extend({
   replacing: z.string().optional(),
   move_started_at_millis: z.number().int().optional(),
   move_reason: z.enum(["drain", "balance", "operator", "replace", "restore"]).optional(),
+  abandoned_generation: z.number().int().optional().openapi({
+    description: "The last generation whose records an operator gave up, in whole or in part",
+  }),
   routing: z.enum(["modulo", "jump_hash"]).optional(),
   /** Which data directory holds a copy, by broker: its `store_id` when it got the copy. */
   stores: z.record(z.string(), z.string()).readonly().optional(),

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { ReplicaReport, Stream } from "../model/records.ts";
 import { trackJoins } from "./join_progress.ts";
 import { listReplication } from "./listings.ts";
-import { requestMove } from "./operator_moves.ts";
+import { keepCopy, requestMove } from "./operator_moves.ts";
 import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
 import { plan } from "./plan.ts";
 
@@ -215,6 +215,16 @@ Deno.test("failover: a leader that has only restarted leads the next generation"
     assertEquals([cluster.pass(), cluster.pass()], [{ "s/0": "place" }, {}]);
     assertEquals([copiesOf(cluster), cluster.at("s").generation], [before, 2]);
   }
+});
+
+Deno.test("every later assignment says at which generation records were given up", () => {
+  const [cluster, kept] = draining(3, QUORUM);
+  const { replicas } = cluster.at("s");
+  cluster.kill(...replicas);
+  cluster.apply([keepCopy(cluster.input(), cluster.at("s"), kept)]);
+  cluster.set("live", [kept, ...replicas]);
+  cluster.settle();
+  assertEquals([copiesOf(cluster).length, cluster.at("s").abandoned_generation], [3, 1]);
 });
 
 Deno.test("first placement: brokers that are down count towards a quorum", () => {

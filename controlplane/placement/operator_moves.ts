@@ -46,7 +46,8 @@ function findPlaced(input: PlacementInput, key: ShardKey): [Pass, Shard, ShardAs
 }
 
 function requested(shard: Shard, decision: Decision): RequestedStep {
-  return { ...toStep(shard, decision), assignment: decision.assignment! };
+  const step = toStep(shard, decision);
+  return { ...step, assignment: step.assignment! };
 }
 
 /** Whether the leader can begin a move: it serves, and with it the majority that it needs. */

@@ -35,10 +35,13 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
 /** A decision as a step to write or to show. */
 export function toStep(shard: Shard, decision: Decision): PlannedStep {
   const { action, assignment, reason } = decision;
+  const isAbandoned = action === "discard" || action === "keep";
+  const last = shard.assignment?.[isAbandoned ? "generation" : "abandoned_generation"];
+  const history = last === undefined ? {} : { abandoned_generation: last };
   return {
     key: shard.key,
     action,
-    ...(assignment === undefined ? {} : { assignment }),
+    ...(assignment === undefined ? {} : { assignment: { ...assignment, ...history } }),
     expected_generation: shard.assignment?.generation ?? null,
     ...(reason === undefined ? {} : { reason }),
   };
