@@ -85,6 +85,7 @@ export class SimulatedBroker {
       FELIX_DURABLE_FSYNC_MODE: this.#profile.fsync,
       FELIX_DURABLE_SEGMENT_BYTES: `${this.#profile.segmentBytes}`,
       FELIX_DURABLE_SCRUB_INTERVAL_SECONDS: "20",
+      FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "3",
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;

@@ -14,6 +14,10 @@ export const NAMESPACE = "ns";
 export const STREAMS: readonly string[] = [...LISTS, QUEUE];
 /** The stream that is deleted and recreated. */
 export const SCRATCH = "scratch";
+/** The stream with several shards, retention and trims. */
+export const SHARDED = "sharded";
+export const SHARDS = 2;
+export const RETAINED_BYTES = 8192;
 
 const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
 
@@ -36,12 +40,21 @@ export class SimulatedCluster {
     for (const broker of this.brokers) broker.start();
     await poll(async () => await this.problem() === null, { what: "membership", everyMs: 100 });
     for (const stream of [...STREAMS, SCRATCH]) await this.createStream(stream);
-    await this.plane.ask("POST", `${RESOURCES}/caches`, { cache: CACHE, ...this.#shape });
+    const retention = { max_size_bytes: RETAINED_BYTES };
+    await this.createStream(SHARDED, { shards: SHARDS, retention });
+    await this.createCache(CACHE);
   }
 
-  async createStream(stream: string): Promise<void> {
+  /** Creates a cache as the profile says, except for `fields` of the REST request. */
+  async createCache(cache: string, fields: object = {}): Promise<void> {
+    await this.plane.ask("POST", `${RESOURCES}/caches`, { cache, ...this.#shape, ...fields });
+  }
+
+  /** Creates a stream as the profile says, except for `fields` of the REST request. */
+  async createStream(stream: string, fields: object = {}): Promise<void> {
     const durable = { kind: "Stream", delivery: "AtLeastOnce", durable: true };
-    await this.plane.ask("POST", `${RESOURCES}/streams`, { stream, ...durable, ...this.#shape });
+    const body = { stream, ...durable, ...this.#shape, ...fields };
+    await this.plane.ask("POST", `${RESOURCES}/streams`, body);
   }
 
   async deleteStream(stream: string): Promise<void> {

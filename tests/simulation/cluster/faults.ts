@@ -1,6 +1,6 @@
 // Every fault by name: how it begins, how it heals, and what the cluster promises under it.
 
-import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
+import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";
 import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
@@ -31,6 +31,8 @@ export interface Fault {
   readonly cutsPower?: true;
   /** It needs three replicas or more, all in sync, and no other fault at the same time. */
   readonly destroysData?: true;
+  /** It chooses its own targets, so no other fault runs at the same time. */
+  readonly isExclusive?: true;
 }
 
 const TABLE = {
@@ -96,6 +98,7 @@ const TABLE = {
   "clock-jump": {
     begin({ cluster, target, random, note }) {
       const { process } = random.chance(0.25) ? cluster.plane : target;
+      cluster.scheduler.hasClockJumped = true;
       process.wallOffsetMs = random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]);
       note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
       return () => process.wallOffsetMs = 0;
@@ -152,17 +155,25 @@ const TABLE = {
     disk.unlink(path);
   }),
   "restore-backup": whileDown(({ target, backup }) => target.volume.disk = backup),
+  "lag-loss-crash": { destroysData: true, begin: lagLossCrash },
   move: {
     isTolerated: true,
     isGraceful: true,
-    async begin({ cluster, random, note }) {
-      const assignments = await cluster.assignments();
-      const { tenant_id, namespace, stream, shard, kind, leader } = random.pick(assignments);
-      const destination = random.pick(cluster.brokers.filter(({ id }) => id !== leader)).id;
-      note(`${stream} from ${leader} to ${destination}`);
-      const move = { tenant_id, namespace, stream, shard, kind, destination };
-      await cluster.plane.ask("POST", "/v1/shard-moves", move).catch((error) => note(`${error}`));
+    async begin(scene) {
+      await beginMove(scene);
       return () => {};
+    },
+  },
+  "crash-in-move": {
+    isTolerated: true,
+    isExclusive: true,
+    async begin(scene) {
+      const { cluster, random, note } = scene;
+      const target = cluster.broker(random.pick(await beginMove(scene)));
+      await sleep(random.next() * random.pick([30, 300, 3000]));
+      note(`crash of ${target.id}`);
+      await crash({ ...scene, target });
+      return () => target.start();
     },
   },
   drain: {
@@ -192,6 +203,51 @@ async function crash({ target, random }: Scene): Promise<void> {
   for (let waits = random.below(100); waits > 0 && !target.process.isDead; waits--) await sleep(3);
   target.volume.beforeChange = null;
   target.kill();
+}
+
+/** Asks for the move of any shard; returns its source and destination. */
+async function beginMove({ cluster, random, note }: Scene): Promise<string[]> {
+  const assignments = await cluster.assignments();
+  const { tenant_id, namespace, stream, shard, kind, leader } = random.pick(assignments);
+  const destination = random.pick(cluster.brokers.filter(({ id }) => id !== leader)).id;
+  note(`${stream}/${shard} from ${leader} to ${destination}`);
+  const move = { tenant_id, namespace, stream, shard, kind, destination };
+  await cluster.plane.ask("POST", "/v1/shard-moves", move).catch((error) => note(`${error}`));
+  return [leader, destination];
+}
+
+/**
+ * One follower lags, the target loses what it confirmed meanwhile, and their leader dies. The two
+ * may be a majority, but must wait for a replica that has the records.
+ */
+async function lagLossCrash(scene: Scene): Promise<Heal> {
+  const { cluster, target, random, backup, note } = scene;
+  const followed = (await cluster.assignments()).filter(({ stream, replicas }) =>
+    stream !== SCRATCH && replicas.includes(target.id)
+  );
+  if (followed.length === 0) return () => {};
+  const { stream, leader, replicas } = random.pick(followed);
+  const lagging = random.pick(replicas.filter((id) => id !== target.id));
+  const loss = random.pick(["backup", "backup", "volume", "segment"] as const);
+  note(`${stream}: ${lagging} lags, ${target.id} loses data (${loss}), ${leader} dies`);
+  const reconnect = partition(scene, (...ends) => ends.includes(leader) && ends.includes(lagging));
+  await sleep(random.between(300, 1800));
+  target.kill();
+  const { volume } = target;
+  if (loss === "backup") volume.restore(backup);
+  else if (loss === "volume") volume.disk = new SimulatedDisk();
+  else {
+    const paths = volume.disk.paths().filter((path) =>
+      path.includes(stream) && path.endsWith(".log")
+    );
+    volume.disk.unlink(random.pick(paths));
+    volume.disk = volume.snapshot();
+  }
+  cluster.broker(leader).kill();
+  target.start();
+  reconnect();
+  await sleep(random.pick([0, 8000]));
+  return () => cluster.broker(leader).start();
 }
 
 async function cutPower(scene: Scene, brokers: readonly SimulatedBroker[]): Promise<Heal> {

@@ -16,6 +16,7 @@ export async function main(args: string[]): Promise<number> {
       seed: { type: "string" },
       seeds: { type: "string" },
       seconds: { type: "string" },
+      minutes: { type: "string" },
       faults: { type: "string" },
       profile: { type: "string" },
       jobs: { type: "string", default: `${navigator.hardwareConcurrency}` },
@@ -30,14 +31,21 @@ export async function main(args: string[]): Promise<number> {
     return 2;
   }
   const first = Number(values.seed ?? 1);
-  const count = Number(values.seeds ?? (values.seed === undefined ? 50 : 1));
+  const isTimed = values.minutes !== undefined;
+  const usual = isTimed ? Number.MAX_SAFE_INTEGER : values.seed === undefined ? 50 : 1;
+  const maxSeeds = Number(values.seeds ?? usual);
+  const minutes = Number(values.minutes ?? Number.MAX_SAFE_INTEGER);
   const [seconds, jobs] = [Number(values.seconds ?? 30), Number(values.jobs)];
-  if (![first, count, seconds, jobs].every((value) => Number.isInteger(value) && value > 0)) {
-    console.error("--seed, --seeds, --seconds and --jobs take positive integers");
+  if (
+    ![first, maxSeeds, minutes, seconds, jobs].every((value) =>
+      Number.isInteger(value) && value > 0
+    )
+  ) {
+    console.error("--seed, --seeds, --minutes, --seconds and --jobs take positive integers");
     return 2;
   }
   const profile = parseProfile(values.profile ?? "");
-  const isTraced = values.seed !== undefined && values.seeds === undefined;
+  const isTraced = values.seed !== undefined && values.seeds === undefined && !isTimed;
   const output = values.history ? "history" : isTraced ? "logs" : "none";
   const flags = (["seconds", "faults", "profile"] as const)
     .map((name) => values[name] === undefined ? "" : ` --${name} ${values[name]}`).join("");
@@ -47,7 +55,7 @@ export async function main(args: string[]): Promise<number> {
   let next = first;
   await Promise.all(Array.from({ length: jobs }, async () => {
     using simulator = new Simulator();
-    while (next < first + count) {
+    while (next - first < maxSeeds && performance.now() < minutes * 60_000) {
       const seed = next++;
       const task: Task = { seed, seconds, faults, profile, output };
       const outcome = await simulator.run(task);
@@ -67,8 +75,10 @@ export async function main(args: string[]): Promise<number> {
       ].join("\n"));
     }
   }));
+  const count = next - first;
   console.log(
-    `${count - failed.length} of ${count} seeds passed; ${total.operations} operations in ` +
+    `${count - failed.length} of ${count} seeds passed (${first} to ${next - 1}); ` +
+      `${total.operations} operations in ` +
       `${Math.round(total.simulatedMs / 1000)} simulated seconds, ` +
       `${Math.round(performance.now() / 1000)} real seconds`,
   );

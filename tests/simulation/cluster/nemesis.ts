@@ -47,7 +47,8 @@ export class Nemesis {
     await sleep(random.between(500, 3000));
     const busyLeader = random.chance(0.35) ? await this.#loadOneStream() : null;
     const faults = [random.pick(usable), random.pick(usable)];
-    if (random.chance(0.7) || faults.some((name) => FAULTS[name].destroysData)) faults.pop();
+    const isAlone = faults.some((name) => FAULTS[name].destroysData || FAULTS[name].isExclusive);
+    if (random.chance(0.7) || isAlone) faults.pop();
     const round = { faults, startMs: performance.now(), endMs: Infinity };
     this.rounds.push(round);
     const targets = [...cluster.brokers];

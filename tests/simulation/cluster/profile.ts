@@ -15,6 +15,8 @@ export interface Profile {
   readonly latencyMs: number;
   /** Typical duration of an fsync. */
   readonly syncMs: number;
+  /** Size from which caches and journals are compacted; 0 for the production sizes. */
+  readonly compactBytes: number;
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -28,6 +30,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     segmentBytes: random.pick([2048, 16_384, 256 * 2 ** 20]),
     latencyMs: random.pick([0.2, 2, 10]),
     syncMs: random.pick([0.5, 4, 15]),
+    compactBytes: random.pick([0, 1024, 4096]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

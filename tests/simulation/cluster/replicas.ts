@@ -3,7 +3,7 @@
 import { crc32, LogStore, shardDirectoryName, StorageError } from "@felix/storage";
 import type { LogKind, SimulatedDisk } from "@felix/storage";
 import { sleep } from "../../support/poll.ts";
-import { NAMESPACE, SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import { NAMESPACE, SCRATCH, SHARDED, type SimulatedCluster } from "./cluster.ts";
 import { TENANT } from "./control_plane.ts";
 import { DATA_DIRECTORY } from "./volume.ts";
 
@@ -21,7 +21,7 @@ interface Contents {
   readonly records: ReadonlyMap<number, string>;
 }
 
-const keyOf = (name: string) => ({ tenant: TENANT, namespace: NAMESPACE, name, shard: 0 });
+const keyOf = (name: string, shard = 0) => ({ tenant: TENANT, namespace: NAMESPACE, name, shard });
 
 /**
  * The first difference between a leader's logs and its followers' a moment later; `null` if there
@@ -36,15 +36,20 @@ export async function replicaDifference(
   const before = snapshots();
   await sleep(CATCH_UP_MS);
   const after = snapshots();
-  for (const { kind, stream, leader, replicas } of assignments) {
+  for (const { kind, stream, shard, leader, replicas } of assignments) {
     if (stream === SCRATCH) continue;
     for (const log of LOGS[kind]) {
-      const expected = await readLog(before.get(leader)!, log, stream);
-      if (typeof expected === "string") return `${log}/${stream} on leader ${leader} ${expected}`;
+      const name = `${log}/${stream}/${shard}`;
+      // Replicas need not compact, trim or apply retention at the same time.
+      const isWhole = log === "streams" && stream !== SHARDED;
+      const expected = await readLog(before.get(leader)!, log, stream, shard);
+      if (typeof expected === "string") return `${name} on leader ${leader} ${expected}`;
       for (const follower of replicas.filter((id) => id !== leader)) {
-        const actual = await readLog(after.get(follower)!, log, stream);
-        const found = typeof actual === "string" ? actual : compare(expected, actual, log, isIdle);
-        if (found !== null) return `${log}/${stream} on ${follower} (leader ${leader}) ${found}`;
+        const actual = await readLog(after.get(follower)!, log, stream, shard);
+        const found = typeof actual === "string"
+          ? actual
+          : compare(expected, actual, isWhole, isIdle);
+        if (found !== null) return `${name} on ${follower} (leader ${leader}) ${found}`;
       }
     }
   }
@@ -63,12 +68,11 @@ export function anyFileOf({ brokers }: SimulatedCluster, stream: string): string
   return null;
 }
 
-function compare(leader: Contents, follower: Contents, log: LogKind, isIdle: boolean) {
+function compare(leader: Contents, follower: Contents, isWhole: boolean, isIdle: boolean) {
   if (follower.tail < leader.tail || isIdle && follower.tail > leader.tail) {
     return `ends at ${follower.tail}, not ${leader.tail}`;
   }
-  // The other logs are compacted, and their replicas need not drop a prefix at the same time.
-  if (log === "streams" && follower.base !== leader.base) {
+  if (isWhole && follower.base !== leader.base) {
     return `begins at ${follower.base}, not ${leader.base}`;
   }
   for (let at = Math.max(leader.base, follower.base); at < leader.tail; at++) {
@@ -78,20 +82,20 @@ function compare(leader: Contents, follower: Contents, log: LogKind, isIdle: boo
 }
 
 /** The contents of a log, or why it cannot be read. A missing log is empty. */
-async function readLog(disk: SimulatedDisk, kind: LogKind, name: string) {
+async function readLog(disk: SimulatedDisk, kind: LogKind, name: string, shard: number) {
   const store = await LogStore.open({
     disk,
     root: DATA_DIRECTORY,
     nowMicros: () => 0,
     owner: null,
   });
-  const pattern = new RegExp(`^${store.directoryOf(kind, keyOf(name))}(?:\\.(\\d+))?/`);
+  const pattern = new RegExp(`^${store.directoryOf(kind, keyOf(name, shard))}(?:\\.(\\d+))?/`);
   const match = disk.paths().map((path) => pattern.exec(path)).find(Boolean);
   const records = new Map<number, string>();
   if (!match) return { base: 0, tail: 0, records };
   try {
     const incarnation = match[1] === undefined ? {} : { incarnation: Number(match[1]) };
-    const log = await store.openLog(kind, { ...keyOf(name), ...incarnation });
+    const log = await store.openLog(kind, { ...keyOf(name, shard), ...incarnation });
     for (let next = log.base; next < log.tail;) {
       const page = await log.read(next);
       if (page.next <= next) return `cannot be read past ${next}`;

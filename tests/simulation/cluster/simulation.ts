@@ -5,6 +5,7 @@ import { describeHistory } from "../../history/report.ts";
 import { PollTimeout, sleep } from "../../support/poll.ts";
 import { Random } from "../random.ts";
 import { SCRATCH, SimulatedCluster } from "./cluster.ts";
+import { setCompactionFloor } from "./compaction.ts";
 import type { FaultName } from "./faults.ts";
 import { eventually, Stalled } from "./liveness.ts";
 import { Nemesis } from "./nemesis.ts";
@@ -47,6 +48,7 @@ const OVERTIME_MS = 600_000;
 /** Runs one seed. */
 export async function simulate(task: Task, print: (line: string) => void): Promise<Outcome> {
   const profile = profileOf(task.seed, task.profile);
+  setCompactionFloor(profile.compactBytes);
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
   const { events, violations } = scheduler;
   const cluster = new SimulatedCluster(scheduler, profile);
@@ -103,7 +105,8 @@ async function watchAssignments(cluster: SimulatedCluster, changes: Period[]): P
   for (let startMs = 0;; await sleep(ASSIGNMENT_POLL_MS)) {
     const askedMs = performance.now();
     for (const assignment of await cluster.assignments()) {
-      const { stream, generation, leader, replicas, state, successor, joining } = assignment;
+      const stream = `${assignment.stream}/${assignment.shard}`;
+      const { generation, leader, replicas, state, successor, joining } = assignment;
       const text = JSON.stringify({ generation, leader, replicas, state, successor, joining });
       if (known.get(stream) === text) continue;
       if (known.has(stream)) changes.push({ startMs, endMs: performance.now() + HAND_OVER_MS });

@@ -20,7 +20,7 @@ export class Simulator implements Disposable {
       reject(`${event.message} at ${event.filename}:${event.lineno}`);
     };
     try {
-      return await within(promise, "in real time, the seed", 60_000 + 1000 * task.seconds);
+      return await within(promise, "in real time, the seed", 600_000 + 5000 * task.seconds);
     } catch (error) {
       this[Symbol.dispose]();
       return { timeline: [], violations: [`${error}`], simulatedMs: 0, operations: 0, digest: "" };

@@ -35,6 +35,13 @@ export class Volume {
     return copy;
   }
 
+  /** Puts back a snapshot and marks it, as docs/operations.md tells the operator to. */
+  restore(backup: SimulatedDisk): void {
+    this.disk = backup;
+    backup.open(`${DATA_DIRECTORY}/restored`, "create").close();
+    this.disk = this.snapshot();
+  }
+
   /** Keeps only what survives a power loss. */
   losePower(shape: CrashShape): void {
     const disk = this.disk.afterCrash(shape);

@@ -2,6 +2,7 @@
 // each make progress once the cluster has healed.
 
 import { CursorError, SubscriptionLostError } from "@felix/client/errors";
+import { AssertionError } from "node:assert";
 import * as cache from "../../cluster/campaign/cache_calls.ts";
 import { CACHE, CALL_MS, GROUP, LISTS, QUEUE, recorded } from "../../cluster/campaign/ground.ts";
 import type { Caller } from "../../cluster/campaign/ground.ts";
@@ -11,8 +12,9 @@ import { judge, noteFinalLog } from "../../cluster/replication/noted_calls.ts";
 import { Recorder } from "../../history/recorder.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
 import * as calls from "./calls.ts";
-import { SCRATCH, type SimulatedCluster, STREAMS } from "./cluster.ts";
+import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "./cluster.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
+import { ROUTINES } from "./routines.ts";
 
 const WRITERS = 3;
 const timeoutMs = CALL_MS;
@@ -73,6 +75,17 @@ export class Workload {
         consumer.random.chance(0.1) ? calls.postpone(consumer) : queue.work(consumer, false);
       this.#repeat(200, work);
     }
+    const { client } = await this.#connect("routines");
+    const { scheduler } = this.#cluster;
+    for (const routine of ROUTINES) {
+      this.#repeat(200, async () => {
+        const id = `${routine.name}-${this.#value()}`;
+        await routine(client, id, scheduler).catch((error) => {
+          if (!(error instanceof AssertionError)) return ignoreFailedCall(error);
+          this.signsOfLoss.push(scheduler.trace(id, error.message).trim());
+        });
+      });
+    }
   }
 
   /** Waits until a new client is served by every stream, the group and the cache. */
@@ -122,6 +135,8 @@ export class Workload {
       return this.#watched === null || seen === value ? null : `it saw ${seen}, not ${value}`;
     });
     for (const [key, seen] of this.#watched ?? []) {
+      // An expiry is not a change that a watch must have seen by now.
+      if (key.startsWith("expireKey")) continue;
       const value = await handle.getText(key);
       if (value !== seen) this.signsOfLoss.push(`the watch has ${key} as ${seen}, not ${value}`);
     }
@@ -200,6 +215,14 @@ export class Workload {
     const { client } = caller;
     await Promise.all([
       ...STREAMS.map((stream) => eventually(what, () => this.#append(caller, stream))),
+      ...Array.from(
+        { length: SHARDS },
+        (_, shard) =>
+          eventually(
+            what,
+            () => client.stream(SHARDED).publish("", { shard, timeoutMs }).then(() => null),
+          ),
+      ),
       eventually(what, async () => await queue.work(caller, true) === null ? "polls fail" : null),
       eventually(what, async () => {
         await client.cache(CACHE).put("probe", this.#value(), { timeoutMs });
