@@ -266,6 +266,7 @@ export class Workload {
     const watch = await poll(open, { what: "a watch", everyMs: 1000, deadlineMs: Infinity });
     for await (const item of watch) {
       if (item.type === "change") this.#watched!.set(item.key, item.text());
+      if (item.type === "resnapshot") this.#watched!.clear();
       if (item.type === "shardClosed") return item.error;
     }
     return "without an error";
