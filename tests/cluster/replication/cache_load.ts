@@ -2,7 +2,7 @@
 
 import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
-import type { ReplicatedCluster } from "./replicated_cluster.ts";
+import type { Connector } from "./load.ts";
 
 /** Writes to a cache and reads it, and counts, one call after the other. */
 export class CacheLoad {
@@ -11,7 +11,7 @@ export class CacheLoad {
   isOver = false;
   readonly done: Promise<void>;
 
-  constructor(readonly cluster: ReplicatedCluster, readonly cache: string) {
+  constructor(readonly cluster: Connector, readonly cache: string) {
     this.done = this.#run();
   }
 

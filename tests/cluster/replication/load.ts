@@ -29,6 +29,9 @@ const WORKED = {
   drained: true,
 } as const;
 
+/** A real or simulated cluster. */
+export type Connector = Pick<ReplicatedCluster, "connect">;
+
 /** A position in the stream. */
 export interface Place {
   readonly shard: number;
@@ -61,7 +64,7 @@ export class Load implements AsyncDisposable {
   readonly acks: Ack[] = [];
   /** What all clients did and saw. */
   readonly recorder = new Recorder(() => performance.now());
-  readonly #cluster: ReplicatedCluster;
+  readonly #cluster: Connector;
   readonly #stream: string;
   readonly #client: FelixClient;
   /** For each shard a key that leads to it. */
@@ -80,7 +83,7 @@ export class Load implements AsyncDisposable {
   #isOver = false;
   #failure: unknown = null;
 
-  private constructor(cluster: ReplicatedCluster, stream: string, client: FelixClient) {
+  private constructor(cluster: Connector, stream: string, client: FelixClient) {
     this.#cluster = cluster;
     this.#stream = stream;
     this.#client = client;
@@ -96,7 +99,7 @@ export class Load implements AsyncDisposable {
 
   /** Starts all clients and waits until records flow. */
   static async start(
-    cluster: ReplicatedCluster,
+    cluster: Connector,
     stream: string,
     stored: Stored = [],
   ): Promise<Load> {

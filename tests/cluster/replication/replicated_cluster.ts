@@ -46,6 +46,9 @@ const TIMING_OF_BROKERS = {
   FELIX_GROUP_MAX_ATTEMPTS: "1000",
 };
 
+/** Timing with which failures are noticed within seconds. */
+export const TEST_TIMING = { controlPlane: TIMING_OF_CONTROL_PLANE, brokers: TIMING_OF_BROKERS };
+
 /** Variables by which a cluster differs from others. */
 export interface ClusterSettings {
   readonly controlPlane?: Readonly<Record<string, string>>;

@@ -1,10 +1,9 @@
 // Faults one after the other on a running cluster, each under the load of a stream of its own. What
-// clients did and saw is checked after each; FELIX_TEST_FAULTS="F3 F8" runs only these.
+// clients did and saw is checked after each; FELIX_TEST_FAULTS="F1 F18" runs only these.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import { ServerFailed } from "../../support/server_process.ts";
-import type { ClusterBroker } from "./cluster_broker.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import type { ClusterOrigin } from "./replicated_cluster.ts";
@@ -32,26 +31,6 @@ export async function isLedByAnother(
   const isOther = async () => (await cluster.leaderOf(stream)).id !== former;
   await poll(isOther, { deadlineMs: 60_000, what: `a leader other than ${former}` });
   await load.flows();
-}
-
-/** Waits until the control plane has noticed that a broker is silent. */
-export async function isMissed({ cluster }: Scene, id: string): Promise<void> {
-  const isAway = async () => !(await cluster.members()).includes(id);
-  await poll(isAway, { what: `${id} is missed` });
-}
-
-/** Fills the disk of a broker, and waits until it has met that. */
-export async function fill(broker: ClusterBroker): Promise<void> {
-  const failures = () => broker.metric("felix_storage_full_total");
-  const before = await failures();
-  await broker.failOnDisk("write=enospc");
-  await poll(async () => await failures() > before, { what: `a full disk on ${broker.id}` });
-}
-
-/** With two of three copies away a write may fail, and none is acknowledged. */
-export async function isWithoutMajority({ load }: Scene, sinceMs: number): Promise<void> {
-  await poll(() => load.failedSince(sinceMs).length > 0, { what: "a write without a majority" });
-  assertEquals(load.ackedSince(sinceMs), 0, "acknowledged by one of three");
 }
 
 /** Runs one fault on `cluster`; afterwards everything is as before, and all promises were kept. */

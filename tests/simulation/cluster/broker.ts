@@ -1,13 +1,14 @@
 // A real broker on a simulated machine, started through the production path. Like a service
 // manager, the machine restarts a broker that exits on its own.
 
-import type { RequestActions } from "@felix/service";
+import type { ProbeRoutes, RequestActions } from "@felix/service";
 import { createCertificateAuthority } from "@felix/transport/certificates";
 import { loadConfig, type LoadedConfig } from "../../../broker/config/load.ts";
 import type { BrokerHost } from "../../../broker/process/host.ts";
 import { runBroker } from "../../../broker/process/run.ts";
 import { MAX_ATTEMPTS } from "../../cluster/campaign/queue_calls.ts";
 import { poll } from "../../support/poll.ts";
+import { metricIn } from "../../support/servers.ts";
 import { CONTROL_PLANE_URL, type SimulatedControlPlane } from "./control_plane.ts";
 import type { Profile } from "./profile.ts";
 import { SimulatedProcess } from "./scheduler.ts";
@@ -27,16 +28,25 @@ export class SimulatedBroker {
   process: SimulatedProcess;
   readonly #plane: SimulatedControlPlane;
   readonly #profile: Profile;
+  readonly #env: Readonly<Record<string, string>>;
+  #probes: ProbeRoutes | null = null;
+  #exitCode: number | null = null;
   #shouldRun = false;
   #stopRequest = new AbortController();
 
-  constructor(index: number, plane: SimulatedControlPlane, profile: Profile) {
+  constructor(
+    index: number,
+    plane: SimulatedControlPlane,
+    profile: Profile,
+    env: Readonly<Record<string, string>> = {},
+  ) {
     this.id = `b${index}`;
     this.volume = new Volume(profile.syncMs);
     this.process = new SimulatedProcess(plane.process.scheduler, this.id, `192.0.2.${10 + index}`);
     this.process.kill();
     this.#plane = plane;
     this.#profile = profile;
+    this.#env = env;
   }
 
   /** Where clients connect. */
@@ -50,10 +60,12 @@ export class SimulatedBroker {
     const { scheduler, address, isDead } = this.process;
     if (!isDead) return;
     const process = this.process = new SimulatedProcess(scheduler, this.id, address);
+    this.#probes = this.#exitCode = null;
     this.#stopRequest = new AbortController();
     process.after(0, async () => {
       const code = await this.#run();
       if (process.isDead) return;
+      this.#exitCode = code;
       scheduler.trace(this.id, `exited with status ${code}`);
       process.kill();
       scheduler.events.after(RESTART_MS, () => this.#shouldRun ? this.start() : undefined);
@@ -67,11 +79,25 @@ export class SimulatedBroker {
     this.process.kill();
   }
 
-  /** SIGTERM; resolves when it has exited. */
-  async stop(): Promise<void> {
+  /** SIGTERM; resolves to its exit code, or `null` if it was killed. */
+  async stop(): Promise<number | null> {
     this.#shouldRun = false;
     this.process.after(0, () => this.#stopRequest.abort());
     await poll(() => this.process.isDead, { what: `exit of ${this.id}`, deadlineMs: SHUTDOWN_MS });
+    return this.#exitCode;
+  }
+
+  /** Whether its readiness probe succeeds. */
+  get isReady(): boolean {
+    return !this.process.isDead && this.#probes?.["/ready"]().ok === true;
+  }
+
+  /** The sum of a metric's samples whose labels contain `label`. */
+  async metric(name: string, label = ""): Promise<number> {
+    const page = await new Promise<string>((resolve) =>
+      this.process.after(0, () => resolve(this.#probes!["/metrics"]()))
+    );
+    return metricIn(page, name, label);
   }
 
   #run(): Promise<number> {
@@ -87,6 +113,7 @@ export class SimulatedBroker {
       FELIX_DURABLE_SCRUB_INTERVAL_SECONDS: "20",
       FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "3",
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
+      ...this.#env,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;
     const staleMaxSeconds = settings.jwksStaleMaxSeconds;
@@ -122,8 +149,10 @@ export class SimulatedBroker {
         disk.rename(draft, path);
       },
       listenToRequests: () => ({ toldToStop: signal, handle, close: () => {} }),
-      listenToProbes: () =>
-        Promise.resolve({ address: "none", port: 0, stop: () => Promise.resolve(0) }),
+      listenToProbes: (routes) => {
+        this.#probes = routes;
+        return Promise.resolve({ address: "none", port: 0, stop: () => Promise.resolve(0) });
+      },
     };
   }
 }

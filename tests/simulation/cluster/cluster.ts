@@ -2,10 +2,15 @@
 
 import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import { CACHE, LISTS, QUEUE } from "../../cluster/campaign/ground.ts";
-import type { Assignment, Copies } from "../../cluster/replication/replicated_cluster.ts";
+import type {
+  Assignment,
+  ClusterSettings,
+  Copies,
+} from "../../cluster/replication/replicated_cluster.ts";
 import { poll } from "../../support/poll.ts";
 import { SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";
+import { eventually } from "./liveness.ts";
 import type { Profile } from "./profile.ts";
 import { currentProcess, type Scheduler } from "./scheduler.ts";
 
@@ -19,26 +24,41 @@ export const SHARDED = "sharded";
 export const SHARDS = 2;
 export const RETAINED_BYTES = 8192;
 
+/** Records that may be on their way to a follower while clients publish. */
+const IN_FLIGHT_RECORDS = 50;
 const RESOURCES = `/v1/tenants/${TENANT}/namespaces/${NAMESPACE}`;
+
+type Machine = SimulatedBroker | SimulatedControlPlane;
 
 /** A control plane and its brokers. */
 export class SimulatedCluster {
   readonly plane: SimulatedControlPlane;
   readonly brokers: readonly SimulatedBroker[];
 
-  constructor(readonly scheduler: Scheduler, readonly profile: Profile) {
+  constructor(
+    readonly scheduler: Scheduler,
+    readonly profile: Profile,
+    readonly settings: ClusterSettings = {},
+  ) {
     const plane = this.plane = new SimulatedControlPlane(scheduler);
     const length = profile.brokers;
-    this.brokers = Array.from({ length }, (_, index) => new SimulatedBroker(index, plane, profile));
+    this.brokers = Array.from(
+      { length },
+      (_, index) => new SimulatedBroker(index, plane, profile, settings.brokers),
+    );
   }
 
-  /** Starts every process, and creates the streams and the cache. */
+  /** Starts every process, and waits until all brokers are members. */
   async start(): Promise<void> {
-    await this.plane.start();
+    await this.plane.start(this.settings.controlPlane);
     const namespace = { namespace: NAMESPACE, display_name: "" };
     await this.plane.ask("POST", `/v1/tenants/${TENANT}/namespaces`, namespace);
     for (const broker of this.brokers) broker.start();
     await poll(async () => await this.problem() === null, { what: "membership", everyMs: 100 });
+  }
+
+  /** Creates the streams and the cache of the random workload. */
+  async createResources(): Promise<void> {
     for (const stream of [...STREAMS, SCRATCH]) await this.createStream(stream);
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
@@ -83,10 +103,64 @@ export class SimulatedCluster {
     return this.#list("/v1/shard-assignments?limit=1000");
   }
 
+  async assignment(name: string, shard = 0): Promise<Assignment> {
+    return (await this.assignments()).find((each) => each.stream === name && each.shard === shard)!;
+  }
+
+  /** The broker that is assigned to lead shard 0 of a stream or cache. */
+  async leaderOf(name: string): Promise<SimulatedBroker> {
+    return this.broker((await this.assignment(name)).leader);
+  }
+
+  /** Ids of the brokers that the control plane considers live. */
+  async members(): Promise<string[]> {
+    const live = await this.#list<{ node: { node_id: string } }>("/v1/nodes?lifecycle=live");
+    return live.map(({ node }) => node.node_id);
+  }
+
+  /** Asks for a move of shard 0 until it is accepted, which needs a report of its leader. */
+  async beginMove(name: string, { id }: SimulatedBroker): Promise<void> {
+    const { tenant_id, namespace, stream, shard, kind } = await this.assignment(name);
+    const move = { tenant_id, namespace, stream, shard, kind, destination: id };
+    await poll(() => this.plane.ask("POST", "/v1/shard-moves", move), { everyMs: 100 });
+  }
+
+  /** Drops the packets between `one` and `others`, until the returned function is called. */
+  cut(one: Machine, ...others: Machine[]): () => void {
+    const drops = (...ends: string[]) =>
+      ends.includes(one.process.name) && others.some(({ process }) => ends.includes(process.name));
+    this.scheduler.partitions.add(drops);
+    return () => this.scheduler.partitions.delete(drops);
+  }
+
+  /** Ends partitions, pauses, slow links and hung or full disks, and starts stopped brokers. */
+  heal(): void {
+    this.scheduler.partitions.clear();
+    for (const broker of this.brokers) {
+      broker.process.resume();
+      broker.process.delaysMs.clear();
+      broker.volume.isHung = false;
+      broker.volume.disk.capacityBytes = Infinity;
+      broker.start();
+    }
+  }
+
+  /** Waits until every broker is ready, and every shard has all its replicas and little lag. */
+  settled(): Promise<void> {
+    return eventually("the cluster does not settle", async () => {
+      for (const broker of this.brokers) {
+        if (!broker.isReady) return `${broker.id} is not ready`;
+        const lag = await broker.metric("felix_broker_replication_lag_records");
+        if (lag > IN_FLIGHT_RECORDS) return `a follower of ${broker.id} lacks ${lag} records`;
+      }
+      return await this.problem();
+    });
+  }
+
   /** Why the control plane does not report a settled, fully replicated cluster; else `null`. */
   async problem(): Promise<string | null> {
-    const live = await this.#list<{ node: { node_id: string } }>("/v1/nodes?lifecycle=live");
-    const absent = this.brokers.find(({ id }) => !live.some(({ node }) => node.node_id === id));
+    const live = await this.members();
+    const absent = this.brokers.find(({ id }) => !live.includes(id));
     if (absent !== undefined) return `${absent.id} is not a live member`;
     const moving = (await this.assignments()).find(({ state, successor, joining }) =>
       state === "draining" || successor !== undefined || joining !== undefined

@@ -35,13 +35,13 @@ export class SimulatedControlPlane {
     this.process = new SimulatedProcess(scheduler, "controlplane", "192.0.2.100");
   }
 
-  /** Starts it, and creates the tenant and its tokens. */
-  async start(): Promise<void> {
+  /** Starts it with the variables of `env`, and creates the tenant and its tokens. */
+  async start(env: Readonly<Record<string, string>> = {}): Promise<void> {
     this.process.after(0, () => {
       const log = traceLog(this.process);
       const { signal } = new AbortController();
       this.#assembly = assemble({
-        settings: readSettings((name) => ENVIRONMENT[name], () => null),
+        settings: readSettings((name) => env[name] ?? ENVIRONMENT[name], () => null),
         store: new MemoryStore(() => Date.now()),
         name: "memory",
         log,

@@ -57,9 +57,11 @@ function virtualizeTimers(): void {
 }
 
 function virtualizeClocks(): void {
-  performance.now = () => currentProcess()?.nowMs() ?? 0;
+  performance.now = () => currentProcess()?.monotonicMs() ?? 0;
   Date.now = () =>
-    Math.floor(START_WALL_MS + performance.now() + (currentProcess()?.wallOffsetMs ?? 0));
+    Math.floor(
+      START_WALL_MS + (currentProcess()?.nowMs() ?? 0) + (currentProcess()?.wallOffsetMs ?? 0),
+    );
   globalThis.Date = new Proxy(Date, {
     construct: (real, args) => Reflect.construct(real, args.length > 0 ? args : [Date.now()]),
   });

@@ -5,6 +5,7 @@
 import { parseArgs } from "node:util";
 import { type FaultName, FAULTS } from "./faults.ts";
 import { formatProfile, parseProfile, profileOf } from "./profile.ts";
+import { findScenarios } from "./scenario.ts";
 import type { Task } from "./simulation.ts";
 import { Simulator } from "./simulator.ts";
 
@@ -19,6 +20,7 @@ export async function main(args: string[]): Promise<number> {
       minutes: { type: "string" },
       faults: { type: "string" },
       profile: { type: "string" },
+      scenario: { type: "string" },
       jobs: { type: "string", default: `${navigator.hardwareConcurrency}` },
       twice: { type: "boolean", default: false },
       history: { type: "boolean", default: false },
@@ -46,6 +48,9 @@ export async function main(args: string[]): Promise<number> {
   }
   const profile = parseProfile(values.profile ?? "");
   const isTraced = values.seed !== undefined && values.seeds === undefined && !isTimed;
+  if (values.scenario !== undefined) {
+    return await playScenarios(values.scenario, first, Number(values.seeds ?? 1), isTraced);
+  }
   const output = values.history ? "history" : isTraced ? "logs" : "none";
   const flags = (["seconds", "faults", "profile"] as const)
     .map((name) => values[name] === undefined ? "" : ` --${name} ${values[name]}`).join("");
@@ -84,4 +89,24 @@ export async function main(args: string[]): Promise<number> {
   );
   if (failed.length > 0) console.log(`Failed: ${failed.sort((a, b) => a - b).join(" ")}`);
   return failed.length === 0 ? 0 : 1;
+}
+
+async function playScenarios(pattern: string, first: number, count: number, isTraced: boolean) {
+  const scenarios = await findScenarios(pattern);
+  if (scenarios.length === 0) {
+    console.error(`No scenario has "${pattern}" in its name`);
+    return 2;
+  }
+  using simulator = new Simulator();
+  const output = isTraced ? "logs" : "none";
+  let code = 0;
+  for (const scenario of scenarios) {
+    for (let seed = first; seed < first + count; seed++) {
+      const { violations } = await simulator.run({ ...scenario, seed, output });
+      if (violations.length > 0) code = 1;
+      const verdict = violations.length > 0 ? "FAILED" : "passed";
+      console.log([`${verdict} ${seed}: ${scenario.name}`, ...violations].join("\n  "));
+    }
+  }
+  return code;
 }

@@ -11,8 +11,15 @@ import { RETAINED_BYTES, SHARDED, SHARDS } from "./cluster.ts";
 import { ignoreFailedCall } from "./liveness.ts";
 import type { Scheduler } from "./scheduler.ts";
 
+/** What a routine knows about its run. */
+export interface Context {
+  readonly scheduler: Scheduler;
+  /** How often its client has repeated each operation. */
+  readonly retries: ReadonlyMap<string, number>;
+}
+
 /** Throws an `AssertionError` at a wrong answer. `id` is unique to the call. */
-export type Routine = (client: FelixClient, id: string, scheduler: Scheduler) => Promise<void>;
+export type Routine = (client: FelixClient, id: string, context: Context) => Promise<void>;
 
 const CALL = { timeoutMs: CALL_MS };
 
@@ -28,7 +35,7 @@ async function readLater<Answer>(read: () => Promise<Answer>): Promise<Answer> {
   }
 }
 
-const deleteKey: Routine = async (client, key, { random }) => {
+const deleteKey: Routine = async (client, key, { scheduler: { random } }) => {
   const cache = client.cache(CACHE);
   const version = await cache.putIf(key, key, "absent", CALL);
   assert(version !== null, "a new key exists");
@@ -39,7 +46,7 @@ const deleteKey: Routine = async (client, key, { random }) => {
   assertEquals(await readLater(() => cache.getText(key, CALL)), null, "a deleted key");
 };
 
-const expireKey: Routine = async (client, key, scheduler) => {
+const expireKey: Routine = async (client, key, { scheduler }) => {
   const cache = client.cache(CACHE);
   const [ttlMs, sentMs] = [scheduler.random.pick([300, 6000]), performance.now()];
   await cache.put(key, key, { ...CALL, ttlMs });
@@ -54,7 +61,7 @@ const expireKey: Routine = async (client, key, scheduler) => {
 };
 
 /** Takes the first job through a delay, the dead letters and a seek, in a new group. */
-const manageGroup: Routine = async (client, name, scheduler) => {
+const manageGroup: Routine = async (client, name, { scheduler, retries }) => {
   const { random } = scheduler;
   const group = client.stream(QUEUE).group(name);
   const poll = () => group.poll({ ...CALL, maxRecords: 1, waitMs: 0, visibilityMs: 2000 });
@@ -73,7 +80,10 @@ const manageGroup: Routine = async (client, name, scheduler) => {
   await job.extend(3000, CALL);
   if (random.chance(0.5)) {
     const [delayMs, sentMs] = [random.pick([500, 7000]), performance.now()];
+    const retriesBefore = retries.get("group.nack");
     await job.nack({ ...CALL, delayMs });
+    // A repeated nack also resolves if it is refused as stale, though no broker may have stored it.
+    if (retries.get("group.nack") !== retriesBefore) return;
     const again = await redelivery();
     if (again === null || scheduler.hasClockJumped) return;
     assert(performance.now() >= sentMs + delayMs - 2, "a delayed job came early");
@@ -93,7 +103,7 @@ const manageGroup: Routine = async (client, name, scheduler) => {
 };
 
 /** Retention spares the newest records of a shard; a trim removes exactly what it names. */
-const trimShard: Routine = async (client, id, { random }) => {
+const trimShard: Routine = async (client, id, { scheduler: { random } }) => {
   const stream = client.stream(SHARDED);
   const call = { ...CALL, shard: random.below(SHARDS) };
   const values = ["a", "b"].map((suffix) => (id + suffix).padEnd(RETAINED_BYTES / 16));

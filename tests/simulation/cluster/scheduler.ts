@@ -68,6 +68,9 @@ export class Scheduler {
 export class SimulatedProcess implements MemoryHost {
   /** How far its wall clock is ahead. */
   wallOffsetMs = 0;
+  /** Added to the latency of its packets, by the name of their receiver. */
+  readonly delaysMs = new Map<string, number>();
+  #clock = { rate: 1, offsetMs: 0 };
   #state: "running" | "paused" | "dead" = "running";
   readonly #backlog: (() => void)[] = [];
 
@@ -79,6 +82,16 @@ export class SimulatedProcess implements MemoryHost {
 
   nowMs(): number {
     return this.scheduler.events.now;
+  }
+
+  /** What `performance.now()` returns in it. */
+  monotonicMs(): number {
+    return this.nowMs() * this.#clock.rate + this.#clock.offsetMs;
+  }
+
+  /** Changes the speed of its monotonic clock, but not of its timers. */
+  setClockRate(rate: number): void {
+    this.#clock = { rate, offsetMs: this.monotonicMs() - this.nowMs() * rate };
   }
 
   after(delayMs: number, task: () => void, isCancelled?: () => boolean): void {
@@ -98,7 +111,8 @@ export class SimulatedProcess implements MemoryHost {
   }
 
   latencyMs(to: SimulatedProcess): number | null {
-    return this.isDead ? null : this.scheduler.latencyMs(this.name, to.name);
+    const usualMs = this.isDead ? null : this.scheduler.latencyMs(this.name, to.name);
+    return usualMs === null ? null : usualMs + (this.delaysMs.get(to.name) ?? 0);
   }
 
   /** Reports an error that would end a real process. */

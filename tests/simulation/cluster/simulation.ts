@@ -11,6 +11,7 @@ import { eventually, Stalled } from "./liveness.ts";
 import { Nemesis } from "./nemesis.ts";
 import { type Profile, profileOf } from "./profile.ts";
 import { anyFileOf, replicaDifference } from "./replicas.ts";
+import { type Scenario, SCENARIO_PROFILE, type ScenarioTask } from "./scenario.ts";
 import { Scheduler, SimulatedProcess } from "./scheduler.ts";
 import { judgeHistory, lossPeriods, type Period } from "./verdict.ts";
 import { Workload } from "./workload.ts";
@@ -48,7 +49,6 @@ const OVERTIME_MS = 600_000;
 /** Runs one seed. */
 export async function simulate(task: Task, print: (line: string) => void): Promise<Outcome> {
   const profile = profileOf(task.seed, task.profile);
-  setCompactionFloor(profile.compactBytes);
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
   const { events, violations } = scheduler;
   const cluster = new SimulatedCluster(scheduler, profile);
@@ -56,9 +56,8 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
   const nemesis = new Nemesis(cluster, workload, new Random(task.seed));
   const changes: Period[] = [];
   let isDrained = false;
-  let isOver = false;
-  new SimulatedProcess(scheduler, "clients", "192.0.2.200").after(0, async () => {
-    await cluster.start();
+  await drive(cluster, task.seconds * 1000 + OVERTIME_MS, async () => {
+    await cluster.createResources();
     void watchAssignments(cluster, changes);
     await workload.start();
     await nemesis.run(task.faults, task.seconds);
@@ -68,21 +67,7 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
     await eventually("replicas differ at the end", () => replicaDifference(cluster, true));
     await cluster.deleteStream(SCRATCH);
     await eventually("a deleted stream leaves files", () => anyFileOf(cluster, SCRATCH));
-    isOver = true;
   });
-  const onRejection = (event: PromiseRejectionEvent): void => {
-    event.preventDefault();
-    const { reason } = event;
-    const isStall = reason instanceof Stalled || reason instanceof PollTimeout;
-    if (isStall) scheduler.violated(reason.message);
-    else scheduler.lastProcess!.uncaught(reason);
-  };
-  addEventListener("unhandledrejection", onRejection);
-  while (!isOver && violations.length === 0) {
-    await events.runUntil(events.now + 10);
-    if (events.now > task.seconds * 1000 + OVERTIME_MS) scheduler.violated("the run does not end");
-  }
-  removeEventListener("unhandledrejection", onRejection);
 
   const history = workload.recorder.history();
   const losses = lossPeriods(profile, nemesis.rounds);
@@ -97,6 +82,51 @@ export async function simulate(task: Task, print: (line: string) => void): Promi
     operations: history.filter((entry) => "outcome" in entry && entry.outcome === "ok").length,
     digest: scheduler.digest(workload.recorder.text()),
   };
+}
+
+/** Runs one scenario. */
+export async function play(task: ScenarioTask, print: (line: string) => void): Promise<Outcome> {
+  const scenario: Scenario = (await import(task.module)).SCENARIOS[task.name];
+  const profile = { ...SCENARIO_PROFILE, ...scenario.profile };
+  const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
+  const cluster = new SimulatedCluster(scheduler, profile, scenario.settings);
+  await drive(cluster, OVERTIME_MS, () => {
+    void watchAssignments(cluster, []);
+    return scenario.run(cluster);
+  });
+  const { violations, events } = scheduler;
+  return {
+    timeline: [],
+    violations,
+    simulatedMs: events.now,
+    operations: 0,
+    digest: scheduler.digest([]),
+  };
+}
+
+/** Starts the cluster, and advances time until `script` has ended or something is violated. */
+async function drive(cluster: SimulatedCluster, limitMs: number, script: () => Promise<void>) {
+  const { scheduler, scheduler: { events, violations } } = cluster;
+  setCompactionFloor(cluster.profile.compactBytes);
+  let isOver = false;
+  new SimulatedProcess(scheduler, "clients", "192.0.2.200").after(0, async () => {
+    await cluster.start();
+    await script();
+    isOver = true;
+  });
+  const onRejection = (event: PromiseRejectionEvent): void => {
+    event.preventDefault();
+    const { reason } = event;
+    const isStall = reason instanceof Stalled || reason instanceof PollTimeout;
+    if (isStall) scheduler.violated(reason.message);
+    else scheduler.lastProcess!.uncaught(reason);
+  };
+  addEventListener("unhandledrejection", onRejection);
+  while (!isOver && violations.length === 0) {
+    await events.runUntil(events.now + 10);
+    if (events.now > limitMs) scheduler.violated("the run does not end");
+  }
+  removeEventListener("unhandledrejection", onRejection);
 }
 
 /** Traces every changed assignment, and adds the time around it to `changes`. */

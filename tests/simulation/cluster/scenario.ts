@@ -1,0 +1,72 @@
+// Scripted runs of the simulated cluster. A test file in `scenarios/` exports them as `SCENARIOS`;
+// the simulation's worker imports that file again to run one by name.
+
+import { assertEquals } from "@std/assert";
+import type { ClusterSettings } from "../../cluster/replication/replicated_cluster.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { Profile } from "./profile.ts";
+import { Simulator } from "./simulator.ts";
+
+/** How a scenario's cluster differs from `SCENARIO_PROFILE` and the production settings. */
+export interface Setup {
+  readonly profile?: Partial<Profile>;
+  readonly settings?: ClusterSettings;
+}
+
+/** A script; it starts with live brokers and no streams, and fails by throwing. */
+export interface Scenario extends Setup {
+  run(cluster: SimulatedCluster): Promise<void>;
+}
+
+/** Scenarios by name. */
+export type Scenarios = Readonly<Record<string, Scenario>>;
+
+/** A scenario to run. */
+export interface ScenarioTask {
+  /** URL of its file. */
+  readonly module: string;
+  readonly name: string;
+  readonly seed: number;
+  readonly output: "none" | "logs";
+}
+
+export const SCENARIO_PROFILE: Profile = {
+  brokers: 3,
+  replicas: 3,
+  consistency: "Quorum",
+  fsync: "on_commit",
+  segmentBytes: 65_536,
+  latencyMs: 2,
+  syncMs: 4,
+  compactBytes: 0,
+};
+
+/** A test that runs each scenario of the file at `module` as a step. */
+export function asSteps(module: string, scenarios: Scenarios) {
+  return async (context: Deno.TestContext): Promise<void> => {
+    using simulator = new Simulator();
+    for (const name of Object.keys(scenarios)) {
+      const fn = async () => {
+        const { violations } = await simulator.run({ module, name, seed: 1, output: "none" });
+        const replay = `Replay: deno task sim cluster --seed 1 --scenario "${name}"`;
+        assertEquals(violations, [], [...violations, replay].join("\n"));
+      };
+      // The steps share one worker.
+      await context.step({ name, fn, sanitizeOps: false, sanitizeResources: false });
+    }
+  };
+}
+
+/** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */
+export async function findScenarios(pattern: string): Promise<{ module: string; name: string }[]> {
+  const directory = new URL("./scenarios/", import.meta.url);
+  const found = [];
+  for (const file of [...Deno.readDirSync(directory)].map(({ name }) => name).sort()) {
+    if (!file.endsWith("_test.ts")) continue;
+    const module = new URL(file, directory).href;
+    for (const name of Object.keys((await import(module)).SCENARIOS)) {
+      if (pattern.split("|").some((part) => name.includes(part))) found.push({ module, name });
+    }
+  }
+  return found;
+}
