@@ -50,8 +50,8 @@ export function afterRefusal(
     case "log_gap":
       return { ...cursor, next: expected, confirmed: Math.min(cursor.confirmed, expected) };
     case "log_conflict":
-      // Who refuses to begin anew stays as it is.
-      if (asked === "rebuild") return cursor;
+      // A follower that refuses even a rebuild is damaged, whatever halted it first.
+      if (cursor.halted === "diverged") return cursor;
       return { ...cursor, halted: asked === "bootstrap" ? "needs_bootstrap" : "diverged" };
     case "fenced_epoch":
       return { ...cursor, halted: "fenced" };

@@ -1,0 +1,14 @@
+// How refusals halt a follower.
+
+import { assertEquals, assertStrictEquals } from "@std/assert";
+import { refusal } from "../messages.ts";
+import { afterRefusal, freshCursor } from "./cursor.ts";
+
+Deno.test("cursor: a follower that refuses a bootstrap and then a rebuild has diverged", () => {
+  const conflict = refusal("log_conflict", "this broker's replica is damaged");
+  const behind = afterRefusal(freshCursor(0), "bootstrap", conflict);
+  assertEquals(behind.halted, "needs_bootstrap");
+  const damaged = afterRefusal(behind, "rebuild", conflict);
+  assertEquals(damaged.halted, "diverged");
+  assertStrictEquals(afterRefusal(damaged, "rebuild", conflict), damaged);
+});
