@@ -321,7 +321,11 @@ export class LogShipper {
       }
       // What was made anew and cannot go on either is left alone for a while.
       const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
-      if (follower.cursor !== cursor && !isAgain) return true;
+      if (follower.cursor !== cursor && !isAgain) {
+        // Failed sends must not lengthen the much longer back-off of a rebuild.
+        if (follower.cursor.halted !== null) follower.failures = 0;
+        return true;
+      }
     }
     follower.endRebuild?.();
     follower.endRebuild = null;

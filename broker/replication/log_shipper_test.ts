@@ -103,3 +103,32 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
   for (let turn = 0; turn < 200; turn++) await null;
   assertEquals(lead.isLevel("prompt"), true);
 });
+
+Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed before", async () => {
+  const disk = new SimulatedDisk();
+  const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const log = await store.openLog("streams", KEY);
+  await log.append([{ payload: new Uint8Array(3) }]);
+  const conflict = { kind: "refused", code: "log_conflict", expected: 0, detail: "" } as const;
+  const answers = [null, null, null, conflict, null, null];
+  const delaysMs: number[] = [];
+  const { promise, resolve } = Promise.withResolvers<void>();
+  new LogShipper({
+    copy: new CopiedLog(log),
+    start: 0,
+    followers: [{ node: "a", isVoter: true }],
+    ask: () => Promise.resolve(answers.shift() ?? null),
+    later: (delayMs, run) => {
+      delaysMs.push(delayMs);
+      queueMicrotask(answers.length > 0 ? run : resolve);
+      return () => {};
+    },
+    isCompacted: false,
+    pace: new CopyPace(DEFAULT_COPY_LIMITS),
+    onMark: () => {},
+    onAnswer: () => {},
+    onFenced: () => {},
+  }).wake();
+  await promise;
+  assertEquals(delaysMs, [50, 100, 200, 5000, 10_000]);
+});
