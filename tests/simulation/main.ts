@@ -6,7 +6,7 @@
 
 import { parseArgs } from "node:util";
 import { simulateMany } from "./many_seeds.ts";
-import { survivors } from "./mutation.ts";
+import { tryMutants } from "./mutation.ts";
 import { SUBJECTS } from "./subjects.ts";
 import type { Subject } from "./subjects.ts";
 
@@ -40,11 +40,7 @@ if (values.crashes) {
   }).spawn().status;
   Deno.exit(code);
 }
-if (values.mutants) {
-  const survived = await survivors(subject, (line) => console.log(line));
-  console.log(`${survived.length} safeguards that nothing misses`);
-  Deno.exit(survived.length === 0 ? 0 : 1);
-}
+if (values.mutants) Deno.exit(await tryMutants(subject, console.log) ? 0 : 1);
 
 const count = Number(values.seeds);
 const seconds = Number(values.seconds || (subject === "raft" ? 60 : 20));

@@ -9,6 +9,9 @@ export interface Mutant {
   /** Stands in the file exactly once. */
   readonly from: string;
   readonly to: string;
-  /** The profile that notices it soonest; `null`: a scenario does. */
+  /**
+   * The profile that notices it soonest; `null`: a scenario does. For the cluster simulation, the
+   * argument of `--scenario`.
+   */
   readonly profile: string | null;
 }

@@ -3,10 +3,10 @@
 
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
+import { MUTANTS as CLUSTER } from "./cluster/mutants.ts";
 import type { Mutant } from "./mutant.ts";
 import { MUTANTS as RAFT } from "./raft/mutants.ts";
 import { MUTANTS as REPLICATION } from "./replication/mutants.ts";
-import type { Subject } from "./subjects.ts";
 
 /** Where the safeguards of each simulation are, and the scenarios beside them. */
 const PLACES = {
@@ -16,19 +16,16 @@ const PLACES = {
     folder: "broker/replication",
     scenarios: "broker/replication/",
   },
+  cluster: { mutants: CLUSTER, folder: "broker", scenarios: "tests/simulation/cluster/scenarios" },
 } as const;
 
+type Subject = keyof typeof PLACES;
+
 const ROOT = new URL("../../", import.meta.url);
-/** Folders that the simulations are made of. */
-const PARTS = [
-  "raft",
-  "storage",
-  "broker/replication",
-  "service",
-  "controlplane",
-  "tests/simulation",
-  "tests/support",
-];
+/** The test code that the simulations import. */
+const TESTS = ["cluster", "conformance", "history", "simulation", "support"].map((name) =>
+  `tests/${name}`
+);
 /** Seeds within which the simulation has to notice. */
 const SEEDS = 2000;
 
@@ -39,12 +36,19 @@ async function isNoticed(
   folder: string,
   seeds = SEEDS,
 ): Promise<boolean> {
+  const selection = subject === "cluster" ? ["--scenario"] : ["--seeds", `${seeds}`, "--profile"];
   const args = profile === null
-    ? ["test", "--no-lock", "--no-check", "--allow-read", PLACES[subject].scenarios]
-    : ["run", "--no-lock", "--no-check", "--allow-read", "tests/simulation/main.ts"]
-      .concat(subject, "--seeds", `${seeds}`, "--profile", profile);
+    ? ["test", "--no-check", "--allow-read", PLACES[subject].scenarios]
+    : ["run", "--no-check", "--allow-read", "--allow-env", "tests/simulation/main.ts"]
+      .concat(subject, selection, profile);
   const command = new Deno.Command(Deno.execPath(), { args, cwd: folder, stderr: "null" });
-  return !(await command.output()).success;
+  const { success, stdout } = await command.output();
+  if (subject !== "cluster" || success) return !success;
+  const output = new TextDecoder().decode(stdout);
+  if (!output.includes("FAILED") || output.includes("SyntaxError")) {
+    throw new Error(`the scenario "${profile}" did not run: ${output}`);
+  }
+  return true;
 }
 
 async function copy(from: string, to: string): Promise<void> {
@@ -57,59 +61,50 @@ async function copy(from: string, to: string): Promise<void> {
 
 /** A copy of the sources. */
 async function prepare(folder: string): Promise<void> {
-  for (const part of PARTS) {
-    await copy(join(fileURLToPath(ROOT), part), join(folder, part));
+  const root = fileURLToPath(ROOT);
+  const { workspace } = JSON.parse(await Deno.readTextFile(join(root, "deno.json")));
+  for (const part of [...workspace, ...TESTS]) await copy(join(root, part), join(folder, part));
+  for (const file of ["deno.json", "deno.lock"]) {
+    await Deno.copyFile(join(root, file), join(folder, file));
   }
-  const own = JSON.parse(await Deno.readTextFile(new URL("deno.json", ROOT)));
-  const imports = {
-    ...own.imports,
-    "@felix/broker/replication": "./broker/replication/mod.ts",
-    "@felix/controlplane/metadata": "./controlplane/metadata.ts",
-    "@felix/raft": "./raft/mod.ts",
-    "@felix/service": "./service/mod.ts",
-    "@felix/storage": "./storage/mod.ts",
-    "@std/assert": "./tests/support/assert.ts",
-    "@std/path": "node:path",
-  };
-  await Deno.writeTextFile(join(folder, "deno.json"), JSON.stringify({ imports }));
 }
 
-async function change(subject: Subject, mutant: Mutant, folder: string): Promise<void> {
+/** Applies a mutant until the result is disposed. */
+function change(subject: Subject, mutant: Mutant, folder: string): Disposable {
   const { name, file, from, to } = mutant;
   const path = join(folder, PLACES[subject].folder, file);
-  const parts = (await Deno.readTextFile(path)).split(from);
+  const parts = Deno.readTextFileSync(path).split(from);
   if (parts.length !== 2) throw new Error(`${name}: ${file} does not hold its text exactly once`);
-  await Deno.writeTextFile(path, parts.join(to));
+  Deno.writeTextFileSync(path, parts.join(to));
+  return { [Symbol.dispose]: () => Deno.writeTextFileSync(path, parts.join(from)) };
 }
 
-/** Tries every mutant; the names of those that nothing noticed. */
-export async function survivors(
+/** Tries every mutant and prints its fate; resolves to whether all were noticed. */
+export async function tryMutants(
   subject: Subject,
-  told: (line: string) => void,
-): Promise<string[]> {
-  const survived: string[] = [];
-  await withSources(async (folder) => {
-    for (const profile of [null, "power"]) {
-      if (!await isNoticed(subject, profile, folder, 10)) continue;
-      throw new Error(`${profile ?? "a scenario"} fails though nothing was taken away`);
-    }
-  });
-  for (const mutant of PLACES[subject].mutants) {
-    await withSources(async (folder) => {
-      await change(subject, mutant, folder);
-      const noticed = await isNoticed(subject, mutant.profile, folder);
-      if (!noticed) survived.push(mutant.name);
-      told(`${noticed ? "noticed " : "SURVIVED"}  ${mutant.name}`);
-    });
-  }
-  return survived;
-}
-
-async function withSources(work: (folder: string) => Promise<void>): Promise<void> {
+  print: (line: string) => void,
+): Promise<boolean> {
+  const { mutants } = PLACES[subject];
+  const controls = subject === "cluster"
+    ? [mutants.map(({ profile }) => profile).join("|")]
+    : [null, "power"];
+  // One copy for all mutants, so that Deno transpiles each unchanged file once.
   const folder = await Deno.makeTempDir({ prefix: "felix-mutant-" });
   try {
     await prepare(folder);
-    await work(folder);
+    for (const profile of controls) {
+      if (!await isNoticed(subject, profile, folder, 10)) continue;
+      throw new Error(`${profile ?? "a scenario"} fails though nothing was taken away`);
+    }
+    let survivors = 0;
+    for (const mutant of mutants) {
+      using _change = change(subject, mutant, folder);
+      const noticed = await isNoticed(subject, mutant.profile, folder);
+      if (!noticed) survivors++;
+      print(`${noticed ? "noticed " : "SURVIVED"}  ${mutant.name}`);
+    }
+    print(`${survivors} of ${mutants.length} mutants survived`);
+    return survivors === 0;
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

@@ -3,6 +3,7 @@
 // deno-lint-ignore-file no-console -- a command that prints its results
 
 import { parseArgs } from "node:util";
+import { tryMutants } from "../mutation.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
 import { formatProfile, parseProfile, profileOf } from "./profile.ts";
 import { findScenarios } from "./scenario.ts";
@@ -22,10 +23,12 @@ export async function main(args: string[]): Promise<number> {
       profile: { type: "string" },
       scenario: { type: "string" },
       jobs: { type: "string", default: `${navigator.hardwareConcurrency}` },
+      mutants: { type: "boolean", default: false },
       twice: { type: "boolean", default: false },
       history: { type: "boolean", default: false },
     },
   });
+  if (values.mutants) return await tryMutants("cluster", console.log) ? 0 : 1;
   const names = Object.keys(FAULTS);
   const faults = values.faults === "none" ? [] : values.faults?.split(",") ?? names;
   if (!faults.every((name): name is FaultName => names.includes(name))) {

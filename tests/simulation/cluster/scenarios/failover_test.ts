@@ -131,7 +131,8 @@ async function electStaleJournal(cluster: SimulatedCluster, index: number): Prom
   const group = stream.group("workers");
   await group.ackAll(await group.poll({ maxRecords: 1 }));
   await sleep(3000);
-  cluster.cut(leader, stale);
+  // The control plane must not learn which follower is ahead.
+  cluster.cut(leader, stale, cluster.plane);
   await (await group.poll({ maxRecords: 1 }))[0]!.deadLetter();
   for (let jobs; (jobs = await group.poll({ maxRecords: 50 })).length > 0;) {
     await group.ackAll(jobs);

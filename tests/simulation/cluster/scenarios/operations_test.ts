@@ -115,6 +115,17 @@ async function restartCacheLeader(cluster: SimulatedCluster): Promise<void> {
   assertEquals(await sums.add("sum", 0), BigInt(count));
 }
 
+async function stopAheadOfFollowers(cluster: SimulatedCluster): Promise<void> {
+  const [leader, ...followers] = await create(cluster, "stream", "stream");
+  const load = await startLoad(cluster, "stream");
+  for (const { id } of followers) leader.process.delaysMs.set(id, 150);
+  await load.flows(200);
+  assertEquals(await leader.stop(), 0);
+  await load.flows();
+  assertEquals(load.failedSince(0), []);
+  assertEquals((await load.finish()).slice(0, 10), []);
+}
+
 async function keepLastReplica(cluster: SimulatedCluster): Promise<void> {
   const [leader, last, follower] = await create(cluster, "stream", "ledger");
   const before = await cluster.connect();
@@ -152,6 +163,10 @@ export const SCENARIOS: Scenarios = {
   "a cache with three replicas moves": { run: moveCache },
   "a drained broker leads nothing, and stops unnoticed": { profile: SINGLE, run: drain },
   "the leader of a cache shuts down, and no call fails": { run: restartCacheLeader },
+  "a Leader stream with lagging followers loses nothing at a shutdown": {
+    profile: { consistency: "Leader" },
+    run: stopAheadOfFollowers,
+  },
   "two of three brokers are lost permanently, and the last continues": { run: keepLastReplica },
 };
 

@@ -1,0 +1,67 @@
+// Safeguards of whole brokers, each with the scenario that has to fail without it.
+
+import type { Mutant } from "../mutant.ts";
+
+/** Files are below `broker/`. */
+export const MUTANTS: readonly Mutant[] = [
+  // One replica: leadership and its hand-over.
+  {
+    name: "a broker that shuts down hands over while it still accepts writes",
+    file: "process/cluster_link.ts",
+    from: "await this.#peers?.replicas?.quiesce();",
+    to: "",
+    profile: "lagging followers",
+  },
+  {
+    name: "a cache write that appends nothing does not confirm leadership",
+    file: "core/copied_cache.ts",
+    from: "return hasAppended(result) ?",
+    to: "return true ?",
+    profile: "a deposed leader",
+  },
+  {
+    name: "a sequence refusal does not confirm leadership",
+    file: "core/batch_verdict.ts",
+    from: "!log.isQuorum",
+    to: "true",
+    profile: "a deposed leader",
+  },
+  // One protocol.
+  {
+    name: "a restarted leader keeps its generation",
+    file: "replication/replica.ts",
+    from: "Math.max(led, ",
+    to: "Math.max(-1, ",
+    profile: "a restarted leader",
+  },
+  // Every log follows its shard.
+  {
+    name: "a new leader does not fetch the furthest journal",
+    file: "replication/election.ts",
+    from: "takeLead(copy, leadership, voters,",
+    to: "takeLead(copy, leadership, isGroupLog(name) ? [] : voters,",
+    profile: "a group keeps progress",
+  },
+  {
+    name: "a group's change is answered before a majority has it",
+    file: "replication/leader.ts",
+    from: "if (this.isQuorum) await waiters.wait(next);",
+    to: 'if (this.isQuorum && name !== "group_cursors") await waiters.wait(next);',
+    profile: "an answered seek",
+  },
+  // One health rule.
+  {
+    name: "an unverified replica decides an election",
+    file: "replication/fence_majority.ts",
+    from: "(isComplete || !isUnverified)",
+    to: "true",
+    profile: "a restored replica",
+  },
+  {
+    name: "the base of a log is not checked",
+    file: "replication/shard_logs.ts",
+    from: "store.replicas.checkBase(directory, log.base)",
+    to: "",
+    profile: "a segment that one cache replica lost",
+  },
+];
