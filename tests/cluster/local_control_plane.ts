@@ -59,7 +59,6 @@ export class LocalControlPlane implements AsyncDisposable {
         FELIX_BOOTSTRAP_BIND_ADDR: "127.0.0.1:0",
         // Brokers of a test send no heartbeats.
         FELIX_NODE_EXPIRY_TIMEOUT_MS: "3600000",
-        ...(restore === undefined ? { FELIX_CLOCK_FAULT_FILE: `${folder.path}/clock` } : {}),
         ...env,
       },
     };
@@ -105,11 +104,6 @@ export class LocalControlPlane implements AsyncDisposable {
       if (response !== null) return api;
     }
     return this.api;
-  }
-
-  /** Sets the clocks of one that is a single process. */
-  setClock(text: string): Promise<void> {
-    return this.#process.setClock(text);
   }
 
   /** Stops a group, and starts it again with this checkout's code. */

@@ -57,7 +57,6 @@ export function cleanEnvironment(env: Readonly<Record<string, string>>): Record<
 export class ServerProcess implements AsyncDisposable {
   readonly #child: Deno.ChildProcess;
   readonly #name: string;
-  readonly #clockFile: string | undefined;
   readonly #pipes: Promise<void>;
   #status: Deno.CommandStatus | null = null;
   /** What it wrote to standard output so far (the last 256 Ki characters). */
@@ -68,9 +67,7 @@ export class ServerProcess implements AsyncDisposable {
   /** Starts it; `plan`: exactly as planned, instead of as the options say. */
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
-    this.#clockFile = env["FELIX_CLOCK_FAULT_FILE"];
-    const clock = this.#clockFile ? ["--preload", "./tests/support/faulty_clock.ts"] : [];
-    const flags = ["--quiet", ...SERVER_PERMISSIONS, ...clock];
+    const flags = ["--quiet", ...SERVER_PERMISSIONS];
     this.#child = new Deno.Command(Deno.execPath(), {
       args: [...(plan?.args ?? ["run", ...flags, module, ...args])],
       cwd: root ?? REPOSITORY_ROOT,
@@ -107,13 +104,6 @@ export class ServerProcess implements AsyncDisposable {
     ]);
     await this.#child.stdin.close().catch(() => {});
     this.#status = status;
-  }
-
-  /** Sets its clocks as `faulty_clock.ts` says, and waits until they go so. */
-  async setClock(text: string): Promise<void> {
-    await Deno.writeTextFile(this.#clockFile!, text);
-    const isTaken = async () => await Deno.readTextFile(`${this.#clockFile}.taken`) === text;
-    await poll(isTaken, { what: `the clock of ${this.#name}` });
   }
 
   /** Sends a signal; a process that has ended takes none. */

@@ -92,7 +92,6 @@ export class ClusterBroker implements AsyncDisposable {
         // They are read for every request, write and sync: who measures does without.
         FELIX_PEER_PARTITION_FILE: partitionFile,
         FELIX_STORAGE_FAULT_FILE: this.#storageFaultFile,
-        FELIX_CLOCK_FAULT_FILE: `${directory}.clock`,
         FELIX_CLIENT_ADVERTISE_ADDR: `127.0.0.1:${clients}`,
         ...this.#plan.env,
         ...(this.#plan.canBeSlow ? { FELIX_INTERNAL_DIAL_BIND: this.#plan.dialsFrom } : {}),
@@ -161,11 +160,6 @@ export class ClusterBroker implements AsyncDisposable {
   /** Lets this share of the datagrams get lost that are sent to it, and of its answers. */
   lose(share: number): void {
     this.#slowLink!.lostShare = share;
-  }
-
-  /** Sets its clocks (spec/cluster-tests.md §2.2). */
-  setClock(text: string): Promise<void> {
-    return this.#process!.setClock(text);
   }
 
   /** Datagrams of other brokers that came late or not at all. */
