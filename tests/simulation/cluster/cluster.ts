@@ -22,7 +22,8 @@ export const SCRATCH = "scratch";
 /** The stream with several shards, retention and trims. */
 export const SHARDED = "sharded";
 export const SHARDS = 2;
-export const RETAINED_BYTES = 8192;
+/** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
+export const RETAINED_BYTES = 128 * 1024;
 
 /** Records that may be on their way to a follower while clients publish. */
 const IN_FLIGHT_RECORDS = 50;
@@ -50,7 +51,10 @@ export class SimulatedCluster {
 
   /** Starts every process, and waits until all brokers are members. */
   async start(): Promise<void> {
-    await this.plane.start(this.settings.controlPlane);
+    await this.plane.start({
+      FELIX_SHARD_RESTORE_AFTER_MS: `${this.profile.restoreAfterMs}`,
+      ...this.settings.controlPlane,
+    });
     const namespace = { namespace: NAMESPACE, display_name: "" };
     await this.plane.ask("POST", `/v1/tenants/${TENANT}/namespaces`, namespace);
     for (const broker of this.brokers) broker.start();

@@ -5,6 +5,7 @@ import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedBroker } from "./broker.ts";
 import { SCRATCH, type SimulatedCluster } from "./cluster.ts";
+import { LIVENESS_MS } from "./liveness.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 /** What a fault acts on. */
@@ -228,7 +229,9 @@ async function lagLossCrash(scene: Scene): Promise<Heal> {
   if (followed.length === 0) return () => {};
   const { stream, leader, replicas } = random.pick(followed);
   const lagging = random.pick(replicas.filter((id) => id !== target.id));
-  const loss = random.pick(["backup", "backup", "volume", "segment"] as const);
+  // A missing volume is waited for, by default for longer than a recovery may take here.
+  const worst = cluster.profile.restoreAfterMs < LIVENESS_MS ? "volume" : "backup";
+  const loss = random.pick(["backup", worst, "segment"] as const);
   note(`${stream}: ${lagging} lags, ${target.id} loses data (${loss}), ${leader} dies`);
   const reconnect = partition(scene, (...ends) => ends.includes(leader) && ends.includes(lagging));
   await sleep(random.between(300, 1800));

@@ -17,6 +17,8 @@ export interface Profile {
   readonly syncMs: number;
   /** Size from which caches and journals are compacted; 0 for the production sizes. */
   readonly compactBytes: number;
+  /** How long a broker or its volume may be missing before its replicas are replaced. */
+  readonly restoreAfterMs: number;
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -31,6 +33,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     latencyMs: random.pick([0.2, 2, 10]),
     syncMs: random.pick([0.5, 4, 15]),
     compactBytes: random.pick([0, 1024, 4096]),
+    restoreAfterMs: random.pick([20_000, 300_000]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

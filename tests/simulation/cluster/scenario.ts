@@ -39,6 +39,7 @@ export const SCENARIO_PROFILE: Profile = {
   latencyMs: 2,
   syncMs: 4,
   compactBytes: 0,
+  restoreAfterMs: 300_000,
 };
 
 /** A test that runs each scenario of the file at `module` as a step. */
