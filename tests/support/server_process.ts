@@ -2,7 +2,7 @@
 // ended by its own process id. A process that is still there when the test ends is killed.
 
 import { REPOSITORY_ROOT } from "./repository.ts";
-import { poll, within } from "./poll.ts";
+import { within } from "./poll.ts";
 
 /** A server that could not be started or did not stop. */
 export class ServerFailed extends Error {

@@ -1,11 +1,9 @@
 // Scripted runs of the simulated cluster. A test file in `scenarios/` exports them as `SCENARIOS`;
 // the simulation's worker imports that file again to run one by name.
 
-import { assertEquals } from "@std/assert";
 import type { ClusterSettings } from "../../cluster/replication/replicated_cluster.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import type { Profile } from "./profile.ts";
-import { Simulator } from "./simulator.ts";
 
 /** How a scenario's cluster differs from `SCENARIO_PROFILE` and the production settings. */
 export interface Setup {
@@ -41,22 +39,6 @@ export const SCENARIO_PROFILE: Profile = {
   compactBytes: 0,
   restoreAfterMs: 300_000,
 };
-
-/** A test that runs each scenario of the file at `module` as a step. */
-export function asSteps(module: string, scenarios: Scenarios) {
-  return async (context: Deno.TestContext): Promise<void> => {
-    using simulator = new Simulator();
-    for (const name of Object.keys(scenarios)) {
-      const fn = async () => {
-        const { violations } = await simulator.run({ module, name, seed: 1, output: "none" });
-        const replay = `Replay: deno task sim cluster --seed 1 --scenario "${name}"`;
-        assertEquals(violations, [], [...violations, replay].join("\n"));
-      };
-      // The steps share one worker.
-      await context.step({ name, fn, sanitizeOps: false, sanitizeResources: false });
-    }
-  };
-}
 
 /** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */
 export async function findScenarios(pattern: string): Promise<{ module: string; name: string }[]> {

@@ -4,8 +4,8 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
-import { asSteps } from "../scenario.ts";
 import { connectRaw, fill, isLedByAnother, type Scene, underLoad } from "./scene.ts";
+import { asSteps } from "./steps.ts";
 
 const assignmentOf = ({ cluster, stream }: Scene) => cluster.assignment(stream);
 

@@ -6,8 +6,9 @@ import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedBroker } from "../broker.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import { eventually, ignoreFailedCall } from "../liveness.ts";
-import { asSteps, type Scenarios } from "../scenario.ts";
+import type { Scenarios } from "../scenario.ts";
 import { connectRaw, create, moveTo, nextLeader } from "./scene.ts";
+import { asSteps } from "./steps.ts";
 
 const FAILOVER_MS = 5000;
 

@@ -4,7 +4,6 @@ import { SimulatedDisk, StorageError } from "@felix/storage";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Load } from "../../../cluster/replication/load.ts";
 import { poll, sleep } from "../../../support/poll.ts";
-import { asSteps } from "../scenario.ts";
 import {
   connectRaw,
   create,
@@ -15,6 +14,7 @@ import {
   nextLeader,
   underLoad,
 } from "./scene.ts";
+import { asSteps } from "./steps.ts";
 
 /** The added delay of a slow link. */
 const SLOW_MS = 250;

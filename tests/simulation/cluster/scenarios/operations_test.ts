@@ -7,8 +7,9 @@ import { assert, assertEquals } from "@std/assert";
 import { CacheLoad } from "../../../cluster/replication/cache_load.ts";
 import { poll } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
-import { asSteps, type Scenarios } from "../scenario.ts";
+import type { Scenarios } from "../scenario.ts";
 import { create, isMissed, moveTo, startLoad } from "./scene.ts";
+import { asSteps } from "./steps.ts";
 
 const SINGLE = { replicas: 1, consistency: "Leader" } as const;
 

@@ -58,7 +58,7 @@ export function underLoad(faults: Readonly<Record<string, Fault>>, setup: Setup 
   return Object.fromEntries(Object.entries(faults).map(([name, run]) => [name, scenarioOf(run)]));
 }
 
-/** Creates a stream or cache and waits until it is served; returns shard 0's leader and followers. */
+/** Creates a stream or cache and waits until it is served; returns its leader and followers. */
 export async function create(
   cluster: SimulatedCluster,
   kind: "stream" | "cache",
