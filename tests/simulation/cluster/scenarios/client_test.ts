@@ -8,12 +8,14 @@ import {
   OffsetMismatchError,
   StaleClaimError,
 } from "@felix/client/errors";
-import type { SimulatedBroker } from "../../simulation/cluster/broker.ts";
-import { SCRATCH } from "../../simulation/cluster/cluster.ts";
-import type { SimulatedCluster as Cluster } from "../../simulation/cluster/cluster.ts";
-import { currentProcess, SimulatedProcess } from "../../simulation/cluster/scheduler.ts";
-import { poll, sleep } from "../../support/poll.ts";
-import { CACHE, QUEUE } from "../campaign/ground.ts";
+import type { SimulatedBroker } from "../broker.ts";
+import { SCRATCH } from "../cluster.ts";
+import type { SimulatedCluster as Cluster } from "../cluster.ts";
+import { currentProcess, SimulatedProcess } from "../scheduler.ts";
+import { poll, sleep } from "../../../support/poll.ts";
+import { CACHE, QUEUE } from "../../../cluster/campaign/ground.ts";
+import type { Scenarios } from "../scenario.ts";
+import { asSteps } from "./steps.ts";
 
 /** Moves the queue and the cache to the first broker. */
 async function oneLeader(cluster: Cluster): Promise<SimulatedBroker> {
@@ -96,8 +98,8 @@ async function failover(cluster: Cluster, fault: "kill" | "pause"): Promise<void
   assertEquals((await Promise.all(runs.map((run) => run().catch(String)))).filter(Boolean), []);
 }
 
-/** Scenarios by name; `Quorum` unless the name says "Leader consistency". */
-export const SCENARIOS: Record<string, (cluster: Cluster) => Promise<void>> = {
+/** Scripts by name; `Quorum` unless the name says "Leader consistency". */
+const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
   "calls reach the successor of a killed leader in 5 s": (cluster) => failover(cluster, "kill"),
   "calls reach the successor of a paused leader in 5 s": (cluster) => failover(cluster, "pause"),
 
@@ -273,3 +275,15 @@ export const SCENARIOS: Record<string, (cluster: Cluster) => Promise<void>> = {
     assertEquals(failures, []);
   },
 };
+
+export const SCENARIOS: Scenarios = Object.fromEntries(
+  Object.entries(SCRIPTS).map(([name, script]) => [name, {
+    profile: { consistency: name.includes("Leader consistency") ? "Leader" : "Quorum" },
+    async run(cluster) {
+      await cluster.createResources();
+      await script(cluster);
+    },
+  }]),
+);
+
+Deno.test("the client in a cluster", asSteps(import.meta.url, SCENARIOS));
