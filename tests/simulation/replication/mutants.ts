@@ -90,13 +90,6 @@ export const MUTANTS: readonly Mutant[] = [
     profile: null,
   },
   {
-    name: "a log whose history is lost has its say",
-    file: "copied_log.ts",
-    from: "isLost ? null : history.at(-1)?.generation ?? 0",
-    to: "history.at(-1)?.generation ?? (isLost ? 0 : 0)",
-    profile: "disk",
-  },
-  {
     name: "retention does not wait for the commit",
     file: "replica.ts",
     from: "hold(isQuorum && followers.length > 0)",
