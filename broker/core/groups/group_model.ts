@@ -90,7 +90,9 @@ export class GroupModel {
     if (refused !== null) return refused;
     const entry = this.#entries[offset]!;
     if (entry.state === "finished") return "ok";
-    if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return "stale_claim fatal";
+    const isInherited = offset < this.#inherited! && entry.state !== "claimed";
+    if (isInherited && attempts === entry.attempts + 1) entry.attempts++;
+    else if (attempts !== 0 && !this.#stands(entry, attempts, nowMs)) return "stale_claim fatal";
     if (entry.attempts >= this.#settings.maxAttempts) return this.deadLetter(offset);
     entry.state = delayMs === 0 ? "owed" : "delayed";
     entry.isRetried = true;

@@ -317,9 +317,10 @@ export class GroupTracker {
     nowMs: number,
   ): "owed" | "stale" | "spent" {
     const held = this.#held.get(offset);
-    if (attempts !== 0 && !stands(held, attempts, nowMs)) return "stale";
+    const isCurrent = stands(held, attempts, nowMs) || this.#isInherited(offset, attempts);
+    if (attempts !== 0 && !isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
-    const deliveries = held?.attempts ?? this.#attempts.get(offset) ?? 0;
+    const deliveries = attempts || this.attemptsOf(offset);
     if (deliveries >= this.#maxAttempts) {
       this.bury(offset);
       return "spent";
@@ -370,6 +371,12 @@ export class GroupTracker {
   redrive(offset: number): void {
     this.#finished.delete(offset);
     this.#owe(offset, 0);
+  }
+
+  /** Whether a predecessor may have made this delivery, and the record has had none since. */
+  #isInherited(offset: number, attempts: number): boolean {
+    return offset < this.#inheritedBelow && this.#held.get(offset)?.state !== "claimed" &&
+      attempts === this.attemptsOf(offset) + 1;
   }
 
   #owe(offset: number, attempts: number): void {

@@ -25,3 +25,14 @@ Deno.test("who returned very many for later gets no new ones before their time",
   assertEquals(claim(1).offsets, [MAX_DELAYED], "what was handed out before goes on");
   assertEquals(claim(2, 2 * DELAY_MS).offsets, [0, 1]);
 });
+
+Deno.test("a nack of a predecessor's delivery keeps its delay and its attempt, once", () => {
+  const settings = { maxAttempts: 5, maxInFlight: 10 };
+  const tracker = new GroupTracker({ committed: 0, inheritedBelow: 1, owed: [], ...settings });
+  const holder = { connection: 1, member: null };
+  const claim = (nowMs: number) =>
+    tracker.claim({ nowMs, tail: 1, max: 1, visibilityMs: 100, holder, reclaim: false }).claims;
+  const answers = [2, 1, 1].map((attempts) => tracker.release(0, attempts, DELAY_MS, 0));
+  assertEquals(answers, ["stale", "owed", "stale"]);
+  assertEquals([claim(DELAY_MS - 1), claim(DELAY_MS)], [[], [{ offset: 0, attempts: 2 }]]);
+});

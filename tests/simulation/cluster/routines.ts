@@ -14,8 +14,6 @@ import type { Scheduler } from "./scheduler.ts";
 /** What a routine knows about its run. */
 export interface Context {
   readonly scheduler: Scheduler;
-  /** How often its client has repeated each operation. */
-  readonly retries: ReadonlyMap<string, number>;
 }
 
 /** Throws an `AssertionError` at a wrong answer. `id` is unique to the call. */
@@ -61,7 +59,7 @@ const expireKey: Routine = async (client, key, { scheduler }) => {
 };
 
 /** Takes the first job through a delay, the dead letters and a seek, in a new group. */
-const manageGroup: Routine = async (client, name, { scheduler, retries }) => {
+const manageGroup: Routine = async (client, name, { scheduler }) => {
   const { random } = scheduler;
   const group = client.stream(QUEUE).group(name);
   const poll = () => group.poll({ ...CALL, maxRecords: 1, waitMs: 0, visibilityMs: 2000 });
@@ -80,10 +78,7 @@ const manageGroup: Routine = async (client, name, { scheduler, retries }) => {
   await job.extend(3000, CALL);
   if (random.chance(0.5)) {
     const [delayMs, sentMs] = [random.pick([500, 7000]), performance.now()];
-    const retriesBefore = retries.get("group.nack");
     await job.nack({ ...CALL, delayMs });
-    // A repeated nack also resolves if it is refused as stale, though no broker may have stored it.
-    if (retries.get("group.nack") !== retriesBefore) return;
     const again = await redelivery();
     if (again === null || scheduler.hasClockJumped) return;
     assert(performance.now() >= sentMs + delayMs - 2, "a delayed job came early");

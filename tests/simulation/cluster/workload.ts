@@ -75,13 +75,12 @@ export class Workload {
         consumer.random.chance(0.1) ? calls.postpone(consumer) : queue.work(consumer, false);
       this.#repeat(200, work);
     }
-    const retries = new Map<string, number>();
-    const { client } = await this.#connect("routines", retries);
+    const { client } = await this.#connect("routines");
     const { scheduler } = this.#cluster;
     for (const routine of ROUTINES) {
       this.#repeat(200, async () => {
         const id = `${routine.name}-${this.#value()}`;
-        await routine(client, id, { scheduler, retries }).catch((error) => {
+        await routine(client, id, { scheduler }).catch((error) => {
           if (!(error instanceof AssertionError)) return ignoreFailedCall(error);
           this.signsOfLoss.push(scheduler.trace(id, error.message).trim());
         });
@@ -143,11 +142,10 @@ export class Workload {
     }
   }
 
-  async #connect(name: string, retries = new Map<string, number>()): Promise<Caller> {
+  async #connect(name: string): Promise<Caller> {
     const { scheduler } = this.#cluster;
     const lostPolls = { count: 0 };
     const onRetry = ({ operation }: { readonly operation: string }) => {
-      retries.set(operation, (retries.get(operation) ?? 0) + 1);
       if (operation === "group.poll") lostPolls.count++;
     };
     let client!: Caller["client"];
