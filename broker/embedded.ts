@@ -13,6 +13,9 @@ type WithOptional<T, Later extends keyof T> = Omit<T, Later> & Partial<Pick<T, L
 /** Settings that came later, with their defaults. */
 export const LATER_SETTINGS = {
   workers: 1,
+  tcpListener: "auto",
+  tcpIdleTimeoutMs: 60_000,
+  tlsClientCa: null,
   maxKeyBytes: 65_535,
   nodeId: null,
   nodeAdvertiseAddr: null,

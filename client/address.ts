@@ -10,7 +10,7 @@ export const DEFAULT_PORT = 5000;
 export interface BrokerAddress {
   /** Name or IP literal, an IPv6 one without brackets. */
   readonly host: string;
-  /** UDP port, 1 to 65535. */
+  /** Port, 1 to 65535. */
   readonly port: number;
   /** Canonical form: `host:port` or `[v6]:port`. */
   readonly text: string;

@@ -154,8 +154,10 @@ export class Client implements FelixClient {
     }
     // A blocked event loop sends no keep-alives: brokers may have dropped the connections.
     const stallMs = Math.max(settings.idleTimeoutMs - settings.keepAliveMs, 4 * SWEEP_MS);
-    this.#core.clock.watchStalls(stallMs, () => {
-      for (const broker of this.#fleet.brokers) broker.retire();
+    this.#core.clock.watchStalls(stallMs, (blockedMs) => {
+      for (const { links } of this.#fleet.brokers) {
+        for (const link of links) link.afterStall(blockedMs);
+      }
     });
     this.#stops.push(backgroundInterval(() => this.#sweep(), SWEEP_MS));
     if (settings.discovery) {
@@ -398,7 +400,7 @@ export class Client implements FelixClient {
  * await client.stream("orders").publish("hello");
  * ```
  * @throws {InvalidArgumentError} an option makes no sense
- * @throws {UnsupportedError} `runtime_unsupported`: no QUIC in this runtime
+ * @throws {UnsupportedError} `runtime_unsupported`: `transport: "quic"` without QUIC in Deno
  * @throws {AuthError} the token was refused
  * @throws {ConnectionError} no broker could be reached, however often `reconnect` let it try
  * @throws {TimeoutError} nor within `timeoutMs`

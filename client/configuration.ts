@@ -2,6 +2,7 @@
 // environment wins over the file, options in code win over both, and what cannot be read or is not
 // known is an error, never a silent default (spec/client.md §17).
 
+import type { QuicTransport } from "@felix/transport";
 import { connect } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
@@ -56,12 +57,9 @@ const ALIASES: Partial<Record<Variable, string>> = {
   FELIX_PUB_SHARDING: "FELIX_PUBLISH_SHARDING",
 };
 
-/** Accepted and checked, but without effect here: the QUIC engine's windows cannot be set. */
+/** Accepted and checked, but without effect here: the event windows apply to all connections. */
 const WITHOUT_EFFECT: readonly Variable[] = [
   "FELIX_PUBLISH_CHUNK_BYTES",
-  "FELIX_EVENT_CONN_RECV_WINDOW",
-  "FELIX_EVENT_STREAM_RECV_WINDOW",
-  "FELIX_EVENT_SEND_WINDOW",
   "FELIX_CACHE_CONN_RECV_WINDOW",
   "FELIX_CACHE_STREAM_RECV_WINDOW",
   "FELIX_CACHE_SEND_WINDOW",
@@ -165,6 +163,15 @@ function limits(source: Source): ConnectOptions["limits"] {
   }));
 }
 
+/** 0 stands for the default. */
+function windows(source: Source): ConnectOptions["windows"] {
+  return some(present({
+    connectionBytes: source.count("FELIX_EVENT_CONN_RECV_WINDOW", 0) || undefined,
+    streamBytes: source.count("FELIX_EVENT_STREAM_RECV_WINDOW", 0) || undefined,
+    sendBytes: source.count("FELIX_EVENT_SEND_WINDOW", 0) || undefined,
+  }));
+}
+
 function subscribe(source: Source): ConnectOptions["subscribe"] {
   const overflow = source.word<OverflowPolicy>("FELIX_CLIENT_SUB_QUEUE_POLICY", {
     block: "block",
@@ -207,12 +214,12 @@ function tls(source: Source): ConnectOptions["tls"] {
  */
 export function configFromEnv(
   env?: Readonly<Record<string, string | undefined>>,
-): Partial<ConnectOptions> {
+): Partial<Omit<ConnectOptions, "transport">> & { readonly transport?: QuicTransport } {
   const source = new Source(env === undefined ? environmentVariable : (name) => env[name]);
   for (const name of WITHOUT_EFFECT) source.count(name, 0);
   source.word("FELIX_BENCH_EMBED_TS", { true: true, false: false, "1": true, "0": false });
   const file = source.text("FELIX_AUTH_TOKEN_FILE");
-  return present<Partial<ConnectOptions>>(
+  return present<Partial<Omit<ConnectOptions, "transport">>>(
     {
       addresses: source.text("FELIX_BROKERS"),
       tenant: source.text("FELIX_AUTH_TENANT"),
@@ -222,6 +229,7 @@ export function configFromEnv(
       tls: tls(source),
       pools: pools(source),
       limits: limits(source),
+      windows: windows(source),
       subscribe: subscribe(source),
       maxFrameBytes: source.count("FELIX_MAX_FRAME_BYTES", 1024),
       keepAliveMs: source.count("FELIX_KEEPALIVE_MS", 0),

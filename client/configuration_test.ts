@@ -70,6 +70,7 @@ Deno.test("every variable has its place", () => {
     },
     limits: { publishQueueDepth: 11, publishInflightBytes: 12, eventRouterMaxPending: 14 },
     subscribe: { buffer: { overflow: "dropOld", maxEvents: 13 } },
+    windows: { sendBytes: 1024 },
     maxFrameBytes: 1048576,
     keepAliveMs: 15,
     idleTimeoutMs: 16,

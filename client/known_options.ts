@@ -125,4 +125,5 @@ export const CONNECT = {
   logger: true,
   hooks: true,
   transport: true,
+  windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

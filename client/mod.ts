@@ -1,8 +1,8 @@
 /**
- * A client for Felix: streams, caches, counters and queues over QUIC.
+ * A client for Felix: streams, caches, counters and queues over QUIC or TCP.
  *
- * Needs Deno with QUIC (`--unstable-net`, or `"unstable": ["net"]` in `deno.json`) and
- * `--allow-net` for the brokers.
+ * Runs in Deno, Node and Bun. Deno needs `--allow-net` for the brokers, and `--unstable-net` to
+ * use QUIC.
  *
  * @example
  * ```ts
@@ -111,6 +111,7 @@ export type {
   IncomingConnection,
   Listener,
   ListenOptions,
+  QuicTransport,
   ReceiveStream,
   SendStream,
   Transport,

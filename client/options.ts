@@ -8,7 +8,10 @@ import type { SubscribeOptions } from "./subscribe/subscribe_options.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
 import type { AckMode } from "./types.ts";
 
-/** TLS settings. Private CAs are added to the runtime's own roots, they do not replace them. */
+/**
+ * TLS settings. Private CAs are added to the runtime's own roots. They replace them only over TCP
+ * in Deno without `--allow-sys`.
+ */
 export interface TlsOptions {
   /** Root certificates in PEM. */
   readonly caCerts?: readonly string[];
@@ -91,7 +94,7 @@ export interface ConnectOptions {
   readonly tracing?: boolean;
   /** Milliseconds for a call; default 30 000. */
   readonly requestTimeoutMs?: number;
-  /** Milliseconds for a QUIC handshake and the first authentication; default 5000. */
+  /** Milliseconds for the handshake and the first authentication; default 5000. */
   readonly dialTimeoutMs?: number;
   /** Milliseconds between keep-alive packets; default 1100. */
   readonly keepAliveMs?: number;
@@ -103,8 +106,20 @@ export interface ConnectOptions {
   readonly logger?: FelixLogger;
   /** Called as things happen. */
   readonly hooks?: ClientHooks;
-  /** QUIC engine; default: the one built into Deno. */
-  readonly transport?: Transport;
+  /**
+   * How to reach brokers. The default, `auto`, prefers QUIC in Deno with `--unstable-net` and TCP
+   * everywhere else, and falls back to the other one.
+   */
+  readonly transport?: "auto" | "quic" | "tcp" | Transport;
+  /** Flow control windows of each connection. Those of Deno's built-in QUIC cannot be set. */
+  readonly windows?: {
+    /** Unread bytes of all streams together; over TCP no limit of its own by default. */
+    readonly connectionBytes?: number;
+    /** Unread bytes of one stream; over TCP 2 MiB by default, at most `connectionBytes / 8`. */
+    readonly streamBytes?: number;
+    /** Bytes that may wait for the socket; TCP only, default 512 KiB. */
+    readonly sendBytes?: number;
+  };
   /** Gives up connecting; has no effect afterwards. */
   readonly signal?: AbortSignal;
   /** Milliseconds for connecting, retries included. Default none: `reconnect` says when it ends. */

@@ -1,7 +1,7 @@
 // `ConnectOptions` checked and completed: one object that everything in a client reads. Files are
 // read here, before the first packet, and so are all refusals of options.
 
-import type { Transport } from "@felix/transport";
+import type { CommonOptions } from "@felix/transport";
 import { parseAddresses } from "./address.ts";
 import type { BrokerAddress } from "./address.ts";
 import { requireKey, requireName } from "./bytes.ts";
@@ -11,7 +11,8 @@ import type { Offer } from "./features.ts";
 import type { ConnectOptions, PoolOptions } from "./options.ts";
 import { resolvePolicy } from "./retry_policy.ts";
 import type { ResolvedPolicy } from "./retry_policy.ts";
-import { defaultTransport, readTextFile } from "./runtime/runtime.ts";
+import type { Dialer } from "./runtime/fallback.ts";
+import { dialerFor, readTextFile } from "./runtime/runtime.ts";
 import type { AckMode } from "./types.ts";
 
 /** Pool sizes with their defaults. */
@@ -54,7 +55,8 @@ export interface Settings {
   readonly keepAliveMs: number;
   readonly idleTimeoutMs: number;
   readonly maxFrameBytes: number;
-  readonly transport: Transport;
+  readonly transport: Dialer;
+  readonly windows: CommonOptions;
 }
 
 function refuse(message: string): never {
@@ -66,6 +68,23 @@ function count(value: number | undefined, name: string, fallback: number, least 
   if (value === undefined) return fallback;
   if (Number.isSafeInteger(value) && value >= least) return value;
   return refuse(`${name} must be a whole number of at least ${least}, not ${value}`);
+}
+
+function resolveTransport(transport: string | Dialer): Dialer {
+  if (transport === "auto" || transport === "quic" || transport === "tcp") {
+    return dialerFor(transport);
+  }
+  if (typeof transport === "object") return transport;
+  return refuse(`transport must be auto, quic or tcp, not ${JSON.stringify(transport)}`);
+}
+
+function resolveWindows(windows: ConnectOptions["windows"] = {}): CommonOptions {
+  const resolved: { -readonly [Name in keyof CommonOptions]: CommonOptions[Name] } = {};
+  for (const kind of ["connection", "stream", "send"] as const) {
+    const bytes = count(windows[`${kind}Bytes`], `windows.${kind}Bytes`, 0);
+    if (bytes > 0) resolved[`${kind}WindowBytes`] = bytes;
+  }
+  return resolved;
 }
 
 function resolvePools(pools: PoolOptions = {}): PoolSettings {
@@ -144,7 +163,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     idleTimeoutMs: count(options.idleTimeoutMs, "idleTimeoutMs", 3500),
     maxFrameBytes: count(options.maxFrameBytes, "maxFrameBytes", 16 * 1024 * 1024, 1024),
   };
-  const transport = options.transport ?? defaultTransport();
+  const transport = resolveTransport(options.transport ?? "auto");
   return {
     ...checked,
     addresses,
@@ -164,5 +183,6 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     }),
     subscribe: options.subscribe ?? {},
     transport,
+    windows: resolveWindows(options.windows),
   };
 }

@@ -8,10 +8,10 @@ export class TurnClock {
   #ms = 0;
   #fresh = false;
   #stallMs = Infinity;
-  #onStall = (): void => {};
+  #onStall: (blockedMs: number) => void = () => {};
 
   /** Calls `onStall` before a reading that comes more than `stallMs` after the previous one. */
-  watchStalls(stallMs: number, onStall: () => void): void {
+  watchStalls(stallMs: number, onStall: (blockedMs: number) => void): void {
     this.now();
     this.#stallMs = stallMs;
     this.#onStall = onStall;
@@ -29,7 +29,7 @@ export class TurnClock {
     queueMicrotask(this.#expire);
     const beforeMs = this.#ms;
     this.#ms = monotonicMs();
-    if (this.#ms - beforeMs > this.#stallMs) this.#onStall();
+    if (this.#ms - beforeMs > this.#stallMs) this.#onStall(this.#ms - beforeMs);
     return this.#ms;
   }
 

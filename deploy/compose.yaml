@@ -12,7 +12,7 @@ services:
       FELIX_TLS_CERT: /var/lib/felix/broker.pem
       FELIX_TLS_KEY: /var/lib/felix/broker_key.pem
     volumes: ["./broker:/var/lib/felix"]
-    ports: ["5000:5000/udp", "127.0.0.1:8080:8080"]
+    ports: ["5000:5000/udp", "5000:5000/tcp", "127.0.0.1:8080:8080"]
     restart: unless-stopped
     # Longer than FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS.
     stop_grace_period: 40s

@@ -1,10 +1,10 @@
-// The contract of connections and listeners, held by both engines: how they end, who is let in, and
+// The contract of connections and listeners, held by all engines: how they end, who is let in, and
 // what each failure is called.
 
 import { assert, assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { issueCertificate } from "./certificates.ts";
 import { TransportError } from "./mod.ts";
-import type { Connection, Listener } from "./mod.ts";
+import type { Connection, Listener, Transport } from "./mod.ts";
 import { certificates } from "./test_support/certificates.ts";
 import {
   acceptOne,
@@ -20,14 +20,23 @@ import {
   withPair,
 } from "./test_support/pair.ts";
 import { udpRelay } from "./test_support/udp_relay.ts";
+import { tcpRelay } from "./test_support/tcp_relay.ts";
+
+function relayTo(transport: Transport, port: number): ReturnType<typeof tcpRelay> {
+  return transport.name === "tcp" ? tcpRelay(port) : udpRelay(port);
+}
 
 /** A port of loopback on which nothing answers, held so that nobody else takes it. */
-async function withSilentPort(fn: (port: number) => Promise<void>): Promise<void> {
-  const socket = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
+async function withSilentPort(
+  transport: Transport,
+  fn: (port: number) => Promise<void>,
+): Promise<void> {
+  const relay = await relayTo(transport, 0);
+  relay.silence();
   try {
-    await fn((socket.addr as Deno.NetAddr).port);
+    await fn(relay.port);
   } finally {
-    socket.close();
+    await relay.close();
   }
 }
 
@@ -127,7 +136,8 @@ eachTransport(
       const refused = await failureOf(
         connect(transport, listener.port, { handshakeTimeoutMs: 400 }),
       );
-      assertMatch(refused.code, /^(timeout|handshake_failed)$/);
+      if (transport.name === "tcp") assertEquals(refused.code, "dial_failed");
+      else assertMatch(refused.code, /^(timeout|handshake_failed)$/);
       const near = await client.openBidirectional();
       await near.write(bytesOf("still here"));
       const far = await server.acceptBidirectional();
@@ -200,7 +210,7 @@ eachEngine("a name is dialled and is what the certificate is checked for", async
 eachEngine(
   "a handshake that nobody answers times out, or is given up",
   (transport) =>
-    withSilentPort(async (port) => {
+    withSilentPort(transport, async (port) => {
       const started = performance.now();
       const late = await failureOf(connect(transport, port, { handshakeTimeoutMs: 200 }));
       assertEquals(late.code, "timeout");
@@ -249,7 +259,7 @@ eachEngine("a listener needs a certificate, its key, and a free port", async (tr
 
 eachEngine("a peer that falls silent is lost, on both sides", async (transport) => {
   const listener = await listen(transport, { idleTimeoutMs: 1000, keepAliveMs: 200 });
-  const relay = await udpRelay(listener.port);
+  const relay = await relayTo(transport, listener.port);
   const accepting = acceptOne(listener);
   const client = await connect(transport, relay.port, { idleTimeoutMs: 1000, keepAliveMs: 200 });
   const server = await accepting;
@@ -274,7 +284,7 @@ eachEngine("a peer that falls silent is lost, on both sides", async (transport) 
 
 eachEngine("by default a dead peer is noticed after six seconds of silence", async (transport) => {
   const listener = await listen(transport);
-  const relay = await udpRelay(listener.port);
+  const relay = await relayTo(transport, listener.port);
   const accepting = acceptOne(listener);
   const client = await connect(transport, relay.port);
   const server = await accepting;

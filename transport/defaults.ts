@@ -20,7 +20,7 @@ export function timerMs(ms: number): number {
   return Math.min(ms, LONGEST_TIMER_MS);
 }
 
-/** `CommonOptions` with every number filled in; windows are the quiche engine's business. */
+/** `CommonOptions` with every number filled in; windows are each engine's business. */
 export interface ConnectionSettings {
   readonly alpn: readonly string[];
   readonly keepAliveMs: number;

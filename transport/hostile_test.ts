@@ -8,7 +8,7 @@ import {
   acceptOne,
   bytesOf,
   connect,
-  eachEngine,
+  eachQuicEngine,
   listen,
   pattern,
   pause,
@@ -71,7 +71,7 @@ async function assertServes(transport: Transport, listener: Listener): Promise<v
   await Promise.all([client.closed, server.closed]);
 }
 
-eachEngine("noise on the port does not keep a client out", async (transport) => {
+eachQuicEngine("noise on the port does not keep a client out", async (transport) => {
   const listener = await listen(transport);
   await throwAt(listener.port, noise());
   await pause(20);
@@ -79,7 +79,7 @@ eachEngine("noise on the port does not keep a client out", async (transport) => 
   await listener.close();
 });
 
-eachEngine("a flood of first contacts is bounded and passes", async (transport) => {
+eachQuicEngine("a flood of first contacts is bounded and passes", async (transport) => {
   const listener = await listen(transport);
   const flood = Array.from({ length: 600 }, (_, index) => longPacket(0xc0, 1, 1200, index));
   const refusing = (async () => {
@@ -95,7 +95,7 @@ eachEngine("a flood of first contacts is bounded and passes", async (transport) 
   await next.close();
 });
 
-eachEngine("replayed and bent packets of a connection do not break it", async (transport) => {
+eachQuicEngine("replayed and bent packets of a connection do not break it", async (transport) => {
   const listener = await listen(transport);
   const relay = await udpRelay(listener.port);
   const [server, client] = await Promise.all([

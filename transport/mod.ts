@@ -1,5 +1,5 @@
 /**
- * QUIC for Felix: one small interface, two engines.
+ * Streams for Felix, over QUIC or TLS and TCP: one small interface, three engines.
  * @module
  */
 export * from "./transport.ts";
@@ -12,4 +12,5 @@ export {
 export type { CertificateRequest, KeyedCertificate } from "./certificates/issue.ts";
 export type { DevelopmentCertificates } from "./certificates/development.ts";
 export type { CertificateMaker } from "./certificates/maker.ts";
+export { tcpTransport } from "./tcp/tcp_transport.ts";
 export { quicheTransport } from "./quiche/quiche_transport.ts";

@@ -1,4 +1,4 @@
-// The interface that both QUIC engines implement and everything above is written against.
+// The interface that all engines implement and everything above is written against.
 // It knows bytes, connections and streams, never messages. One rule: nothing here buffers without
 // a bound; a reader that does not read stops its peer, a writer that cannot write waits.
 
@@ -34,7 +34,7 @@ export interface SendStream {
   /** Ends the stream cleanly (FIN) after everything written; resolves when the engine took it. */
   finish(): Promise<void>;
   /**
-   * Ends the stream at once. The quiche engine sends RESET_STREAM with `applicationCode`; the
+   * Ends the stream at once. quiche and TCP send RESET_STREAM with `applicationCode`; the
    * native engine can only send a clean end (`Transport.canReset` says which).
    */
   reset(applicationCode: number): void;
@@ -53,8 +53,10 @@ export interface CloseInfo {
   readonly reason: string;
 }
 
-/** One QUIC connection. */
+/** One connection. */
 export interface Connection {
+  /** `true` over TCP; absent over QUIC. */
+  readonly isTcp?: boolean;
   /** Peer address as `host:port`. */
   readonly remoteAddress: string;
   /** The verified certificate that the peer presented, in DER; `null` where there is none. */
@@ -88,7 +90,7 @@ export interface IncomingConnection {
 export interface Listener {
   /** Bound address as `host:port`. */
   readonly address: string;
-  /** Bound UDP port. */
+  /** Bound port. */
   readonly port: number;
   /** The next incoming connection; `null` once the listener is closed. */
   accept(): Promise<IncomingConnection | null>;
@@ -116,23 +118,25 @@ export interface CommonOptions {
   readonly maxBidirectionalStreams?: number;
   /** One-way streams that the peer may have open at once; default 1024. */
   readonly maxUnidirectionalStreams?: number;
-  /** Receive window of a connection in bytes; quiche engine only. */
+  /** Receive window of a connection in bytes; not in the native engine. */
   readonly connectionWindowBytes?: number;
-  /** Receive window of a stream in bytes; quiche engine only. */
+  /** Receive window of a stream in bytes; not in the native engine. */
   readonly streamWindowBytes?: number;
+  /** Bytes that may wait for the socket before writes wait; TCP engine only, default 512 KiB. */
+  readonly sendWindowBytes?: number;
 }
 
 /** Settings of `listen`. */
 export interface ListenOptions extends CommonOptions {
   /** Address to bind, an IP literal. */
   readonly hostname: string;
-  /** UDP port; 0 takes any free one. */
+  /** Port; 0 takes any free one. */
   readonly port: number;
   /** Certificate chain in PEM. */
   readonly cert: string;
   /** Private key in PEM (PKCS #8). */
   readonly key: string;
-  /** CA in PEM: clients must present a certificate issued by it. quiche engine only. */
+  /** CA in PEM: clients must present a certificate issued by it. Not in the native engine. */
   readonly clientCa?: string;
 }
 
@@ -140,7 +144,7 @@ export interface ListenOptions extends CommonOptions {
 export interface ConnectOptions extends CommonOptions {
   /** Host name or IP literal to dial. */
   readonly hostname: string;
-  /** UDP port to dial. */
+  /** Port to dial. */
   readonly port: number;
   /** IP address of this machine to dial from; default any. */
   readonly localHostname?: string;
@@ -156,10 +160,10 @@ export interface ConnectOptions extends CommonOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A QUIC engine. */
+/** An engine: QUIC, or its streams over TCP. */
 export interface Transport {
   /** Which engine this is. */
-  readonly name: "native" | "quiche";
+  readonly name: "native" | "quiche" | "tcp";
   /** Whether `SendStream.reset` reaches the peer as a reset. */
   readonly canReset: boolean;
   /** Whether `ListenOptions.clientCa` and window sizes are honoured. */
@@ -188,6 +192,12 @@ export interface RenewableListener extends Listener {
 export interface RenewableTransport extends Transport {
   /** Binds and listens; fails like {@link Transport.listen}. */
   listen(options: ListenOptions): Promise<RenewableListener>;
+}
+
+/** An engine that runs QUIC itself, over UDP. */
+export interface QuicTransport extends Transport {
+  /** Which QUIC engine this is. */
+  readonly name: "native" | "quiche";
 }
 
 /** Stable codes of `TransportError`. */

@@ -10,6 +10,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   checkWorkers(settings);
   checkMembership(settings);
   checkTls(settings);
+  checkClientCa(settings);
   checkSizes(settings);
   checkPorts(settings);
   atMost(
@@ -38,6 +39,9 @@ export function combinationWarnings(settings: ResolvedSettings): string[] {
       `FELIX_KEEPALIVE_MS ${keepAlive} is not under half of FELIX_MAX_IDLE_TIMEOUT_MS ${idle}: ` +
         "one lost packet can end a connection",
     );
+  }
+  if (isTcpOnly(settings)) {
+    warnings.push(`${NATIVE_CANNOT_VERIFY}: clients can connect over TCP only`);
   }
   const isAlone = settings.textOrNull("FELIX_NODE_ID") === null;
   if (isAlone && settings.textOrNull("FELIX_CATALOG_FILE") === null) {
@@ -115,6 +119,23 @@ function checkTls(settings: ResolvedSettings): void {
       "FELIX_TLS_REQUIRE_CERT is set, so FELIX_TLS_CERT and FELIX_TLS_KEY must be set",
     );
   }
+}
+
+const NATIVE_CANNOT_VERIFY =
+  "FELIX_TLS_CLIENT_CA is set, and the native QUIC engine cannot verify client certificates";
+
+function isTcpOnly(settings: ResolvedSettings): boolean {
+  return settings.textOrNull("FELIX_TLS_CLIENT_CA") !== null &&
+    settings.textOrNull("FELIX_QUIC_ENGINE") === "native";
+}
+
+function checkClientCa(settings: ResolvedSettings): void {
+  if (!isTcpOnly(settings)) return;
+  const refuse = (name: string): never => {
+    throw conflict(`${NATIVE_CANNOT_VERIFY}: unset ${name}, or set FELIX_QUIC_ENGINE=quiche`);
+  };
+  if (settings.textOrNull("FELIX_TCP_LISTENER") === "off") refuse("FELIX_TCP_LISTENER");
+  if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) refuse("FELIX_QUIC_ALPN_BIND");
 }
 
 function checkSizes(settings: ResolvedSettings): void {

@@ -92,6 +92,7 @@ function withoutEffect(resolved: ResolvedSettings, effect: "accepted" | "absent"
 /** The native QUIC engine has fixed flow control windows. */
 function ignoredByEngine(resolved: ResolvedSettings): string[] {
   if (resolved.textOrNull("FELIX_QUIC_ENGINE") === "quiche") return [];
+  if (resolved.textOrNull("FELIX_TCP_LISTENER") !== "off") return [];
   const { pubConnRecvWindow, pubStreamRecvWindow } = PUBLISH_SETTINGS;
   return [pubConnRecvWindow.name, pubStreamRecvWindow.name].filter((name) => resolved.isSet(name));
 }

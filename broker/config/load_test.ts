@@ -209,6 +209,8 @@ Deno.test("receive windows are named unless the engine applies them", () => {
     FELIX_BROKER_PUB_CONN_RECV_WINDOW: "33554432",
     FELIX_BROKER_PUB_STREAM_RECV_WINDOW: "33554432",
   };
-  assertEquals(load({ env }).notApplied, Object.keys(env));
-  assertEquals(load({ env: { ...env, FELIX_QUIC_ENGINE: "quiche" } }).notApplied, []);
+  const quicOnly = { ...env, FELIX_TCP_LISTENER: "off" };
+  assertEquals(load({ env }).notApplied, []);
+  assertEquals(load({ env: quicOnly }).notApplied, Object.keys(env));
+  assertEquals(load({ env: { ...quicOnly, FELIX_QUIC_ENGINE: "quiche" } }).notApplied, []);
 });

@@ -51,7 +51,18 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
   ["secret as argument", { args: ["--set", "FELIX_NODE_TOKEN=1"] }, "bad_argument", "secret"],
   ["member without address", { env: { FELIX_NODE_ID: "b1" } }, "missing", "must be set"],
   ["Kafka", { env: { FELIX_KAFKA_LISTEN: "0.0.0.0:9092" } }, "not_available", "Kafka"],
-  ["client CA", { env: { FELIX_TLS_CLIENT_CA: "/ca" } }, "not_available", "certificates"],
+  [
+    "client CA without TCP",
+    { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_TCP_LISTENER: "off" } },
+    "conflict",
+    "certificates",
+  ],
+  [
+    "client CA with an ALPN port",
+    { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_QUIC_ALPN_BIND: "127.0.0.1:0" } },
+    "conflict",
+    "certificates",
+  ],
   [
     "certificate binding",
     { env: { FELIX_TLS_CLIENT_CERT_BIND_SUBJECT: "true" } },

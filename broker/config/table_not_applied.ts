@@ -22,16 +22,10 @@ export const REFUSED_SETTINGS: readonly Setting[] = [
     effect: "refused",
     summary: "this build has no Kafka listener; unset it",
   }),
-  setting("FELIX_TLS_CLIENT_CA", PATH, null, {
-    effect: "refused",
-    summary:
-      "client certificates cannot be required on the client listener; unset it and rely on tokens",
-  }),
   setting("FELIX_TLS_CLIENT_CERT_BIND_SUBJECT", BOOLEAN, null, {
     effect: "refused",
     harmless: false,
-    summary:
-      "binding tokens to client certificates needs FELIX_TLS_CLIENT_CA, which cannot be honoured",
+    summary: "tokens cannot be bound to the certificates of FELIX_TLS_CLIENT_CA; unset it",
   }),
   setting("FELIX_NODE_REFRESH_TOKEN", TEXT, null, {
     effect: "refused",

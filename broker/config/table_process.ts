@@ -22,7 +22,7 @@ import {
 export const LISTENER_SETTINGS = {
   quicBind: setting("FELIX_QUIC_BIND", ADDRESS, "0.0.0.0:5000", {
     key: "quic_bind",
-    summary: "Client QUIC listener.",
+    summary: "Client listener: QUIC on this UDP port, and TLS on the TCP port of the same number.",
   }),
   workers: setting("FELIX_BROKER_WORKERS", integer(1, 64), "1", {
     key: "workers",
@@ -41,6 +41,21 @@ export const LISTENER_SETTINGS = {
     summary:
       "QUIC engine of the client listeners. `quiche` needs `--allow-ffi`, and clients must " +
       "offer ALPN `felix/1`, which published clients do not by default.",
+  }),
+  tcpListener: setting("FELIX_TCP_LISTENER", choice("auto", "on", "off"), "auto", {
+    key: "tcp_listener",
+    summary: "Whether clients can also connect over TCP, at the address of `FELIX_QUIC_BIND`. " +
+      "If the TCP port is taken, `auto` logs a warning and `on` fails to start.",
+  }),
+  tcpIdleTimeoutMs: setting("FELIX_TCP_IDLE_TIMEOUT_MS", MILLISECONDS, "60000", {
+    key: "tcp_idle_timeout_ms",
+    summary: "Milliseconds of silence after which a TCP client counts as dead. A client " +
+      "process that exits is noticed immediately.",
+  }),
+  tlsClientCa: setting("FELIX_TLS_CLIENT_CA", PATH, null, {
+    key: "tls.client_ca",
+    summary: "PEM file with the CA whose certificates clients must present, read at start. " +
+      "The native QUIC engine cannot verify them, so with it the broker listens on TCP only.",
   }),
   tlsCert: setting("FELIX_TLS_CERT", PATH, null, {
     key: "tls.cert",
@@ -78,7 +93,7 @@ export const LISTENER_SETTINGS = {
     summary: "Milliseconds between keep-alive packets; keep it under half the idle timeout.",
   }),
   maxIdleTimeoutMs: setting("FELIX_MAX_IDLE_TIMEOUT_MS", MILLISECONDS, "6000", {
-    summary: "Milliseconds of silence after which a peer counts as dead.",
+    summary: "Milliseconds of silence after which a QUIC peer counts as dead.",
   }),
 };
 

@@ -67,7 +67,7 @@ export const PUBLISH_SETTINGS = {
           settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           settings.number("FELIX_MAX_FRAME_BYTES"),
         ),
-      summary: "QUIC receive window of one connection. Only the quiche engine applies it.",
+      summary: "Receive window of one connection, over TCP and with the quiche engine.",
     },
   ),
   pubStreamRecvWindow: setting(
@@ -85,7 +85,8 @@ export const PUBLISH_SETTINGS = {
             settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           ),
         ),
-      summary: "QUIC receive window of one stream. Only the quiche engine applies it.",
+      summary: "Receive window of one stream, over TCP and with the quiche engine. Over TCP " +
+        "it is capped at an eighth of the connection's.",
     },
   ),
 };

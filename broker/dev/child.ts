@@ -22,6 +22,7 @@ const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
 const LISTENER_VARIABLES = [
   "FELIX_QUIC_ALPN_BIND",
   "FELIX_QUIC_ENGINE",
+  "FELIX_TLS_CLIENT_CA",
   "FELIX_TLS_REQUIRE_ALPN",
   "FELIX_BROKER_WORKERS",
   "FELIX_BROKER_CONFIG",
@@ -34,8 +35,9 @@ export function planChild(
   options: DevOptions,
   state: DevelopmentState,
   env: Readonly<Record<string, string>>,
+  alpnPort = 0,
 ): ChildPlan {
-  const own = ownSettings(options, state, env);
+  const own = ownSettings(options, state, env, alpnPort);
   const passed = Object.entries(env).filter(([name]) =>
     name.startsWith("FELIX_") || name.startsWith("DENO_") || PASSED_VARIABLES.includes(name)
   );
@@ -45,7 +47,8 @@ export function planChild(
   // Further workers load their code by themselves.
   const several = ![undefined, "", "1"].includes(settings["FELIX_BROKER_WORKERS"]);
   const code = several ? [codeDirectory()] : [];
-  const directories = [state.directory, ...config, ...code];
+  const clientCa = settings["FELIX_TLS_CLIENT_CA"];
+  const directories = [state.directory, ...config, ...code, ...(clientCa ? [clientCa] : [])];
   return {
     env: settings,
     args: brokerArguments(directories, [state.directory], quiche ? ["--allow-ffi"] : []),
@@ -76,6 +79,7 @@ function ownSettings(
   options: DevOptions,
   state: DevelopmentState,
   env: Readonly<Record<string, string>>,
+  alpnPort: number,
 ): Record<string, string> {
   const own: Record<string, string> = {
     FELIX_TLS_CERT: state.certFile,
@@ -101,7 +105,7 @@ function ownSettings(
     own["FELIX_BROKER_METRICS_BIND"] = `127.0.0.1:${options.metricsPort ?? 8080}`;
   }
   if (!LISTENER_VARIABLES.some((name) => env[name]) && !existsSync(DEFAULT_CONFIG)) {
-    own["FELIX_QUIC_ALPN_BIND"] = "127.0.0.1:0";
+    own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
   }
   return own;
 }

@@ -164,7 +164,7 @@ function greeting(
   return `
 Felix cluster for development
 
-  brokers         ${broker} (QUIC, UDP)
+  brokers         ${broker}
   control planes  ${controlplanes.join(", ")}
   streams         ${streams.join(", ")}
   caches          ${caches.join(", ")}

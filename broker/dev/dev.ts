@@ -5,6 +5,7 @@
 import { ConfigError, lineWriter, unknownVariables } from "@felix/service";
 import { join, resolve } from "node:path";
 import { CatalogError } from "../catalog/catalog_file.ts";
+import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
 import { planChild } from "./child.ts";
 import type { ChildPlan } from "./child.ts";
 import { runCluster } from "./cluster.ts";
@@ -73,7 +74,8 @@ async function run(options: DevOptions): Promise<number> {
   const warning = catalog === null ? null : emptyCatalog(catalog, await readCatalog(catalog));
   if (warning !== null) stderr(`dev: ${warning}\n`);
   removeIfThere(state.devFile);
-  const code = await runChild(planChild(options, state, env), state, () => {
+  const alpnPort = await previousAlpnPort(state.directory, options.port ?? 5000);
+  const code = await runChild(planChild(options, state, env, alpnPort), state, () => {
     return writeCatalog(options.state, catalog, options.memory);
   });
   removeIfThere(state.devFile);
@@ -102,6 +104,7 @@ async function runChild(
     return result;
   });
   const running = await serving(state, child.pid, () => exited);
+  if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
   if (running !== null) stdout(greeting(running, state));
   const { code } = await status;
   ignore();

@@ -12,7 +12,7 @@ export type DevCommand =
 export interface DevOptions {
   /** State directory. */
   readonly state: string;
-  /** UDP port; `null`: not given. */
+  /** UDP and TCP port; `null`: not given. */
   readonly port: number | null;
   /** TCP port of metrics and probes; `null`: not given. */
   readonly metricsPort: number | null;
@@ -40,7 +40,7 @@ Usage: deno task dev [options]
        deno task dev token [--tenant T] [--principal P] [--perm ACTION:OBJECT]... [--ttl SECONDS]
 
   --state DIR          where certificates, keys, data and dev.json live (default .felix)
-  --port N             UDP port of the broker (default 5000; 0: any free one)
+  --port N             UDP and TCP port of the broker (default 5000; 0: any free one)
   --metrics-port N     TCP port of metrics and probes (default 8080; 0: any free one)
   --memory             keep everything in memory: nothing survives a restart
   --catalog FILE       YAML file with further tenants, streams and caches

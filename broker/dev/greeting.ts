@@ -7,7 +7,7 @@ import type { DevelopmentState } from "./state.ts";
 export interface RunningBrokerInfo {
   /** Client address as `host:port`. */
   readonly broker: string;
-  /** Address for clients that offer ALPN, as those on Node and Bun do. */
+  /** Address for QUIC clients that offer ALPN. */
   readonly alpnBroker?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
@@ -20,12 +20,12 @@ export function greeting(running: RunningBrokerInfo, state: DevelopmentState): s
   const stream = state.streams[0] ?? "events";
   const { dataDirectory } = state;
   const { alpnBroker } = running;
-  const elsewhere = alpnBroker === undefined ? "" : `  for Node  ${alpnBroker}\n`;
+  const elsewhere = alpnBroker === undefined ? "" : `  ALPN port ${alpnBroker}\n`;
   const kept = dataDirectory === null ? "data in memory" : `data in ${dataDirectory}`;
   return `
 Felix broker for development, ${kept}
 
-  broker    ${running.broker} (QUIC, UDP)
+  broker    ${running.broker}
 ${elsewhere}  metrics   ${running.metrics}/metrics
   CA file   ${state.caFile}
   token     ${state.tokenFile}

@@ -23,6 +23,7 @@ import type { RunningBroker } from "../server/server.ts";
 import type { Fetch } from "./cluster_link.ts";
 import { keyFile } from "./files.ts";
 import { groupEnvironment } from "./group_environment.ts";
+import type { BrokerHost } from "./host.ts";
 import type { Prepared } from "./prepare.ts";
 import { retentionOf } from "./storage.ts";
 import { interruptibleSleep } from "./shutdown.ts";
@@ -130,8 +131,8 @@ export interface Serving {
 /** Serves clients; `null`: the listener cannot be started, and the log says why. */
 export async function listen(
   { settings, catalog, view, metrics, log }: Parts,
-  engine: Transport,
-  { keySource, catalog: listed }: Prepared,
+  { clientTransport, tcpTransport }: BrokerHost,
+  { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
   fetchKeys: Fetch,
   forwarding: ForwardLinks | null = null,
@@ -146,19 +147,21 @@ export async function listen(
     metrics: metrics.auth,
     ...(isComplete ? { tenantExists: (tenant: string) => catalog.tenants.has(tenant) } : {}),
   });
-  const listeners: Listener[] = [];
-  const transport: Transport = {
+  const listeners: { readonly engine: Transport; readonly listener: Listener }[] = [];
+  const recording = (engine: Transport): Transport => ({
     ...engine,
     listen: async (options) => {
       const listener = await engine.listen(options);
-      listeners.push(listener);
+      listeners.push({ engine, listener });
       return listener;
     },
-  };
+  });
   try {
     const broker = await startBroker({
       settings,
-      transport,
+      transport: recording(clientTransport),
+      tcpTransport: tcpTransport && recording(tcpTransport),
+      clientCa,
       tls,
       catalog,
       tokens,
@@ -167,15 +170,20 @@ export async function listen(
       log,
       metrics,
     });
-    log.info("quic listener started", {
-      addr: broker.address,
-      listeners: settings.quicAlpnBind === null ? 1 : 2,
-      engine: transport.name,
-    });
+    if (listeners.some(({ engine }) => engine === clientTransport)) {
+      log.info("quic listener started", {
+        addr: broker.address,
+        listeners: settings.quicAlpnBind === null ? 1 : 2,
+        engine: clientTransport.name,
+      });
+    }
+    if (listeners.some(({ engine }) => engine === tcpTransport)) {
+      log.info("tcp listener started", { addr: broker.address });
+    }
     return {
       broker,
       renewCertificate: ({ cert, key }) => {
-        for (const listener of listeners) listener.renewCertificate!(cert, key);
+        for (const { listener } of listeners) listener.renewCertificate!(cert, key);
       },
     };
   } catch (error) {

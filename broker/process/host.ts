@@ -5,7 +5,7 @@ import { listenToProbes, ProcessRequests, readFileOrNull } from "@felix/service"
 import type { Listener, ProbeRoutes } from "@felix/service";
 import { RealDisk } from "@felix/storage";
 import type { Disk } from "@felix/storage";
-import { nativeTransport } from "@felix/transport";
+import { nativeTransport, tcpTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { quicheTransport } from "@felix/transport/quiche";
 import type { BrokerSettings } from "../config/settings.ts";
@@ -24,6 +24,8 @@ export interface BrokerHost {
   readonly disk: Disk;
   /** Engine of the client listeners. */
   readonly clientTransport: Transport;
+  /** Engine of the TCP listener for clients; absent: there is none. */
+  readonly tcpTransport?: Transport;
   /** Engine of the connections between brokers. */
   readonly peerTransport: Transport;
   /** Reaches the control plane and key servers. */
@@ -45,6 +47,7 @@ export function realHost(settings: BrokerSettings, keyServerCa: string | null): 
   return {
     disk: storageFaultFile === null ? disk : faultyDisk(disk, storageFaultFile),
     clientTransport: quicEngine === "quiche" ? quicheTransport : nativeTransport,
+    tcpTransport,
     peerTransport: nativeTransport,
     fetch: fetchTrusting(keyServerCa),
     readText: readFileOrNull,

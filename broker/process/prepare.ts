@@ -16,6 +16,8 @@ import { replaceSecret } from "./files.ts";
 export interface Prepared {
   /** The operator's certificate; `null`: one is to be generated. */
   readonly tls: KeyPair | null;
+  /** CA of client certificates, in PEM; absent or `null`: none are required. */
+  readonly clientCa?: string | null;
   /** What other brokers are shown; `null`: they are not listened to. */
   readonly peerTls: PeerIdentity | null;
   readonly keySource: KeySourceConfig;
@@ -30,9 +32,10 @@ export async function prepare(settings: BrokerSettings, isStart = false): Promis
   const tls = readTlsFiles(settings);
   if (settings.devInfo !== null) parseDevInfo(settings.devInfo);
   await checkNodeToken(settings, isStart);
-  const { nodeId, internal } = settings;
+  const { nodeId, internal, tlsClientCa } = settings;
   return {
     tls,
+    clientCa: tlsClientCa === null ? null : readPem("FELIX_TLS_CLIENT_CA", tlsClientCa),
     peerTls: nodeId === null || internal.tls === null ? null : readPeerFiles(nodeId, internal.tls),
     keySource: await keySourceOf(settings),
     keyServerCa: settings.controlplaneCa === null

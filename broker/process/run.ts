@@ -106,7 +106,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     : keyFetch(settings, prepared, host.fetch);
   const serving = await listen(
     parts,
-    host.clientTransport,
+    host,
     prepared,
     tls,
     fetchKeys,

@@ -43,7 +43,7 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
     await applyCatalog(parts.catalog, prepared.catalog, settings.catalogFile, log);
   }
   const fetchKeys = keyFetch(settings, prepared, host.fetch);
-  const serving = await listen(parts, host.clientTransport, prepared, tls, fetchKeys);
+  const serving = await listen(parts, host, prepared, tls, fetchKeys);
   if (serving === null) {
     await storage?.close();
     return end(EXIT.failed);

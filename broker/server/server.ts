@@ -2,12 +2,10 @@
 // order: accept nothing new, answer what was read, flush what subscribers are owed, close.
 
 import { LogGate } from "@felix/service";
-import type { Logger } from "@felix/service";
-import type { Connection, IncomingConnection, Listener, Transport } from "@felix/transport";
+import type { Connection, IncomingConnection, Listener } from "@felix/transport";
 import { StorageError } from "@felix/storage";
 import { PublishPipeline } from "../core/mod.ts";
 import type { Catalog } from "../catalog/catalog.ts";
-import type { BrokerSettings } from "../config/settings.ts";
 import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import { ClientConnection, CLOSE_SHUTDOWN } from "./connection.ts";
@@ -19,6 +17,7 @@ import type { BrokerContext } from "./context.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { ForwardLinks } from "./forward.ts";
 import { Forwards } from "./forwards.ts";
+import { type ClientListeners, type ListenerOptions, openListeners } from "./listeners.ts";
 import { WriterPool } from "./outbox.ts";
 import { QuickRequest } from "./quick_cache.ts";
 import { forwardServer } from "./serve_forward.ts";
@@ -26,18 +25,13 @@ import { subscriptionsOf } from "./subscription_info.ts";
 import { TurnQueue } from "./turn.ts";
 
 /** What a broker is made of. */
-export interface BrokerOptions {
-  readonly settings: BrokerSettings;
-  readonly transport: Transport;
-  /** Certificate chain and key in PEM. */
-  readonly tls: { readonly cert: string; readonly key: string };
+export interface BrokerOptions extends ListenerOptions {
   readonly catalog: Catalog;
   readonly tokens: TokenVerifier;
   /** Who serves what; `null`: this broker serves everything. */
   readonly cluster: ClusterView | null;
   /** The links to the others; absent or `null`: nothing is handed on. */
   readonly forwarding?: ForwardLinks | null;
-  readonly log: Logger;
   readonly metrics: BrokerMetrics;
 }
 
@@ -72,23 +66,7 @@ const DEADLINE_MS = 25;
 
 /** Starts serving. @throws {TransportError} `bind_failed`, `bad_certificate` */
 export async function startBroker(options: BrokerOptions): Promise<RunningBroker> {
-  const { settings, transport, tls } = options;
-  const alpn = settings.tlsRequireAlpn ? ["felix/1"] : [];
-  const listen = (bind: { hostname: string; port: number }, alpn: readonly string[]) =>
-    transport.listen({
-      ...bind,
-      ...tls,
-      alpn,
-      keepAliveMs: settings.keepaliveMs,
-      idleTimeoutMs: settings.maxIdleTimeoutMs,
-      connectionWindowBytes: settings.pubConnRecvWindow,
-      streamWindowBytes: settings.pubStreamRecvWindow,
-    });
-  const listeners = [await listen(settings.quicBind, alpn)];
-  if (settings.quicAlpnBind !== null) {
-    listeners.push(await listen(settings.quicAlpnBind, ["felix/1"]));
-  }
-  return new BrokerServer(options, listeners);
+  return new BrokerServer(options, await openListeners(options));
 }
 
 class BrokerServer implements RunningBroker {
@@ -113,13 +91,14 @@ class BrokerServer implements RunningBroker {
   #handshakes = 0;
   #subscriptionId = 0n;
 
-  constructor(options: BrokerOptions, listeners: readonly Listener[]) {
+  constructor(options: BrokerOptions, { quic, tcp, alpn }: ClientListeners) {
+    const listeners = [quic, tcp, alpn].filter((listener) => listener !== undefined);
     const { settings, metrics, catalog } = options;
     this.#options = options;
     this.#listeners = listeners;
     this.address = listeners[0]!.address;
     this.port = listeners[0]!.port;
-    this.alpnPort = listeners[1]?.port ?? null;
+    this.alpnPort = alpn?.port ?? null;
     this.#pipeline = new PublishPipeline({
       executors: settings.pubWorkersPerConn,
       queueDepth: settings.pubQueueDepth,

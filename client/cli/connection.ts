@@ -68,6 +68,7 @@ function optionsOf(flags: FlagValues): Partial<ConnectOptions> {
       tenant: flags.text("tenant"),
       namespace: flags.text("namespace"),
       serverName: flags.text("server-name"),
+      transport: flags.text("transport"),
       token: tokenOf(flags),
     }) as Partial<ConnectOptions>,
     tls: {

@@ -16,6 +16,7 @@ export const CONTEXT_FLAGS = [
   "ca-file",
   "server-name",
   "alpn",
+  "transport",
 ] as const;
 
 /** What the file holds. */

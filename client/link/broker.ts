@@ -90,11 +90,6 @@ export class Broker {
     return await this.pool("publish").acquire();
   }
 
-  /** Takes nothing new on its present connections. */
-  retire(): void {
-    for (const link of this.links) link.retire();
-  }
-
   /** Closes everything and gives up what is being opened; resolves once it has ended. */
   async close(): Promise<void> {
     this.#closing.abort(new ClosedError({ message: "client closed", operation: "connect" }));

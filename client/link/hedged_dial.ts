@@ -7,9 +7,15 @@ import type { Connection } from "@felix/transport";
 /** Milliseconds after which another attempt begins beside those under way. */
 const STAGGER_MS = 500;
 
+/** Whether a dial failed because a TCP port was closed or unreachable, where QUIC hears nothing. */
+export function isUnreachable(error: unknown): error is Error {
+  if (!(error instanceof Error)) return false;
+  return ("syscall" in error && error.syscall === "connect") || isUnreachable(error.cause);
+}
+
 /**
  * Calls `dial` until one attempt succeeds, all have failed, or `signal` fires. Rejects as the last
- * attempt did.
+ * attempt did. A closed TCP port counts as silence, so calls outlast a restart on any transport.
  */
 export function hedgedDial(
   dial: (signal: AbortSignal) => Promise<Connection>,
@@ -21,7 +27,14 @@ export function hedgedDial(
     const either = AbortSignal.any([signal, losers.signal]);
     let underWay = 0;
     let settled = false;
+    let lastError: unknown;
+    const giveUp = (): void => {
+      if (underWay > 0) return;
+      settle();
+      reject(lastError);
+    };
     const settle = (): void => {
+      signal.removeEventListener("abort", giveUp);
       settled = true;
       clearInterval(timer);
     };
@@ -33,13 +46,14 @@ export function hedgedDial(
         losers.abort();
         resolve(connection);
       }, (error) => {
+        underWay--;
+        if (!signal.aborted || !isUnreachable(lastError)) lastError = error;
         // A quick refusal is an answer: only silence is worth another attempt.
-        if (settled || --underWay > 0) return;
-        settle();
-        reject(error);
+        if (signal.aborted || !isUnreachable(error)) giveUp();
       });
     };
     const timer = setInterval(attempt, staggerMs);
+    signal.addEventListener("abort", giveUp);
     attempt();
   });
 }

@@ -16,10 +16,12 @@ import { authenticate, renewIfExpired } from "./authenticate.ts";
 import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
-import { hedgedDial } from "./hedged_dial.ts";
+import { hedgedDial, isUnreachable } from "./hedged_dial.ts";
 
 /** Streams that a broker may open towards us at once: one per subscription (trap 1). */
 const MAX_EVENT_STREAMS = 4096;
+/** Half of a broker's default idle timeout for TCP clients. */
+const TCP_STALL_MS = 30_000;
 
 /** Who is told about a connection. */
 export interface LinkObserver {
@@ -139,6 +141,11 @@ export class Link {
   sweep(nowMs: number): void {
     this.router.sweep(nowMs);
     for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
+  }
+
+  /** Retires the connection if the broker may have dropped it while the event loop was blocked. */
+  afterStall(blockedMs: number): void {
+    if (!this.#connection.isTcp || blockedMs > TCP_STALL_MS) this.retire();
   }
 
   /** Takes nothing new from now on; closes when what it carries has ended. */
@@ -264,6 +271,7 @@ async function connectTransport(
     hostname: address.host,
     port,
     serverName: serverNameFor(core, address),
+    ...settings.windows,
     alpn: settings.alpn,
     keepAliveMs: settings.keepAliveMs,
     idleTimeoutMs: settings.idleTimeoutMs,
@@ -333,11 +341,12 @@ export async function dial(
   } catch (error) {
     core.counters.connections.failed++;
     connection?.close(0, "auth failed");
-    await dialling?.catch(() => undefined);
+    const outcome: unknown = await dialling?.catch((failure) => failure);
     await connection?.closed;
     if (error instanceof TimeoutError) {
+      const why = isUnreachable(outcome) ? ` (${outcome.message})` : "";
       throw new ConnectionError(connection === null ? "dial" : "auth", {
-        message: `${address.text} did not answer within ${timeoutMs} ms`,
+        message: `${address.text} did not answer within ${timeoutMs} ms${why}`,
         operation: "connect",
         broker: address.text,
         cause: error,

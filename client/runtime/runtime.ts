@@ -1,15 +1,19 @@
 // The only place that knows the runtime: files, environment, clock, timers that do not keep the
-// process alive, and which QUIC engine is the default. Everything else uses web standards and what
+// process alive, and which transport is the default. Everything else uses web standards and what
 // Node has too (spec/client.md §1).
 
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { rootCertificates } from "node:tls";
-import { nativeTransport, quicheTransport } from "@felix/transport";
+import { nativeTransport, quicheTransport, tcpTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { UnsupportedError } from "../failure/classes.ts";
 import { startTimeout } from "../timeout.ts";
+import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
+
+/** How a client reaches brokers: over QUIC, over TLS and TCP, or whichever works. */
+export type TransportName = "auto" | "quic" | "tcp";
 
 /** Whether this is Deno, whose own functions know its permissions. */
 const isDeno: boolean = "Deno" in globalThis;
@@ -25,21 +29,24 @@ const everywhereElse: Transport = {
 };
 
 /**
- * The QUIC engine of this runtime: Deno's own, elsewhere quiche.
- * @throws {UnsupportedError} `runtime_unsupported` where Deno runs without its QUIC
+ * The engine for a value of the `transport` option. QUIC is Deno's own, elsewhere quiche.
+ * @throws {UnsupportedError} `runtime_unsupported` for `quic` where Deno runs without its QUIC
  */
-export function defaultTransport(): Transport {
-  if (!isDeno) return everywhereElse;
-  const api: unknown = (Deno as { connectQuic?: unknown }).connectQuic;
-  if (typeof api !== "function") {
-    throw new UnsupportedError({
-      message: 'QUIC is missing: run Deno with --unstable-net or put "unstable": ["net"] ' +
-        "into deno.json",
-      operation: "connect",
-      feature: "Deno.connectQuic",
-    }, "runtime_unsupported");
+export function dialerFor(name: TransportName): Dialer {
+  if (name === "tcp") return tcpTransport;
+  if (!isDeno) return name === "quic" ? everywhereElse : tcpFirst(tcpTransport, everywhereElse);
+  if (typeof (Deno as { connectQuic?: unknown }).connectQuic === "function") {
+    return name === "quic"
+      ? nativeTransport
+      : quicFirst(nativeTransport, tcpTransport, monotonicMs);
   }
-  return nativeTransport;
+  if (name === "auto") return tcpTransport;
+  throw new UnsupportedError({
+    message: 'QUIC is missing: run Deno with --unstable-net, put "unstable": ["net"] ' +
+      'into deno.json, or use transport "tcp"',
+    operation: "connect",
+    feature: "Deno.connectQuic",
+  }, "runtime_unsupported");
 }
 
 /** Reads a text file; needs `--allow-read` for it. */

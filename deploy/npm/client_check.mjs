@@ -13,7 +13,7 @@ const { tokenFile } = await import(`${installed}/tokens`);
 
 const dev = JSON.parse(readFileSync(".felix/dev.json", "utf8"));
 const client = await connect({
-  addresses: dev.alpnBroker,
+  addresses: dev[process.argv[2] ?? "broker"],
   tenant: dev.tenant,
   namespace: dev.namespace,
   token: tokenFile(dev.tokenFile),

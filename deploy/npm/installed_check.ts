@@ -3,6 +3,7 @@
 // a compiler that forgives nothing.
 
 import { assertEquals, assertExists } from "@std/assert";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -73,13 +74,24 @@ Deno.test("the README's first command, in an empty folder, and its tour", async 
     assertEquals(await run("npx", ["bun", "tour.mjs"], folder.path), "hello\nonline\n");
     await Deno.copyFile(`${ROOT}deploy/npm/client_check.mjs`, `${folder.path}/check.mjs`);
     await run("npx", ["bun", "check.mjs"], folder.path);
+    await using runtimes = new AsyncDisposableStack();
+    const nodes: string[] = [];
     for (const major of [20, 22, 24]) {
-      await using runtime = await temporaryFolder();
+      const runtime = runtimes.use(await temporaryFolder());
       await run("npm", ["install", "--prefix", ".", `node@${major}`], runtime.path);
       const node = `${runtime.path}/node_modules/.bin/node`;
       assertEquals((await run(node, ["--version"], folder.path)).split(".")[0], `v${major}`);
       await run(node, ["check.mjs"], folder.path);
+      nodes.push(node);
     }
+    // Deno without `--unstable-net`.
+    const deno = ["run", "--allow-net", "--allow-read", "tour.mjs"];
+    assertEquals(await run(Deno.execPath(), deno, folder.path), "hello\nonline\n");
+    // The ALPN port has no TCP listener, like an older broker: only it needs the add-on.
+    assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
+    await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
+    await run("npx", ["bun", "check.mjs", "alpnBroker"], folder.path);
+    for (const node of nodes) await run(node, ["check.mjs", "alpnBroker"], folder.path);
   });
 });
 

@@ -85,6 +85,8 @@ async function main(): Promise<number> {
     print(error.message);
     return 2;
   }
+  // Inherited by the processes that generate load.
+  Deno.env.set("TEST_TRANSPORT", options.transport);
   const results = await measureRows(options);
   if (results.length < options.rows.length) return 1;
   if (options.write !== null) {

@@ -10,6 +10,8 @@ export interface Options {
   readonly smoke: boolean;
   readonly json: boolean;
   readonly trials: number;
+  /** How the TypeScript client reaches the broker. */
+  readonly transport: "quic" | "tcp";
   /** Markdown file to write the results to. */
   readonly write: string | null;
   /** Leave out peers and the published client even where they are installed. */
@@ -24,13 +26,14 @@ export class UsageError extends Error {
 
 /** Shown with every usage error. */
 export const USAGE = `deno task bench [row ...] [--smoke] [--json] [--trials N] [--alone]
-                [--write docs/performance.md]
+                [--transport quic|tcp] [--write docs/performance.md]
 
   row           a row's name, or the start of several: fanout-10, cache-get
   --smoke       every row for a moment, to see that it works; figures mean nothing
   --json        one JSON object a row
   --trials N    median of N runs of each row with fresh processes (3; smoke 1)
   --alone       without NATS, Redis and the published Python client
+  --transport   of the TypeScript client (quic); raw ceilings and Python always use QUIC
   --write FILE  the results with machine and versions as a Markdown page`;
 
 const FULL_TRIALS = 3;
@@ -38,7 +41,10 @@ const FULL_TRIALS = 3;
 /** Reads the command line. @throws {UsageError} */
 export function parseOptions(args: readonly string[]): Options {
   const { values, positionals: names } = readWords(args);
-  const { smoke, json, alone, write = null } = values;
+  const { smoke, json, alone, write = null, transport = "quic" } = values;
+  if (transport !== "quic" && transport !== "tcp") {
+    throw new UsageError(`--transport is quic or tcp, not ${transport}\n\n${USAGE}`);
+  }
   const trials = values.trials === undefined ? null : positiveInteger(values.trials);
   const selected = selectRows(rows(smoke ? SMOKE : FULL), names);
   return {
@@ -48,6 +54,7 @@ export function parseOptions(args: readonly string[]): Options {
     alone,
     trials: trials ?? (smoke ? 1 : FULL_TRIALS),
     write,
+    transport,
   };
 }
 
@@ -85,7 +92,14 @@ function positiveInteger(text: string): number {
 function readWords(args: readonly string[]) {
   const flag = { type: "boolean", default: false } as const;
   const text = { type: "string" } as const;
-  const options = { smoke: flag, json: flag, alone: flag, trials: text, write: text };
+  const options = {
+    smoke: flag,
+    json: flag,
+    alone: flag,
+    trials: text,
+    write: text,
+    transport: text,
+  };
   try {
     return parseArgs({ args: [...args], options, allowPositionals: true });
   } catch (error) {

@@ -139,16 +139,20 @@ Deno.test({
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);
     let isOver = false;
+    let busyLoops = 0;
     const untilTheEnd = async (call: (at: number) => Promise<unknown>): Promise<number> => {
       let done = 0;
-      while (!isOver) await call(done++);
+      while (!isOver) {
+        await call(done++);
+        if (done === 10) busyLoops++;
+      }
       return done;
     };
     const calls = Promise.all([
       untilTheEnd((at) => felix.stream("events").publish(`${at}`)),
       untilTheEnd((at) => felix.cache("sessions").put("key", `${at}`)),
     ]);
-    await sleep(200);
+    await poll(() => busyLoops === 2, { what: "load" });
     await broker.restart();
     await felix.stream("events").publish("it serves again");
     isOver = true;

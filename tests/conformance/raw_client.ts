@@ -9,10 +9,12 @@ import {
   nativeTransport,
   type ReceiveStream,
   type SendStream,
+  tcpTransport,
 } from "@felix/transport";
 import { assertEquals } from "@std/assert";
 import { within } from "../support/poll.ts";
 import type { DevBroker } from "../support/servers.ts";
+import { TEST_TRANSPORT } from "../support/test_transport.ts";
 import { FrameCutter, json, jsonText, type RawFrame, readEvents, readJson } from "./frames.ts";
 
 /** What a client offers in `auth` (spec/wire.md §3.1). */
@@ -152,7 +154,11 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     broker: Broker,
     alpn: readonly string[] = [],
   ): Promise<RawConnection<Broker>> {
-    const connection = await nativeTransport.connect({
+    // The ALPN port is QUIC only.
+    const transport = TEST_TRANSPORT === "tcp" && alpn.length === 0
+      ? tcpTransport
+      : nativeTransport;
+    const connection = await transport.connect({
       hostname: "127.0.0.1",
       port: broker.port,
       serverName: "localhost",

@@ -65,7 +65,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
 const PARTS = Object.keys(ROOM_RULES).filter((room) => room.includes("/"));
 
 /** What a test beside a file may use on top of its room. */
-const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check"];
+const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
 
 /** What takes time, chance and I/O from outside, so that a simulation can drive it. */
 const PURE = [

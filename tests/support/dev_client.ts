@@ -2,6 +2,7 @@
 
 import { connect, type ConnectOptions, type FelixClient } from "@felix/client";
 import type { DevBroker } from "./servers.ts";
+import { TEST_TRANSPORT } from "./test_transport.ts";
 
 /** Connects; the caller closes. */
 export function connectTo(
@@ -16,6 +17,7 @@ export function connectTo(
     token,
     serverName: "localhost",
     tls: { caFile },
+    transport: TEST_TRANSPORT,
     ...options,
   });
 }

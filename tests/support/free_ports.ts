@@ -27,7 +27,7 @@ async function isFree(port: number): Promise<boolean> {
   return isListening;
 }
 
-/** A UDP port, for a broker that is to come back where it was. */
+/** A port that is free for UDP and TCP, for a broker that is to come back where it was. */
 export async function freeUdpPort(): Promise<number> {
   for (;;) {
     // Apart from the ports above, which some use for UDP as well.
@@ -38,6 +38,6 @@ export async function freeUdpPort(): Promise<number> {
       socket.bind(port, "127.0.0.1", () => resolve(true));
     });
     await new Promise<void>((resolve) => socket.close(() => resolve()));
-    if (isBound) return port;
+    if (isBound && await isFree(port)) return port;
   }
 }

@@ -4,7 +4,7 @@
 import type { ConnectionSettings } from "../defaults.ts";
 import { endedError } from "../ended.ts";
 import type { ByteStream, CloseInfo, Connection } from "../transport.ts";
-import { Inbox } from "./inbox.ts";
+import { Inbox } from "../inbox.ts";
 import { MemoryStream } from "./memory_stream.ts";
 
 const RETRANSMIT_MS = 200;

@@ -12,7 +12,7 @@ import type {
   Transport,
   TransportErrorCode,
 } from "../transport.ts";
-import { Inbox } from "./inbox.ts";
+import { Inbox } from "../inbox.ts";
 import { type Endpoint, MemoryConnection, type MemoryHost } from "./memory_connection.ts";
 
 /** The first probe timeout of a handshake (RFC 9002 §6.2.2); it doubles with each attempt. */

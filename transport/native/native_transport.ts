@@ -11,6 +11,7 @@ import {
   type Connection,
   type ConnectOptions,
   type ListenOptions,
+  type QuicTransport,
   type RenewableListener,
   type RenewableTransport,
   TransportError,
@@ -19,7 +20,7 @@ import { NativeConnection } from "./native_connection.ts";
 import { NativeListener } from "./native_listener.ts";
 
 /** Deno's built-in QUIC. Needs `--unstable-net` and `--allow-net`. */
-export const nativeTransport: RenewableTransport = {
+export const nativeTransport: RenewableTransport & QuicTransport = {
   name: "native",
   canReset: false,
   canVerifyClients: false,

@@ -12,6 +12,7 @@ import {
   type Connection,
   type ConnectOptions,
   type ListenOptions,
+  type QuicTransport,
   type RenewableListener,
   type RenewableTransport,
   TransportError,
@@ -24,10 +25,10 @@ import { QuicheListener } from "./quiche_listener.ts";
 import { type BindUdp, bindUdp } from "./udp_socket.ts";
 
 /** quiche over the binding that `@matrixai/quic` ships. Needs `--allow-ffi` and `--allow-net`. */
-export const quicheTransport: RenewableTransport = createQuicheTransport(bindUdp);
+export const quicheTransport: RenewableTransport & QuicTransport = createQuicheTransport(bindUdp);
 
 /** The engine on a given kind of UDP socket. */
-export function createQuicheTransport(bind: BindUdp): RenewableTransport {
+export function createQuicheTransport(bind: BindUdp): RenewableTransport & QuicTransport {
   return {
     name: "quiche",
     canReset: true,

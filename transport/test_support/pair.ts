@@ -2,7 +2,7 @@
 // wait in a test polls with a generous deadline and never depends on speed.
 
 import { assert, assertInstanceOf, fail } from "@std/assert";
-import { nativeTransport, quicheTransport, TransportError } from "../mod.ts";
+import { nativeTransport, quicheTransport, tcpTransport, TransportError } from "../mod.ts";
 import type {
   CommonOptions,
   Connection,
@@ -15,12 +15,16 @@ import type {
 import { MemoryNetwork } from "../memory.ts";
 import { certificates } from "./certificates.ts";
 
-/** Both engines; the contract holds for each. */
-const ENGINES: readonly Transport[] = [nativeTransport, quicheTransport];
+/** The engines; the contract holds for each. */
+const ENGINES: readonly Transport[] = [nativeTransport, quicheTransport, tcpTransport];
 
 /** Registers one test per engine, with the leak sanitizers on. */
-export function eachEngine(name: string, fn: (transport: Transport) => Promise<void>): void {
-  for (const transport of ENGINES) {
+export function eachEngine(
+  name: string,
+  fn: (transport: Transport) => Promise<void>,
+  engines = ENGINES,
+): void {
+  for (const transport of engines) {
     Deno.test({
       name: `${transport.name}: ${name}`,
       sanitizeOps: true,
@@ -28,6 +32,11 @@ export function eachEngine(name: string, fn: (transport: Transport) => Promise<v
       fn: () => fn(transport),
     });
   }
+}
+
+/** Like `eachEngine`, for tests that send datagrams. */
+export function eachQuicEngine(name: string, fn: (transport: Transport) => Promise<void>): void {
+  eachEngine(name, fn, [nativeTransport, quicheTransport]);
 }
 
 /** Like `eachEngine`, and in memory too: for tests that need neither TLS nor a UDP socket. */

@@ -17,6 +17,7 @@
   "FELIX_INTERNAL_TLS_CA" "/etc/felix/ca.crt" }}
 {{- $ports := list
   (dict "name" "clients" "port" 5000 "protocol" "UDP")
+  (dict "name" "clients-tcp" "port" 5000 "protocol" "TCP")
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
   (dict "name" "probes" "port" 8080) }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
@@ -34,6 +35,7 @@ spec:
   selector: { statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $at }} }
   ports:
     - { name: clients, port: 5000, protocol: UDP }
+    - { name: clients-tcp, port: 5000, protocol: TCP }
     - { name: brokers, port: 5001, protocol: UDP }
 {{- end }}
 ---

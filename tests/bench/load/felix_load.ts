@@ -12,6 +12,7 @@ import type {
   ReplayCell,
   Target,
 } from "../cell.ts";
+import { TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { cacheKey, KEY_COUNT, NAMES } from "../frame_sizes.ts";
 import { batchesInFlight, forDuration, keepInFlight, runAcked, times } from "./in_flight.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
@@ -25,6 +26,7 @@ export async function connectFelix(target: Target): Promise<FelixClient> {
     tenant: target.tenant ?? NAMES.tenant,
     namespace: target.namespace ?? NAMES.namespace,
     token: target.token ?? "",
+    transport: TEST_TRANSPORT,
     serverName: "localhost",
     tls: { caFile: target.caFile ?? "" },
   });

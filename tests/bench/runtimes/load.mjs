@@ -8,7 +8,8 @@ const [module, file] = process.argv.slice(2);
 const { connect } = await import(module);
 const dev = JSON.parse(readFileSync(file, "utf8"));
 const client = await connect({
-  addresses: "Deno" in globalThis ? dev.broker : dev.alpnBroker,
+  addresses: dev.broker,
+  transport: "tcp",
   tenant: dev.tenant,
   namespace: dev.namespace,
   token: readFileSync(dev.tokenFile, "utf8").trim(),

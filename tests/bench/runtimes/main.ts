@@ -1,4 +1,4 @@
-// `deno task bench-runtimes`: what the client costs in Node and Bun, where its QUIC is another,
+// `deno task bench-runtimes`: what the client costs in Node and Bun, over TCP,
 // beside Deno. The client is the one that npm installs; needs `deno task package` and npm.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
@@ -20,7 +20,7 @@ interface Figures {
 
 await using folder = await temporaryFolder();
 const { version } = JSON.parse(await Deno.readTextFile(new URL("package.json", ROOT)));
-const packages = [`${ROOT.pathname}dist/felix-${version}.tgz`, "@matrixai/quic@1.2.12", "bun@1"];
+const packages = [`${ROOT.pathname}dist/felix-${version}.tgz`, "bun@1"];
 await run("npm", ["install", "--silent", ...packages], folder.path);
 const modules = `${folder.path}/node_modules`;
 const client = `file://${modules}/@felix/felix/dist/felix/client/mod.js`;
@@ -34,7 +34,7 @@ console.log("records of 256 B in memory\n\n       batches of 64, records/s   one
 for (const [name, [command = "", ...args]] of Object.entries(runtimes)) {
   const trials: Figures[] = [];
   for (let trial = 0; trial < TRIALS; trial++) {
-    await using broker = await DevBroker.start({ env: { FELIX_QUIC_ALPN_BIND: "127.0.0.1:0" } });
+    await using broker = await DevBroker.start();
     const load = [...args, LOAD, client, `${broker.state}/dev.json`];
     trials.push(JSON.parse(await run(command, load, folder.path)));
   }

@@ -4,34 +4,33 @@
 import { X509Certificate } from "node:crypto";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
-import { quicheTransport } from "../mod.ts";
-import type { ConnectOptions } from "../mod.ts";
-import { certificates } from "../test_support/certificates.ts";
+import { quicheTransport, tcpTransport } from "./mod.ts";
+import type { ConnectOptions, Transport } from "./mod.ts";
+import { certificates } from "./test_support/certificates.ts";
 import {
   bytesOf,
   connect,
+  eachEngine,
   failureOf,
   listen,
   readExactly,
   textOf,
   withPair,
-} from "../test_support/pair.ts";
+} from "./test_support/pair.ts";
 
-function mutual(name: string, fn: () => Promise<void>): void {
-  Deno.test({
-    name: `quiche client certificates: ${name}`,
-    sanitizeOps: true,
-    sanitizeResources: true,
-    fn,
-  });
+function mutual(name: string, fn: (transport: Transport) => Promise<void>): void {
+  eachEngine(`client certificates: ${name}`, fn, [quicheTransport, tcpTransport]);
 }
 
 const clientCa = certificates.authority.cert;
 
-async function assertRefused(options: Partial<ConnectOptions>): Promise<void> {
-  const listener = await listen(quicheTransport, { clientCa });
+async function assertRefused(
+  transport: Transport,
+  options: Partial<ConnectOptions>,
+): Promise<void> {
+  const listener = await listen(transport, { clientCa });
   const accepting = listener.accept().then((incoming) => failureOf(incoming!.accept()));
-  const dialling = await failureOf(connect(quicheTransport, listener.port, options));
+  const dialling = await failureOf(connect(transport, listener.port, options));
   assertEquals(dialling.code, "handshake_failed");
   assertEquals((await accepting).code, "handshake_failed");
   await listener.close();
@@ -39,8 +38,8 @@ async function assertRefused(options: Partial<ConnectOptions>): Promise<void> {
 
 mutual(
   "one from the right authority is let in and shown",
-  () =>
-    withPair(quicheTransport, async ({ client, server }) => {
+  (transport) =>
+    withPair(transport, async ({ client, server }) => {
       const der = server.peerCertificate;
       assert(der !== null);
       assertEquals(new X509Certificate(Buffer.from(der)).checkHost("broker-a"), "broker-a");
@@ -55,26 +54,29 @@ mutual(
 
 mutual(
   "one from another authority is refused",
-  () => assertRefused({ clientCertificate: certificates.stranger }),
+  (transport) => assertRefused(transport, { clientCertificate: certificates.stranger }),
 );
 
-mutual("none is refused", () => assertRefused({}));
+mutual("none is refused", (transport) => assertRefused(transport, {}));
 
 mutual(
   "an expired one is refused",
-  () => assertRefused({ clientCertificate: certificates.expired }),
+  (transport) => assertRefused(transport, { clientCertificate: certificates.expired }),
 );
 
-mutual("a listener that does not ask sees none", () =>
-  withPair(quicheTransport, ({ server }) => {
-    assertEquals(server.peerCertificate, null);
-    return Promise.resolve();
-  }, { client: { clientCertificate: certificates.client } }));
+mutual(
+  "a listener that does not ask sees none",
+  (transport) =>
+    withPair(transport, ({ server }) => {
+      assertEquals(server.peerCertificate, null);
+      return Promise.resolve();
+    }, { client: { clientCertificate: certificates.client } }),
+);
 
-mutual("a key of another certificate is refused before dialling", async () => {
+mutual("a key of another certificate is refused before dialling", async (transport) => {
   const clientCertificate = { cert: certificates.client.cert, key: certificates.server.key };
-  const failure = await failureOf(connect(quicheTransport, 9, { clientCertificate }));
+  const failure = await failureOf(connect(transport, 9, { clientCertificate }));
   assertEquals(failure.code, "bad_certificate");
-  const listening = await failureOf(listen(quicheTransport, { clientCa: "no certificate" }));
+  const listening = await failureOf(listen(transport, { clientCa: "no certificate" }));
   assertEquals(listening.code, "bad_certificate");
 });

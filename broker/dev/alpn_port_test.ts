@@ -1,0 +1,18 @@
+// The ALPN port of a development broker is reused only while that cannot fail its start.
+
+import { assertEquals } from "@std/assert";
+import { freeUdpPort } from "../../tests/support/free_ports.ts";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
+
+Deno.test("the previous ALPN port is reused while it is free", async () => {
+  await using folder = await temporaryFolder();
+  assertEquals(await previousAlpnPort(folder.path, 5000), 0);
+  const port = await freeUdpPort();
+  rememberAlpnPort(folder.path, `127.0.0.1:${port}`);
+  assertEquals(await previousAlpnPort(folder.path, 5000), port);
+  assertEquals(await previousAlpnPort(folder.path, port), 0);
+  const taken = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port });
+  assertEquals(await previousAlpnPort(folder.path, 5000), 0);
+  taken.close();
+});

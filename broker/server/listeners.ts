@@ -1,0 +1,93 @@
+// Opens the client listeners: QUIC, TCP on the same port number, and the ALPN port. When client
+// certificates are required, a listener that cannot verify them is never opened.
+
+import type { BindAddress, Logger } from "@felix/service";
+import { TransportError } from "@felix/transport";
+import type { Listener, Transport } from "@felix/transport";
+import type { BrokerSettings } from "../config/settings.ts";
+
+/** What the listeners are made from. */
+export interface ListenerOptions {
+  readonly settings: BrokerSettings;
+  readonly transport: Transport;
+  /** Engine of the TCP listener; absent: there is none. */
+  readonly tcpTransport?: Transport | undefined;
+  /** Certificate chain and key in PEM. */
+  readonly tls: { readonly cert: string; readonly key: string };
+  /** CA in PEM whose certificates clients must present; absent or `null`: none are required. */
+  readonly clientCa?: string | null;
+  readonly log: Logger;
+}
+
+/** The open listeners; at least one of `quic` and `tcp` exists. */
+export interface ClientListeners {
+  quic?: Listener;
+  tcp?: Listener;
+  alpn?: Listener;
+}
+
+/** With port 0: how many UDP ports are tried to find one that is free for TCP too. */
+const PORT_ATTEMPTS = 10;
+
+/** Opens all or none. @throws {TransportError} `bind_failed`, `bad_certificate`, `unsupported` */
+export async function openListeners(options: ListenerOptions): Promise<ClientListeners> {
+  const { transport, settings: { quicAlpnBind, tlsClientCa }, clientCa = null } = options;
+  if (tlsClientCa !== null && clientCa === null) {
+    throw new TransportError("bad_certificate", "tlsClientCa is set: pass its PEM as clientCa");
+  }
+  const listeners = await openMainPort(options);
+  if (quicAlpnBind === null) return listeners;
+  try {
+    return { ...listeners, alpn: await listen(options, transport, quicAlpnBind, ["felix/1"]) };
+  } catch (error) {
+    await Promise.all([listeners.quic?.close(), listeners.tcp?.close()]);
+    throw error;
+  }
+}
+
+async function openMainPort(options: ListenerOptions): Promise<ClientListeners> {
+  const { settings, transport, log, clientCa = null } = options;
+  const { quicBind: bind, tcpListener } = settings;
+  const tcp = tcpListener === "off" ? undefined : options.tcpTransport;
+  if (tcp !== undefined && clientCa !== null && !transport.canVerifyClients) {
+    return { tcp: await listen(options, tcp, bind, []) };
+  }
+  for (let attempt = 1;; attempt++) {
+    const quic = await listen(options, transport, bind, settings.tlsRequireAlpn ? ["felix/1"] : []);
+    if (tcp === undefined) return { quic };
+    try {
+      return { quic, tcp: await listen(options, tcp, { ...bind, port: quic.port }, []) };
+    } catch (error) {
+      const code = error instanceof TransportError ? error.code : "internal";
+      const retries = code === "bind_failed" && bind.port === 0 && attempt < PORT_ATTEMPTS;
+      if (!retries && tcpListener === "auto") {
+        const hint = "only QUIC clients can connect; free the port or set FELIX_TCP_LISTENER=off";
+        log.warn("tcp listener cannot be started", { addr: quic.address, code, error, hint });
+        return { quic };
+      }
+      await quic.close();
+      if (!retries) throw error;
+    }
+  }
+}
+
+function listen(
+  { settings, tls, clientCa = null }: ListenerOptions,
+  engine: Transport,
+  bind: BindAddress,
+  alpn: readonly string[],
+): Promise<Listener> {
+  if (clientCa !== null && !engine.canVerifyClients) {
+    throw new TransportError("unsupported", `the ${engine.name} engine cannot verify clients`);
+  }
+  return engine.listen({
+    ...bind,
+    ...tls,
+    ...(clientCa === null ? {} : { clientCa }),
+    alpn,
+    keepAliveMs: settings.keepaliveMs,
+    idleTimeoutMs: engine.name === "tcp" ? settings.tcpIdleTimeoutMs : settings.maxIdleTimeoutMs,
+    connectionWindowBytes: settings.pubConnRecvWindow,
+    streamWindowBytes: settings.pubStreamRecvWindow,
+  });
+}

@@ -1,0 +1,123 @@
+// `transport: "auto"`: dials with the runtime's preferred engine, and with the other one when that
+// fails or stays silent (spec/client.md §1). One connection comes out; the other is aborted.
+
+import { TransportError } from "@felix/transport";
+import type { Connection, ConnectOptions, Transport } from "@felix/transport";
+
+/** The part of an engine that a client uses. */
+export type Dialer = Pick<Transport, "connect">;
+
+/** How long each engine is tried alone. */
+const QUIC_ALONE_MS = 1000;
+const TCP_ALONE_MS = 250;
+/** How long QUIC gets once TCP has shown that the broker is up. */
+const QUIC_RECHECK_MS = 500;
+/** How long an address is dialled over TCP only: after a connection, and after a TLS failure. */
+const TCP_ONLY_MS = 60_000;
+const TCP_ONLY_AFTER_FAILURE_MS = 2000;
+
+/** TCP, then QUIC for ports without a TCP listener: older brokers and the ALPN port. */
+export function tcpFirst(tcp: Dialer, quic: Dialer): Dialer {
+  // No failure is final, because the TCP port may belong to another program.
+  return { connect: (options) => race(options, tcp, quic, TCP_ALONE_MS, () => false) };
+}
+
+/** QUIC, then TCP where UDP does not get through. */
+export function quicFirst(
+  quic: Dialer,
+  tcp: Dialer,
+  nowMs: () => number,
+  aloneMs = QUIC_ALONE_MS,
+): Dialer {
+  const tcpOnlyUntilMs = new Map<string, number>();
+  const addressOf = ({ hostname, port }: ConnectOptions) => `${hostname}:${port}`;
+
+  // QUIC is also silent while a broker restarts, which is no reason to switch to TCP.
+  async function fallBack(options: ConnectOptions): Promise<Connection> {
+    const dialling = tcp.connect(options);
+    const overTcp = await dialling.catch((error) => isRejection(error) ? null : dialling);
+    try {
+      const overQuic = await quic.connect({ ...options, handshakeTimeoutMs: QUIC_RECHECK_MS });
+      overTcp?.close();
+      return overQuic;
+    } catch {
+      const forMs = overTcp === null ? TCP_ONLY_AFTER_FAILURE_MS : TCP_ONLY_MS;
+      if (!options.signal?.aborted) tcpOnlyUntilMs.set(addressOf(options), nowMs() + forMs);
+      return await dialling;
+    }
+  }
+
+  return {
+    connect(options) {
+      for (const [address, untilMs] of tcpOnlyUntilMs) {
+        if (untilMs <= nowMs()) tcpOnlyUntilMs.delete(address);
+      }
+      if (!tcpOnlyUntilMs.has(addressOf(options))) {
+        return race(options, quic, { connect: fallBack }, aloneMs, isRejection);
+      }
+      return tcp.connect(options).catch((error) => {
+        if (!isRejection(error)) tcpOnlyUntilMs.delete(addressOf(options));
+        throw error;
+      });
+    },
+  };
+}
+
+/** Whether a server answered, but the handshake failed. */
+function isRejection(error: unknown): boolean {
+  return error instanceof TransportError && error.code === "handshake_failed";
+}
+
+function race(
+  options: ConnectOptions,
+  first: Dialer,
+  second: Dialer,
+  aloneMs: number,
+  isFinal: (error: TransportError) => boolean,
+): Promise<Connection> {
+  return new Promise((resolve, reject) => {
+    const attempts = new AbortController();
+    const failures: TransportError[] = [];
+    let isSecondStarted = false;
+    const abort = (): void => {
+      clearTimeout(timer);
+      options.signal?.removeEventListener("abort", abort);
+      attempts.abort(options.signal?.reason);
+    };
+    let isSettled = false;
+    const start = (dialer: Dialer): void => {
+      dialer.connect({ ...options, signal: attempts.signal }).then((connection) => {
+        if (isSettled) return connection.close();
+        isSettled = true;
+        abort();
+        resolve(connection);
+      }, (error) => {
+        failures.splice(dialer === first ? 0 : 1, 0, error);
+        if (failures.length < 2 && !isFinal(error) && !attempts.signal.aborted) {
+          return startSecond();
+        }
+        isSettled = true;
+        abort();
+        reject(combined(failures));
+      });
+    };
+    const startSecond = (): void => {
+      if (!isSecondStarted) start(second);
+      isSecondStarted = true;
+    };
+    const timer = setTimeout(startSecond, aloneMs);
+    if (options.signal?.aborted) abort();
+    else options.signal?.addEventListener("abort", abort);
+    start(first);
+  });
+}
+
+function combined(failures: readonly TransportError[]): TransportError {
+  const cause = failures.find(isRejection) ?? failures[0]!;
+  if (failures.length === 1) return cause;
+  const reasons = failures.map(({ code, message }) => {
+    if (code !== "unsupported") return message;
+    return "a broker without a TCP listener needs QUIC: install @matrixai/quic";
+  });
+  return new TransportError(cause.code, reasons.join("; "), 0, { cause });
+}

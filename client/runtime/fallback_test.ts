@@ -1,0 +1,54 @@
+// Which engine `transport: "auto"` ends up with, and which failure it reports.
+
+import { type Connection, TransportError, type TransportErrorCode } from "@felix/transport";
+import { assertEquals, assertRejects } from "@std/assert";
+import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
+
+const TARGET = { hostname: "127.0.0.1", port: 1 };
+
+/** An engine whose dials go as listed. */
+function scripted(name: string, ...outcomes: (TransportErrorCode | "ok" | "silent")[]) {
+  const engine = {
+    closes: 0,
+    connect(): Promise<Connection> {
+      const outcome = outcomes.shift()!;
+      if (outcome === "silent") return new Promise(() => {});
+      if (outcome !== "ok") return Promise.reject(new TransportError(outcome, name));
+      return Promise.resolve(
+        { remoteAddress: name, close: () => void engine.closes++ } as Connection,
+      );
+    },
+  };
+  return engine;
+}
+
+const winner = async (dialer: Dialer) => (await dialer.connect(TARGET)).remoteAddress;
+
+Deno.test("without UDP, TCP is used, and QUIC is tried again a minute later", async () => {
+  let nowMs = 0;
+  const quic = scripted("quic", "silent", "timeout", "ok");
+  const auto = quicFirst(quic, scripted("tcp", "ok", "ok"), () => nowMs, 1);
+  assertEquals([await winner(auto), await winner(auto)], ["tcp", "tcp"]);
+  nowMs = 60_000;
+  assertEquals(await winner(auto), "quic");
+});
+
+Deno.test("a broker that starts during the dial is reached over QUIC", async () => {
+  const tcp = scripted("tcp", "ok");
+  assertEquals(await winner(quicFirst(scripted("quic", "silent", "ok"), tcp, () => 0, 1)), "quic");
+  assertEquals(tcp.closes, 1);
+});
+
+Deno.test("a failed QUIC handshake is final", async () => {
+  const auto = quicFirst(scripted("quic", "handshake_failed"), scripted("tcp", "ok"), () => 0);
+  await assertRejects(() => winner(auto), TransportError, "quic");
+});
+
+Deno.test("a TCP port that is closed, filtered or another program's leads to QUIC", async () => {
+  for (const outcome of ["dial_failed", "silent", "handshake_failed"] as const) {
+    assertEquals(await winner(tcpFirst(scripted("tcp", outcome), scripted("quic", "ok"))), "quic");
+  }
+  const auto = tcpFirst(scripted("tcp", "dial_failed"), scripted("quic", "unsupported"));
+  const error = await assertRejects(() => winner(auto), TransportError, "@matrixai/quic");
+  assertEquals(error.code, "dial_failed");
+});

@@ -1,0 +1,100 @@
+// The broker's TCP listener (spec/wire.md §1.10), with one pass through each kind of traffic.
+// `TEST_TRANSPORT=tcp` runs the rest of this suite over TCP too.
+
+import type { FelixClient } from "@felix/client";
+import { ConnectionError, InvalidArgumentError } from "@felix/client/errors";
+import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { freeUdpPort } from "../support/free_ports.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+async function tour(client: FelixClient): Promise<void> {
+  const events = client.stream("events");
+  await using subscription = await events.subscribe();
+  await events.publish("hello");
+  assertEquals((await subscription.next())?.text(), "hello");
+  const large = new Uint8Array(3_000_000);
+  await client.cache("sessions").put("large", large);
+  assertEquals((await client.cache("sessions").get("large"))?.length, large.length);
+}
+
+Deno.test("every worker serves streams, caches and queues over TCP", async () => {
+  const env = { FELIX_BROKER_WORKERS: "2" };
+  await using broker = await DevBroker.start({ durable: true, env });
+  const windows = { streamBytes: 65_536, connectionBytes: 1_000_000, sendBytes: 4096 };
+  await using client = await connectTo(broker, { transport: "tcp", windows });
+  await tour(client);
+  const handled: string[] = [];
+  const group = client.stream("events").group("workers");
+  await group.seek(0n);
+  const worker = group.consume((claim) => void handled.push(claim.text()));
+  await poll(() => handled.includes("hello"), { what: "a job" });
+  await worker.stop();
+  const started = () => (broker.stdout + broker.stderr).match(/tcp listener started/g)?.length;
+  await poll(() => started() === 2, { what: "two TCP listeners" });
+  const misspelt = { transport: "udp" as "tcp" };
+  await assertRejects(() => connectTo(broker, misspelt), InvalidArgumentError, "auto, quic or tcp");
+});
+
+Deno.test("a blocked event loop costs no TCP connection", async () => {
+  const env = { FELIX_MAX_IDLE_TIMEOUT_MS: "500", FELIX_KEEPALIVE_MS: "100" };
+  await using broker = await DevBroker.start({ env });
+  let disconnects = 0;
+  const hooks = { onDisconnect: () => void disconnects++ };
+  // The client notices stalls longer than the difference.
+  const times = { idleTimeoutMs: 20_000, keepAliveMs: 19_000 };
+  await using client = await connectTo(broker, { transport: "tcp", hooks, ...times });
+  await tour(client);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1200);
+  await tour(client);
+  assertEquals(disconnects, 0);
+});
+
+Deno.test("a dial waits for a broker that is starting, and says why if none does", async () => {
+  await using broker = await DevBroker.start({ port: await freeUdpPort() });
+  await broker.stop();
+  const dial = (dialTimeoutMs: number) =>
+    connectTo(broker, { transport: "tcp", reconnect: { attempts: 1 }, dialTimeoutMs });
+  await poll(async () => {
+    const { message } = await assertRejects(() => dial(200), ConnectionError);
+    return message.includes("ECONNREFUSED");
+  }, { what: "the reason" });
+  const [client] = await Promise.all([dial(60_000), broker.restart()]);
+  await client.close();
+});
+
+Deno.test("a taken TCP port is a warning, unless the listener is required or off", async () => {
+  const port = await freeUdpPort();
+  using _taken = Deno.listen({ hostname: "127.0.0.1", port });
+  const start = (mode: string) => DevBroker.start({ port, env: { FELIX_TCP_LISTENER: mode } });
+  await assertRejects(() => start("on"), Error, "bind_failed");
+  for (const mode of ["auto", "off"]) {
+    await using broker = await start(mode);
+    await using _client = await connectTo(broker, { transport: "auto" });
+    const log = () => broker.stdout + broker.stderr;
+    await poll(() => log().includes("quic listener started"), { what: "the log" });
+    assertEquals(log().includes("tcp listener cannot be started"), mode === "auto");
+  }
+});
+
+Deno.test("FELIX_TLS_CLIENT_CA leaves no way in without a certificate", async () => {
+  const authority = await createCertificateAuthority("Clients");
+  const env = { FELIX_TLS_CLIENT_CA: "" };
+  await using broker = await DevBroker.start({
+    env,
+    port: await freeUdpPort(),
+    prepare: (state) =>
+      Deno.writeTextFile(env.FELIX_TLS_CLIENT_CA = `${state}/clients.pem`, authority.cert),
+  });
+  // Binding succeeds, so there is no QUIC listener.
+  Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: broker.port }).close();
+  assert(!(await Deno.readTextFile(`${broker.state}/dev.json`)).includes("alpnBroker"));
+  const anonymous = { transport: "tcp", reconnect: { attempts: 1 } } as const;
+  await assertRejects(() => connectTo(broker, anonymous), ConnectionError);
+  const clientCert = await issueCertificate(authority, { names: ["client"] });
+  const tls = { caFile: broker.caFile, clientCert };
+  await using client = await connectTo(broker, { transport: "auto", tls });
+  await tour(client);
+});

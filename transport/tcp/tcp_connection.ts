@@ -1,0 +1,134 @@
+// A QMux session on a TLS socket. The socket is always read, because pausing it does not stop the
+// sender in Deno; QMux credit bounds the input instead. There is at most one write per turn of the
+// event loop, and one in flight.
+
+import { clearImmediate, setImmediate } from "node:timers";
+import type { TLSSocket } from "node:tls";
+import { formatAddress } from "../address.ts";
+import { QmuxSession } from "../qmux/session.ts";
+import type {
+  ByteStream,
+  CloseInfo,
+  CommonOptions,
+  Connection,
+  ReceiveStream,
+  SendStream,
+} from "../transport.ts";
+
+/** Milliseconds that the peer gets to read a close frame and close its side. */
+const LINGER_MS = 1000;
+
+/** The outcome of the exchange of parameters. `onFailed` may also follow `onEstablished`. */
+export interface Handshake {
+  onEstablished(connection: TcpConnection): void;
+  onFailed(reason: string): void;
+}
+
+/** A connection of the TCP engine. */
+export class TcpConnection implements Connection {
+  readonly isTcp = true;
+  readonly remoteAddress: string;
+  readonly peerCertificate: Uint8Array | null;
+  readonly closed: Promise<CloseInfo>;
+  readonly #socket: TLSSocket;
+  readonly #session: QmuxSession;
+  #resolveClosed!: (info: CloseInfo) => void;
+  #ticker: ReturnType<typeof setInterval> | undefined;
+  #flushing: ReturnType<typeof setImmediate> | undefined;
+  #state: "idle" | "scheduled" | "writing" | "ended" = "idle";
+  #hasOutput = false;
+
+  /** `socket` has completed its TLS handshake. */
+  constructor(
+    socket: TLSSocket,
+    role: "client" | "server",
+    options: CommonOptions,
+    handshake: Handshake,
+  ) {
+    const certificate: Uint8Array | undefined = socket.getPeerCertificate()?.raw;
+    this.peerCertificate = certificate === undefined ? null : new Uint8Array(certificate);
+    this.remoteAddress = formatAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0);
+    this.closed = new Promise((resolve) => this.#resolveClosed = resolve);
+    this.#socket = socket;
+    const session: QmuxSession = this.#session = new QmuxSession(role, options, {
+      onEstablished: () => {
+        this.#ticker = setInterval(() => session.tick(), session.tickMs);
+        handshake.onEstablished(this);
+      },
+      onOutput: () => this.#schedule(),
+      onEnd: (info, hasCloseFrame) => {
+        this.#end(info, hasCloseFrame);
+        handshake.onFailed(info.reason);
+      },
+    });
+    socket.setNoDelay(true);
+    // Views of a plain array are much cheaper to make than views of a Buffer.
+    socket.on("data", ({ buffer, byteOffset, length }: Uint8Array) => {
+      session.receive(new Uint8Array(buffer, byteOffset, length));
+    });
+    socket.on("error", (error) => session.lose(error.message));
+    for (const event of ["end", "close"]) {
+      socket.on(event, () => session.lose("the peer closed the TCP connection"));
+    }
+    this.#flush();
+  }
+
+  openBidirectional(): Promise<ByteStream> {
+    return this.#session.open("bidirectional");
+  }
+
+  openUnidirectional(): Promise<SendStream> {
+    return this.#session.open("unidirectional");
+  }
+
+  acceptBidirectional(): Promise<ByteStream | null> {
+    return this.#session.accept("bidirectional");
+  }
+
+  acceptUnidirectional(): Promise<ReceiveStream | null> {
+    return this.#session.accept("unidirectional");
+  }
+
+  close(applicationCode = 0, reason = ""): void {
+    this.#session.close(applicationCode, reason);
+  }
+
+  #schedule(): void {
+    this.#hasOutput = true;
+    if (this.#state !== "idle") return;
+    this.#state = "scheduled";
+    this.#flushing = setImmediate(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    this.#state = "writing";
+    this.#hasOutput = false;
+    const records = this.#session.takeOutput();
+    if (records.length === 0) this.#onWritten();
+    else this.#socket.write(records, this.#onWritten);
+  };
+
+  readonly #onWritten = (): void => {
+    if (this.#state === "ended") return;
+    this.#state = "idle";
+    if (this.#hasOutput) this.#schedule();
+  };
+
+  #end(info: CloseInfo, hasCloseFrame: boolean): void {
+    if (this.#state === "scheduled") clearImmediate(this.#flushing);
+    this.#state = "ended";
+    clearInterval(this.#ticker);
+    const socket = this.#socket;
+    if (!hasCloseFrame || socket.destroyed) {
+      socket.destroy();
+      return this.#resolveClosed(info);
+    }
+    // Closing a socket with unread input resets it, which could discard the close frame.
+    const linger = setTimeout(() => socket.destroy(), LINGER_MS);
+    socket.once("close", () => {
+      clearTimeout(linger);
+      this.#resolveClosed(info);
+    });
+    socket.end(this.#session.takeOutput());
+  }
+}

@@ -1,0 +1,182 @@
+// A listening TCP socket. A new connection costs no cryptography until the application accepts it,
+// at most 256 wait for that, and each has 5 s from its arrival to complete the handshake (T8).
+
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import {
+  createServer as createTlsServer,
+  type Server as TlsServer,
+  type TLSSocket,
+} from "node:tls";
+import { formatAddress } from "../address.ts";
+import { DEFAULT_HANDSHAKE_TIMEOUT_MS } from "../defaults.ts";
+import { messageOf } from "../ended.ts";
+import { TransportError } from "../transport.ts";
+import type {
+  Connection,
+  IncomingConnection,
+  ListenOptions,
+  RenewableListener,
+} from "../transport.ts";
+import { TcpConnection } from "./tcp_connection.ts";
+import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
+
+const MAX_WAITING = 256;
+
+/** A socket between its arrival and the end of its handshake. */
+interface Arrival {
+  readonly key: string;
+  /** Replaced by the TLS socket once there is one. */
+  socket: Socket;
+  readonly deadline: ReturnType<typeof setTimeout>;
+  outcome?: { resolve(connection: Connection): void; reject(error: TransportError): void };
+}
+
+/** A listener of the TCP engine. */
+export class TcpListener implements RenewableListener {
+  address = "";
+  port = 0;
+  readonly #options: ListenOptions;
+  readonly #server: Server = createServer({ pauseOnConnect: true, noDelay: true });
+  /** Does not listen: it is handed the sockets that the application accepts. */
+  #tls!: TlsServer;
+  readonly #arrivals = new Map<string, Arrival>();
+  /** Arrivals that `accept` has not returned yet. */
+  readonly #waiting = new Set<Arrival>();
+  readonly #acceptors: ((incoming: IncomingConnection | null) => void)[] = [];
+  readonly #connections = new Set<Connection>();
+  #isStopped = false;
+
+  /** Binds and listens. @throws {TransportError} `bad_certificate`, `bind_failed` */
+  static async listen(options: ListenOptions): Promise<TcpListener> {
+    const listener = new TcpListener(options);
+    const server = listener.#server;
+    const { hostname: host, port } = options;
+    try {
+      // The handler stays: a failed `accept` (no descriptors left) must not end the process.
+      await new Promise<void>((resolve, reject) => {
+        server.on("error", reject).listen({ host, port }, resolve);
+      });
+    } catch (cause) {
+      const message = `TCP ${formatAddress(host, port)}: ${messageOf(cause)}`;
+      throw new TransportError("bind_failed", message, 0, { cause });
+    }
+    listener.port = (server.address() as AddressInfo).port;
+    listener.address = formatAddress(host, listener.port);
+    return listener;
+  }
+
+  private constructor(options: ListenOptions) {
+    this.#options = options;
+    if (options.clientCa !== undefined) checkCertificate(options.clientCa);
+    this.renewCertificate(options.cert, options.key);
+    this.#server.on("connection", (socket) => this.#onArrival(socket));
+  }
+
+  accept(): Promise<IncomingConnection | null> {
+    if (this.#isStopped) return Promise.resolve(null);
+    const [arrival] = this.#waiting;
+    if (arrival === undefined) return new Promise((resolve) => this.#acceptors.push(resolve));
+    this.#waiting.delete(arrival);
+    return Promise.resolve(this.#incoming(arrival));
+  }
+
+  renewCertificate(cert: string, key: string): void {
+    checkCertificate(cert, key);
+    const { clientCa: ca } = this.#options;
+    this.#tls = createTlsServer({
+      cert,
+      key,
+      minVersion: MIN_TLS_VERSION,
+      ALPNProtocols: protocolsOf(this.#options),
+      ...(ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true }),
+    }, (socket) => this.#onSecure(socket));
+    this.#tls.on("tlsClientError", (error, socket) => {
+      const arrival = this.#arrivals.get(keyOf(socket));
+      socket.destroy();
+      if (arrival !== undefined) this.#fail(arrival, error.message);
+    });
+  }
+
+  stopAccepting(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#server.close();
+    for (const arrival of this.#waiting) this.#fail(arrival, "the listener is closed");
+    for (const resolve of this.#acceptors.splice(0)) resolve(null);
+  }
+
+  async close(applicationCode = 0, reason = ""): Promise<void> {
+    this.stopAccepting();
+    for (const arrival of this.#arrivals.values()) this.#fail(arrival, "the listener is closed");
+    for (const connection of this.#connections) connection.close(applicationCode, reason);
+    await Promise.all([...this.#connections].map((connection) => connection.closed));
+  }
+
+  #onArrival(socket: Socket): void {
+    const key = keyOf(socket);
+    if (this.#waiting.size >= MAX_WAITING || this.#arrivals.has(key)) return void socket.destroy();
+    const deadline = setTimeout(() => {
+      this.#fail(arrival, `no handshake within ${DEFAULT_HANDSHAKE_TIMEOUT_MS} ms`);
+    }, DEFAULT_HANDSHAKE_TIMEOUT_MS);
+    const arrival: Arrival = { key, socket, deadline };
+    this.#arrivals.set(key, arrival);
+    socket.on("error", (error) => this.#fail(arrival, error.message));
+    socket.on("close", () => this.#fail(arrival, "the connection closed during the handshake"));
+    const acceptor = this.#acceptors.shift();
+    if (acceptor === undefined) this.#waiting.add(arrival);
+    else acceptor(this.#incoming(arrival));
+  }
+
+  #incoming(arrival: Arrival): IncomingConnection {
+    return {
+      refuse: () => this.#fail(arrival, "refused"),
+      accept: () =>
+        new Promise((resolve, reject) => {
+          if (arrival.socket.destroyed) {
+            return reject(new TransportError("handshake_failed", "the connection is closed"));
+          }
+          arrival.outcome = { resolve, reject };
+          this.#tls.emit("connection", arrival.socket);
+        }),
+    };
+  }
+
+  #onSecure(socket: TLSSocket): void {
+    socket.on("error", () => socket.destroy());
+    const arrival = this.#arrivals.get(keyOf(socket));
+    if (arrival === undefined) return void socket.destroy();
+    arrival.socket = socket;
+    if (!socket.alpnProtocol) return this.#fail(arrival, "the client offered no ALPN id");
+    // Deno reports every resumed session as authorized, whichever listener issued its ticket (T7).
+    if (this.#options.clientCa !== undefined && (!socket.authorized || socket.isSessionReused())) {
+      return this.#fail(arrival, "the client certificate was not verified");
+    }
+    new TcpConnection(socket, "server", this.#options, {
+      onFailed: (reason) => this.#fail(arrival, reason),
+      onEstablished: (connection) => {
+        this.#forget(arrival);
+        this.#connections.add(connection);
+        void connection.closed.then(() => this.#connections.delete(connection));
+        arrival.outcome?.resolve(connection);
+      },
+    });
+  }
+
+  #fail(arrival: Arrival, reason: string): void {
+    if (this.#arrivals.get(arrival.key) !== arrival) return;
+    this.#forget(arrival);
+    arrival.socket.destroy();
+    arrival.outcome?.reject(new TransportError("handshake_failed", reason));
+  }
+
+  #forget(arrival: Arrival): void {
+    clearTimeout(arrival.deadline);
+    this.#arrivals.delete(arrival.key);
+    this.#waiting.delete(arrival);
+  }
+}
+
+/** Identifies a connection: `node:tls` has no public link from a TLS socket to its TCP socket. */
+function keyOf(socket: Socket): string {
+  return `${socket.localAddress} ${socket.remoteAddress} ${socket.remotePort}`;
+}

@@ -1,0 +1,130 @@
+// The engine for TLS over TCP: QMux on `node:tls`, which Deno, Node and Bun all have. A connection
+// counts as established when the server's parameters arrive, because TLS 1.3 reports success to a
+// client before the server has checked its certificate (T7).
+
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  createSecureContext,
+  rootCertificates,
+} from "node:tls";
+import type { SecureContext, TLSSocket } from "node:tls";
+import { formatAddress, isIpLiteral } from "../address.ts";
+import { DEFAULT_HANDSHAKE_TIMEOUT_MS, timerMs } from "../defaults.ts";
+import { dialHost } from "../dial.ts";
+import { messageOf } from "../ended.ts";
+import { TransportError } from "../transport.ts";
+import type {
+  Connection,
+  ConnectOptions,
+  RenewableTransport,
+  TransportErrorCode,
+} from "../transport.ts";
+import { TcpConnection } from "./tcp_connection.ts";
+import { TcpListener } from "./tcp_listener.ts";
+import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
+
+/** QUIC's streams over TLS and TCP (QMux). Needs no add-on, and in Deno only `--allow-net`. */
+export const tcpTransport: RenewableTransport = {
+  name: "tcp",
+  canReset: true,
+  canVerifyClients: true,
+  listen: (options) => TcpListener.listen(options),
+  connect: (options) => dialHost(options, connect),
+};
+
+function connect(options: ConnectOptions): Promise<Connection> {
+  const { signal, handshakeTimeoutMs = DEFAULT_HANDSHAKE_TIMEOUT_MS } = options;
+  return new Promise((resolve, reject) => {
+    if (signal?.aborted) throw failure(options, "dial_failed", "given up", signal.reason);
+    const socket = openSocket(options);
+    let isSettled = false;
+    const settle = (): void => {
+      isSettled = true;
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", onAbort);
+    };
+    const fail = (code: TransportErrorCode, reason: string, cause?: unknown): void => {
+      if (isSettled) return;
+      settle();
+      socket.destroy();
+      reject(failure(options, code, reason, cause));
+    };
+    const onAbort = (): void => fail("dial_failed", "given up", signal?.reason);
+    const timer = setTimeout(() => {
+      fail("timeout", `no handshake within ${handshakeTimeoutMs} ms`);
+    }, timerMs(handshakeTimeoutMs));
+    signal?.addEventListener("abort", onAbort);
+    socket.on("error", (error) => fail(codeOf(error), error.message, error));
+    socket.on("close", () => fail("handshake_failed", "the server closed the connection"));
+    socket.once("secureConnect", () => {
+      if (!socket.alpnProtocol) return fail("handshake_failed", "not a Felix port: no ALPN id");
+      new TcpConnection(socket, "client", options, {
+        onFailed: (reason) => {
+          fail("handshake_failed", `${reason}; the server may require a valid client certificate`);
+        },
+        onEstablished: (connection) => {
+          settle();
+          resolve(connection);
+        },
+      });
+    });
+  });
+}
+
+function openSocket(options: ConnectOptions): TLSSocket {
+  const { hostname, port, localHostname, serverName = hostname, clientCertificate } = options;
+  if (clientCertificate) checkCertificate(clientCertificate.cert, clientCertificate.key);
+  try {
+    return connectTls({
+      host: hostname,
+      port,
+      ...(localHostname === undefined ? {} : { localAddress: localHostname }),
+      // SNI cannot carry an address (RFC 6066 §3).
+      ...(isIpLiteral(serverName) ? {} : { servername: serverName }),
+      checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
+      rejectUnauthorized: true,
+      ALPNProtocols: protocolsOf(options),
+      secureContext: contextOf(options),
+    });
+  } catch (cause) {
+    throw failure(options, "dial_failed", messageOf(cause), cause);
+  }
+}
+
+/** Parsing the built-in roots takes tens of milliseconds, so a client's dials share the result. */
+const contexts = new WeakMap<readonly string[], { pem: string; context: SecureContext }>();
+
+function contextOf({ caCerts = [], clientCertificate }: ConnectOptions): SecureContext {
+  const pem = JSON.stringify([caCerts, clientCertificate?.cert]);
+  const cached = contexts.get(caCerts);
+  if (cached?.pem === pem) return cached.context;
+  const context = createSecureContext({
+    minVersion: MIN_TLS_VERSION,
+    ...(caCerts.length === 0 ? {} : { ca: [...caCerts, ...builtInRoots()] }),
+    ...clientCertificate,
+  });
+  contexts.set(caCerts, { pem, context });
+  return context;
+}
+
+/** Deno lists them only with `--allow-sys`; without it, `caCerts` are the only roots. */
+function builtInRoots(): readonly string[] {
+  const isAllowed = !("Deno" in globalThis) ||
+    Deno.permissions.querySync({ name: "sys" }).state === "granted";
+  return isAllowed ? rootCertificates : [];
+}
+
+function codeOf({ syscall }: Error & { syscall?: string }): TransportErrorCode {
+  if (syscall === "bind") return "bind_failed";
+  return syscall === "connect" ? "dial_failed" : "handshake_failed";
+}
+
+function failure(
+  { hostname, port }: ConnectOptions,
+  code: TransportErrorCode,
+  reason: string,
+  cause: unknown,
+): TransportError {
+  return new TransportError(code, `TCP ${formatAddress(hostname, port)}: ${reason}`, 0, { cause });
+}

@@ -1,0 +1,69 @@
+// What only the TCP engine has to get right: stray clients, resumed TLS sessions and stalls.
+
+import { assertEquals } from "@std/assert";
+import { connect as connectTcp, type Socket } from "node:net";
+import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import { certificates } from "../test_support/certificates.ts";
+import { acceptOne, failureOf, listen, pause, readAll, withPair } from "../test_support/pair.ts";
+import { tcpTransport } from "./tcp_transport.ts";
+
+const ALPNProtocols = ["qmux-02.felix/1"];
+const EMPTY_PARAMETERS = Uint8Array.of(9, 0xff, 0x51, 0x53, 0x30, 13, 10, 13, 10, 0);
+
+function dialTls(port: number, options: ConnectionOptions = {}): Socket {
+  return connectTls({ host: "127.0.0.1", port, ca: certificates.authority.cert, ...options });
+}
+
+function sendUntilClosed(socket: Socket, bytes: Uint8Array | string): Promise<unknown> {
+  socket.on("error", () => {}).resume().write(bytes);
+  return new Promise((resolve) => socket.on("close", resolve));
+}
+
+Deno.test("tcp: clients of other protocols fail the handshake without waiting for it", async () => {
+  const listener = await listen(tcpTransport);
+  const { port } = listener;
+  const strays = [
+    () => sendUntilClosed(connectTcp(port, "127.0.0.1"), "GET / HTTP/1.1\r\n\r\n"),
+    () =>
+      new Promise((resolve) => connectTcp(port, "127.0.0.1").resume().end().on("close", resolve)),
+    () => sendUntilClosed(dialTls(port), EMPTY_PARAMETERS),
+    () => sendUntilClosed(dialTls(port, { ALPNProtocols }), new Uint8Array(64).fill(255)),
+  ];
+  for (const stray of strays) {
+    const [{ code, message }] = await Promise.all([failureOf(acceptOne(listener)), stray()]);
+    assertEquals([code, message.includes("within")], ["handshake_failed", false], String(stray));
+  }
+  await listener.close();
+});
+
+Deno.test("tcp: a session ticket is no substitute for a client certificate (T7)", async () => {
+  const open = await listen(tcpTransport);
+  const strict = await listen(tcpTransport, { clientCa: certificates.authority.cert });
+  const first = dialTls(open.port, { ALPNProtocols });
+  const closed = sendUntilClosed(first, EMPTY_PARAMETERS);
+  const [session] = await Promise.all([
+    new Promise<ConnectionOptions["session"]>((resolve) => first.once("session", resolve)),
+    // Deno reports the ticket only when the connection ends.
+    acceptOne(open).then((connection) => connection.close()),
+  ]);
+  const resumed = sendUntilClosed(
+    dialTls(strict.port, { ALPNProtocols, session }),
+    EMPTY_PARAMETERS,
+  );
+  assertEquals((await failureOf(acceptOne(strict))).code, "handshake_failed");
+  await Promise.all([open.close(), strict.close(), closed, resumed]);
+});
+
+Deno.test("tcp: a client that stalls beyond its idle timeout stays connected (T12)", () =>
+  withPair(tcpTransport, async ({ client, server }) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600);
+    await pause(50);
+    await (await client.openUnidirectional()).finish();
+    assertEquals((await readAll((await server.acceptUnidirectional())!)).length, 0);
+  }, { client: { idleTimeoutMs: 300, keepAliveMs: 20 } }));
+
+Deno.test({
+  name: "tcp: needs no permission but the network",
+  permissions: { net: true },
+  fn: () => withPair(tcpTransport, async () => {}),
+});
