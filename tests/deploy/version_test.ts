@@ -14,5 +14,5 @@ Deno.test("images, chart and changelog are of this version", async () => {
     version,
   ]);
   assertEquals(await found("deploy/chart/values.yaml", /image: \S+:(.+)$/gm), [version, version]);
-  assertEquals((await found("CHANGELOG.md", /^## (.+)$/gm))[0], version);
+  assertEquals((await found("CHANGELOG.md", /^## (?!Unreleased$)(.+)$/gm))[0], version);
 });

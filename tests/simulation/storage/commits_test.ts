@@ -113,7 +113,7 @@ Deno.test("the file of landmarks spares reading, and is made again when damaged"
   await run(disk, [plain, plain, trim, commit, ...Array(20).fill(plain), roll]);
   const store = await openStore(disk.afterCrash(LOST));
   await store.openLog("streams", KEY);
-  assertEquals(store.counters.readRecords, 1, "the trim");
+  assertEquals(store.counters.readRecords, 2, "the trim, and the last event");
   const path = disk.paths().find((path) => path.endsWith("/landmarks"))!;
   const good = disk.bytes(path);
   for (let at = 0; at < good.length; at++) {
