@@ -2,6 +2,7 @@
 // broker: connected to one of them, it reaches what the others serve.
 
 import { assert, assertEquals } from "@std/assert";
+import { PATIENT } from "../cluster/replication/default_timing.ts";
 import { ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
 import { Cluster, NAMESPACE, TENANT } from "../support/cluster.ts";
 import { poll } from "../support/poll.ts";
@@ -26,7 +27,7 @@ Deno.test("the published client finds the shards of every worker", async () => {
 });
 
 Deno.test("the published client uses three brokers through the one that it reaches", async () => {
-  await using cluster = await ReplicatedCluster.start({ hasOneEntry: true });
+  await using cluster = await ReplicatedCluster.start({ hasOneEntry: true, settings: PATIENT });
   const { tenant, namespace, addresses: [address], caFile: ca_file } = cluster.access;
   await cluster.createStream("wide", 3);
   const caches = `/v1/tenants/${tenant}/namespaces/${namespace}/caches`;

@@ -7,6 +7,7 @@ import type { FelixClient } from "@felix/client";
 import { FelixError } from "@felix/client/errors";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
+import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 const STREAMS = ["one", "two", "three"];
@@ -55,7 +56,10 @@ class Publisher {
 
 /** Publishes while `end` happens to the leader; answers how many records nobody knows of. */
 async function publishThrough(end: (leader: ClusterBroker) => Promise<unknown>): Promise<number> {
-  await using cluster = await ReplicatedCluster.start({ hasOneEntry: true });
+  await using cluster = await ReplicatedCluster.start({
+    hasOneEntry: true,
+    settings: DEFAULT_TIMING,
+  });
   for (const stream of STREAMS) await cluster.createStream(stream);
   const entry = cluster.brokers[0]!;
   const leaders = await Promise.all(STREAMS.map((stream) => cluster.leaderOf(stream)));
