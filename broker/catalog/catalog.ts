@@ -351,7 +351,7 @@ export class ListedCatalog implements Catalog {
       } else if (!known) await this.#closeLogs(keys);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      change.refused.push({ name: streamName(listed), error: error.message });
+      change.refused.push({ name: streamName(listed), error: error.message, isTransient: true });
     }
   }
 
@@ -416,7 +416,7 @@ export class ListedCatalog implements Catalog {
       this.#registerCache(definition, logs, change);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
-      change.refused.push({ name: cacheName(definition), error: error.message });
+      change.refused.push({ name: cacheName(definition), error: error.message, isTransient: true });
     }
   }
 

@@ -9,6 +9,8 @@ import { identityOf } from "./shard_keys.ts";
 export interface Refusal {
   readonly name: string;
   readonly error: string;
+  /** The disk was the cause, so the same definition may be accepted later. */
+  readonly isTransient?: boolean;
 }
 
 /** What has been done so far of a list. */

@@ -269,8 +269,9 @@ export class ClusterMap implements ClusterView {
     }
   }
 
-  /** What the catalog refused of `taken` comes again with the next change. */
+  /** What the catalog refused of `taken` comes again: in the next round if it is transient. */
   putBack(taken: CatalogFile, refused: readonly Refusal[]): void {
+    if (refused.some(({ isTransient }) => isTransient)) this.streams.changed = true;
     const names = new Set(refused.map(({ name }) => name));
     for (const each of taken.streams) {
       if (names.has(streamName(each))) this.streams.touch({ ...each, tenant_id: each.tenant });

@@ -5,7 +5,7 @@ import { StaleClaimError } from "@felix/client/errors";
 import { SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals } from "@std/assert";
 import { CacheLoad } from "../../../cluster/replication/cache_load.ts";
-import { poll } from "../../../support/poll.ts";
+import { poll, sleep } from "../../../support/poll.ts";
 import type { SimulatedCluster } from "../cluster.ts";
 import type { Scenarios } from "../scenario.ts";
 import { create, isMissed, moveTo, startLoad } from "./scene.ts";
@@ -71,6 +71,23 @@ async function moveCache(cluster: SimulatedCluster): Promise<void> {
   load.isOver = true;
   await load.done;
   assertEquals(load.failed, []);
+}
+
+async function createOnFullDisks(cluster: SimulatedCluster): Promise<void> {
+  for (const broker of cluster.brokers) {
+    broker.volume.disk.capacityBytes = 0;
+    // So that it learns of the definitions and their assignments in one round.
+    broker.process.pause();
+  }
+  await cluster.createStream("late");
+  await cluster.createCache("late");
+  await sleep(1000);
+  for (const broker of cluster.brokers) broker.process.resume();
+  await sleep(5000);
+  for (const { volume } of cluster.brokers) volume.disk.capacityBytes = Infinity;
+  const client = await cluster.connect();
+  await poll(() => client.stream("late").publish("x"), { what: "the stream" });
+  await poll(() => client.cache("late").put("k", "v").then(() => true), { what: "the cache" });
 }
 
 async function drain(cluster: SimulatedCluster): Promise<void> {
@@ -167,6 +184,10 @@ export const SCENARIOS: Scenarios = {
   "a Leader stream with lagging followers loses nothing at a shutdown": {
     profile: { consistency: "Leader" },
     run: stopAheadOfFollowers,
+  },
+  "a stream and a cache created on a full disk are served once it has space": {
+    profile: SINGLE,
+    run: createOnFullDisks,
   },
   "two of three brokers are lost permanently, and the last continues": { run: keepLastReplica },
 };
