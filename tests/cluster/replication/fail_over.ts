@@ -1,11 +1,12 @@
 // `deno run -A tests/cluster/replication/fail_over.ts [--rounds N]`: the longest pause of a
-// publisher, a worker and a cache client when the broker that leads their shards is killed, and
-// when it is shut down. Clients, brokers and the control plane run with their defaults.
+// publisher, a worker and a cache client when the broker that leads their shards is killed,
+// suspended or shut down. Clients, brokers and the control plane run with their defaults.
 
 import { connect } from "@felix/client";
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
+import { TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
@@ -37,7 +38,7 @@ class Caller {
   }
 }
 
-async function measure(how: "kill" | "terminate", rounds: number): Promise<void> {
+async function measure(how: "kill" | "suspend" | "terminate", rounds: number): Promise<void> {
   await using cluster = await ReplicatedCluster.start({ settings: DEFAULT_TIMING });
   await cluster.createStream("events");
   await cluster.createCache("values");
@@ -49,6 +50,7 @@ async function measure(how: "kill" | "terminate", rounds: number): Promise<void>
     token,
     serverName: "localhost",
     tls: { caFile },
+    transport: TEST_TRANSPORT,
   });
   const stream = client.stream("events");
   const group = stream.group("workers");
@@ -69,7 +71,8 @@ async function measure(how: "kill" | "terminate", rounds: number): Promise<void>
       await poll(() => caller.succeeded >= wanted, { deadlineMs: 60_000, what: caller.name });
       caller.pausesMs.push(Math.round(caller.longestMs));
     }
-    leader.start();
+    if (how === "suspend") leader.resume();
+    else leader.start();
     await cluster.settled();
   }
   for (const caller of callers) {
@@ -85,5 +88,7 @@ async function measure(how: "kill" | "terminate", rounds: number): Promise<void>
 
 if (import.meta.main) {
   const { values } = parseArgs({ options: { rounds: { type: "string", default: "10" } } });
-  for (const how of ["kill", "terminate"] as const) await measure(how, Number(values.rounds));
+  for (const how of ["kill", "suspend", "terminate"] as const) {
+    await measure(how, Number(values.rounds));
+  }
 }

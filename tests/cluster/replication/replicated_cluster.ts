@@ -8,6 +8,7 @@ import { createCertificateAuthority, issueCertificate } from "@felix/transport/c
 import { provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
+import { TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { ServerFailed } from "../../support/server_process.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { TemporaryFolder } from "../../support/temporary_folder.ts";
@@ -186,6 +187,7 @@ export class ReplicatedCluster implements AsyncDisposable {
       token: () => this.#plane.clientToken(),
       serverName: "localhost",
       tls: { caFile },
+      transport: TEST_TRANSPORT,
       idleTimeoutMs: 3000,
       keepAliveMs: 800,
       // Until the call's own time is over.
