@@ -43,6 +43,12 @@ export function combinationWarnings(settings: ResolvedSettings): string[] {
   if (isTcpOnly(settings)) {
     warnings.push(`${NATIVE_CANNOT_VERIFY}: clients can connect over TCP only`);
   }
+  const hasBoth = settings.textOrNull("FELIX_QUIC_ENGINE") === "native" &&
+    settings.textOrNull("FELIX_TCP_LISTENER") !== "off" && !isTcpOnly(settings);
+  for (const name of ["FELIX_BROKER_PUB_CONN_RECV_WINDOW", "FELIX_BROKER_PUB_STREAM_RECV_WINDOW"]) {
+    if (!hasBoth || !settings.isSet(name)) continue;
+    warnings.push(`${name} applies to TCP clients only: the native QUIC engine has fixed windows`);
+  }
   const isAlone = settings.textOrNull("FELIX_NODE_ID") === null;
   if (isAlone && settings.textOrNull("FELIX_CATALOG_FILE") === null) {
     warnings.push(

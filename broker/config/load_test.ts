@@ -211,6 +211,9 @@ Deno.test("receive windows are named unless the engine applies them", () => {
   };
   const quicOnly = { ...env, FELIX_TCP_LISTENER: "off" };
   assertEquals(load({ env }).notApplied, []);
+  for (const name of Object.keys(env)) {
+    assertStringIncludes(load({ env }).warnings.join(), `${name} applies to TCP clients only`);
+  }
   assertEquals(load({ env: quicOnly }).notApplied, Object.keys(env));
   assertEquals(load({ env: { ...quicOnly, FELIX_QUIC_ENGINE: "quiche" } }).notApplied, []);
 });
