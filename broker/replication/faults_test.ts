@@ -157,6 +157,20 @@ Deno.test("faults: a copy that halted is shown, not as lag, and made anew [SH4 S
   assertEquals([...shown(), await held(c)], [{ lagRecords: 0, halted: 0 }, [], "z"]);
 });
 
+Deno.test("faults: a learner that waits for a rebuild slot is not reported as halted", async () => {
+  const { brokers, pass, a, c } = await three();
+  await pass("c");
+  await write(a, "y");
+  await expire(a);
+  await brokers.assign({ generation: 2, joining: "c", joining_is_learner: true });
+  const endOther = a.pace.begin()!;
+  await pass();
+  assertEquals([a.driver.standing().halted, a.report?.halted], [1, []]);
+  endOther();
+  await pass();
+  assertEquals(await held(c), await held(a));
+});
+
 Deno.test("faults: a copy that has committed something else stays halted [SH3]", async () => {
   const { pass, a, c } = await three();
   await logOf(c).append(RecordRun.of(recordOf("u")));

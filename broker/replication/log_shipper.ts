@@ -64,6 +64,8 @@ interface Follower extends FollowerName {
   base: number;
   /** Gives back its place among those that begin anew; `null`: it does not. */
   endRebuild: (() => void) | null;
+  /** It waits for a rebuild slot. */
+  isQueued: boolean;
   /** Attempts since something last went well. */
   failures: number;
   cancel: (() => void) | null;
@@ -79,7 +81,7 @@ interface Reading {
 /** How far a follower is. */
 export type FollowerState =
   & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
-  & Partial<Pick<Follower, "endRebuild" | "isFailing" | "isUnverified">>;
+  & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isUnverified">>;
 
 /** Ships a log at one generation. Whoever promises to obey another leader ends it first. */
 export class LogShipper {
@@ -110,6 +112,7 @@ export class LogShipper {
       isUnverified: !name.isVoter,
       base: 0,
       endRebuild: null,
+      isQueued: false,
       failures: 0,
       cancel: null,
     }));
@@ -273,7 +276,8 @@ export class LogShipper {
     if (halted === null && this.#isToTrim(follower)) return { kind: "bootstrap", base };
     if (halted !== null) {
       follower.endRebuild ??= this.#setup.pace.begin();
-      if (follower.endRebuild === null) return null;
+      follower.isQueued = follower.endRebuild === null;
+      if (follower.isQueued) return null;
     }
     if (halted !== null || next < base) {
       // What nobody is known to have committed must not become the begin of another's log.

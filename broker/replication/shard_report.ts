@@ -78,9 +78,10 @@ export function reportOf(
 }
 
 function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
-  const { cursor: { halted }, endRebuild, isFailing, isVoter } = follower;
+  const { cursor: { halted }, endRebuild, isQueued, isFailing, isVoter } = follower;
   // A follower that is being rebuilt would be given up just before it recovers.
-  if (halted !== null && halted !== "fenced" && !endRebuild) return halted;
+  const isRecovering = endRebuild || isQueued && !isVoter;
+  if (halted !== null && halted !== "fenced" && !isRecovering) return halted;
   return isFailing && isVoter ? "needs_bootstrap" : null;
 }
 

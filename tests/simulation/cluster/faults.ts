@@ -229,8 +229,7 @@ async function lagLossCrash(scene: Scene): Promise<Heal> {
   if (followed.length === 0) return () => {};
   const { stream, leader, replicas } = random.pick(followed);
   const lagging = random.pick(replicas.filter((id) => id !== target.id));
-  // A missing volume is waited for, by default for longer than a recovery may take here.
-  const worst = cluster.profile.restoreAfterMs < LIVENESS_MS ? "volume" : "backup";
+  const worst = mayLoseVolume(cluster) ? "volume" : "backup";
   const loss = random.pick(["backup", worst, "segment"] as const);
   note(`${stream}: ${lagging} lags, ${target.id} loses data (${loss}), ${leader} dies`);
   const reconnect = partition(scene, (...ends) => ends.includes(leader) && ends.includes(lagging));
@@ -283,15 +282,21 @@ function whileDown(damage: (scene: Scene) => void): Fault {
 }
 
 /** A byte of any file; half of the time a segment, since most files are small metadata. */
-function pickByte({ target: { volume: { disk } }, random, note }: Scene) {
+function pickByte({ cluster, target: { volume: { disk } }, random, note }: Scene) {
   // Replicas of the scratch stream are not compared, so damage to it could accumulate unnoticed.
-  const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH));
+  const files = disk.paths().filter((path) => disk.fileSize(path)! > 0 && !path.includes(SCRATCH))
+    .filter((path) => !path.endsWith("/store-id") || mayLoseVolume(cluster));
   const segments = files.filter((path) => path.endsWith(".log"));
   const path = random.pick(random.chance(0.5) && segments.length > 0 ? segments : files);
   const bytes = disk.bytes(path);
   const position = random.below(bytes.length);
   note(`${path}, byte ${position} of ${bytes.length}`);
   return { disk, path, bytes, position };
+}
+
+/** A missing volume is waited for, by default for longer than a recovery may take here. */
+function mayLoseVolume({ profile }: Scene["cluster"]): boolean {
+  return profile.restoreAfterMs < LIVENESS_MS;
 }
 
 function flipBit(scene: Scene): void {
