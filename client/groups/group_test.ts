@@ -367,7 +367,9 @@ networkTest("failures are typed", async () => {
   await assertRejects(() => client.group("none", "g").poll(), NotFoundError);
   const group = client.group("orders", "g");
   const [claim] = await group.poll();
-  const unanswered = await assertRejects(() => claim!.ack({ timeoutMs: 30 }), OutcomeUnknownError);
+  // Long enough to open a stream: a request that was never sent has a known outcome.
+  const ack = () => claim!.ack({ timeoutMs: 2000 });
+  const unanswered = await assertRejects(ack, OutcomeUnknownError);
   assertEquals(unanswered.operation, "group.ack");
   const lost = await assertRejects(() => group.delete(), OutcomeUnknownError);
   assertInstanceOf(lost.cause, ConnectionError);
