@@ -17,7 +17,7 @@ import type { BrokerMetrics } from "../metrics/counters.ts";
 import { brokerFamilies } from "../metrics/families.ts";
 import { keyFailover } from "../routing/key_failover.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
-import type { ForwardLinks } from "../server/forward.ts";
+import type { ForwardLinks } from "../server/forwarding/forward.ts";
 import { startBroker } from "../server/server.ts";
 import type { RunningBroker } from "../server/server.ts";
 import type { Fetch } from "./cluster_link.ts";

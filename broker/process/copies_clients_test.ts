@@ -10,7 +10,7 @@ import { testCertificates } from "../../tests/support/certificates.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { load } from "../config/config_fixture.ts";
 import { QUORUM_STREAM } from "../routing/routing_fixture.ts";
-import type { ServeForward } from "../server/forward.ts";
+import type { ServeForward } from "../server/forwarding/forward.ts";
 import { startBroker } from "../server/server.ts";
 import { makeParts } from "./assemble.ts";
 import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE, SHARD } from "./copies_fixture.ts";

@@ -17,7 +17,7 @@ import type {
   ForwardRefusal,
   ForwardRefused,
   ForwardRequest,
-} from "../server/forward.ts";
+} from "../server/forwarding/forward.ts";
 
 /** The message for a request, with the client's own token. */
 export function forwardMessage(

@@ -13,7 +13,7 @@ import type {
   ForwardRequest,
   ForwardTarget,
   ServeForward,
-} from "../server/forward.ts";
+} from "../server/forwarding/forward.ts";
 import { answerIn, answerMessage, forwardMessage, requestIn, shardIn } from "./forward_messages.ts";
 
 /** How often a broker that is behind looks whether it has heard more. */

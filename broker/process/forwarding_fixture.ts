@@ -14,7 +14,7 @@ import { load } from "../config/config_fixture.ts";
 import { ClusterMap } from "../routing/cluster_map.ts";
 import { ControlPlane } from "../routing/control_plane.ts";
 import { assignmentOf, QUORUM_STREAM } from "../routing/routing_fixture.ts";
-import type { ServeForward } from "../server/forward.ts";
+import type { ServeForward } from "../server/forwarding/forward.ts";
 import { startBroker } from "../server/server.ts";
 import { makeParts } from "./assemble.ts";
 import { PeerLink } from "./peer_link.ts";

@@ -8,9 +8,9 @@ import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import type { PublishPipeline } from "../core/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { Forwards } from "./forwards.ts";
+import type { Forwards } from "./forwarding/forwards.ts";
 import type { WriterPool } from "./outbox.ts";
-import type { QuickRequest } from "./quick_cache.ts";
+import type { QuickRequest } from "./caches/quick_cache.ts";
 import type { TurnQueue } from "./turn.ts";
 
 /** The parts of a running broker that its sessions use. */

@@ -10,7 +10,7 @@ import type {
 import type { NamedShard } from "./cluster_view.ts";
 import type { BrokerContext } from "./context.ts";
 import { notServed } from "./elsewhere.ts";
-import { listSubscriptions } from "./list_subscriptions.ts";
+import { listSubscriptions } from "./streams/list_subscriptions.ts";
 import type { Peer } from "./negotiation.ts";
 import { cacheNotFound, REFUSAL, streamNotFound } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";

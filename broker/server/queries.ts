@@ -12,7 +12,7 @@ import type {
 } from "@felix/wire";
 import { objectPath } from "../auth/object_path.ts";
 import type { Grants } from "../auth/grants.ts";
-import { ackDurability } from "./ack_durability.ts";
+import { ackDurability } from "./streams/ack_durability.ts";
 import type { BrokerContext } from "./context.ts";
 import { offersHigh } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";

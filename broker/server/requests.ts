@@ -3,14 +3,14 @@
 
 import { encodeMessage, GROUP_LIST } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { CacheRequests, isCacheRequest, needsNoLog } from "./cache_requests.ts";
+import { CacheRequests, isCacheRequest, needsNoLog } from "./caches/cache_requests.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
-import { GroupRequests, isGroupRequest } from "./group_requests.ts";
+import { GroupRequests, isGroupRequest } from "./queues/group_requests.ts";
 import type { Peer } from "./negotiation.ts";
 import { OrderedAnswers } from "./ordered_answers.ts";
 import type { Outbox } from "./outbox.ts";
-import { isShardRequest, ShardRequests } from "./shard_requests.ts";
+import { isShardRequest, ShardRequests } from "./streams/shard_requests.ts";
 
 /** The requests of one stream. */
 export class Requests {

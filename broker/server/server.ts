@@ -10,18 +10,18 @@ import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import { ClientConnection, CLOSE_SHUTDOWN } from "./connection.ts";
 import type { SessionMaker } from "./connection.ts";
-import { PublishOnlySession } from "./publish_only_session.ts";
+import { PublishOnlySession } from "./streams/publish_only_session.ts";
 import { Session } from "./session.ts";
 import { atDistance } from "./alpn_addresses.ts";
 import type { BrokerContext } from "./context.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { ForwardLinks } from "./forward.ts";
-import { Forwards } from "./forwards.ts";
+import type { ForwardLinks } from "./forwarding/forward.ts";
+import { Forwards } from "./forwarding/forwards.ts";
 import { type ClientListeners, type ListenerOptions, openListeners } from "./listeners.ts";
 import { WriterPool } from "./outbox.ts";
-import { QuickRequest } from "./quick_cache.ts";
-import { forwardServer } from "./serve_forward.ts";
-import { subscriptionsOf } from "./subscription_info.ts";
+import { QuickRequest } from "./caches/quick_cache.ts";
+import { forwardServer } from "./forwarding/serve_forward.ts";
+import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { TurnQueue } from "./turn.ts";
 
 /** What a broker is made of. */

@@ -2,7 +2,7 @@
 // are refused and their stream goes on, where a message that only a broker sends ends it.
 
 import type { Message } from "@felix/wire";
-import { isGroupRequest } from "./group_requests.ts";
+import { isGroupRequest } from "./queues/group_requests.ts";
 
 /** Served and advertised with durable storage. */
 const REQUESTS: ReadonlySet<string> = new Set([

@@ -1,0 +1,298 @@
+// Cache requests of one stream, answered in order (spec/wire.md §4.6): those to a cache in memory
+// at once, before the next frame is looked at, those to a cache on logs when the log has done its
+// part.
+
+import type {
+  CacheDeleteIfMessage,
+  CachePutIfMessage,
+  CachePutMessage,
+  Message,
+} from "@felix/wire";
+import { CacheLimitError } from "../../core/mod.ts";
+import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
+import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
+import { CacheForwards } from "../forwarding/cache_forwards.ts";
+import { coversKey, keyRights } from "./cache_rights.ts";
+import type { KeyRights } from "./cache_rights.ts";
+import { cacheShardOf } from "./cache_shard.ts";
+import type { BrokerContext } from "../context.ts";
+import { isSentAway, notServed } from "../elsewhere.ts";
+import { forwardedKeyRefusal, keyRefusal } from "../key_limit.ts";
+import { LogCacheRequests } from "./log_cache_requests.ts";
+import type { LogCacheRequest } from "./log_cache_requests.ts";
+import type { Peer } from "../negotiation.ts";
+import type { OrderedAnswers } from "../ordered_answers.ts";
+import type { Outbox } from "../outbox.ts";
+import { MAX_RECORD_BYTES } from "../record_forms.ts";
+import { QuickCache } from "./quick_cache.ts";
+import { cacheNotFound, errorMessage, REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** A cache request; counters need a cache on logs. */
+export type CacheRequest = LogCacheRequest;
+
+/** Whether a message is a request to a cache, watches apart. */
+export function isCacheRequest(message: Message): message is CacheRequest {
+  switch (message.type) {
+    case "cache_get":
+    case "cache_put":
+    case "cache_delete":
+    case "cache_put_if":
+    case "cache_delete_if":
+    case "counter_add":
+    case "counter_get":
+      return true;
+    default:
+      return false;
+  }
+}
+
+/** Whether it is one that is served where nothing is kept, too: conditions to who is told so. */
+export function needsNoLog({ type }: CacheRequest, { hasBaseline }: Peer): boolean {
+  if (type === "cache_put_if" || type === "cache_delete_if") return hasBaseline;
+  return type !== "counter_add" && type !== "counter_get";
+}
+
+/** The caches that one client stream talks to. */
+export class CacheRequests {
+  readonly #context: BrokerContext;
+  readonly #peer: Peer;
+  readonly #outbox: Outbox;
+  readonly #answers: OrderedAnswers;
+  // The cache of the last request and what was granted on it: most streams stay with one.
+  #namespace = "";
+  #name = "";
+  #cache: Cache | undefined;
+  #readable: KeyRights = [];
+  #writable: KeyRights = [];
+  #quick: QuickCache | null = null;
+  readonly #logs: LogCacheRequests;
+  /** `null` until another broker is asked for something. */
+  #forwards: CacheForwards | null = null;
+
+  /** `answers`: what is owed on the stream. */
+  constructor(context: BrokerContext, peer: Peer, outbox: Outbox, answers: OrderedAnswers) {
+    this.#context = context;
+    this.#peer = peer;
+    this.#outbox = outbox;
+    this.#answers = answers;
+    this.#logs = new LogCacheRequests(context, peer, outbox, answers);
+  }
+
+  /** Serves a request that can be read in place; `false` = decode it and call `serve`. */
+  serveQuick(payload: Uint8Array): boolean {
+    const quick = this.#quick;
+    const request = this.#context.quickRequest;
+    const cache = this.#cache;
+    if (quick === null || cache?.active !== true || !quick.read(payload, request)) return false;
+    const { operation, key, value } = request;
+    const tooLarge = operation === "put" && value!.length > MAX_RECORD_BYTES;
+    const rights = operation === "get" ? this.#readable : this.#writable;
+    if (tooLarge || !coversKey(rights, key)) return false;
+    const shard = cacheShardOf(key, cache.definition.shards);
+    if (cache.elsewhere.has(shard) || this.#forwards?.isBusy) return false;
+    if (isSentAway(this.#context, this.#peer)) return false;
+    if (cache.logs !== null) return this.#quickOnLog(cache.logs[shard]!, quick, payload);
+    // An answer that is owed comes first.
+    if (this.#answers.owed > 0) return false;
+    const store = cache.shards[shard]!;
+    const now = this.#context.wallMs();
+    const out = this.#outbox.writer;
+    if (operation === "get") {
+      const version = this.#versionOf(store, key, now);
+      quick.answerValue(out, payload, request, this.#get(store, key, now), version);
+    } else if (operation === "delete") {
+      quick.answerValue(out, payload, request, this.#delete(store, key, now));
+    } else {
+      if (!this.#store(store, key, value!, null, now)) return false;
+      quick.answerOk(out, payload, request);
+    }
+    return true;
+  }
+
+  /** Serves one request. Answers whether the stream goes on. */
+  serve(request: CacheRequest): boolean {
+    if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
+    this.#remember(request.namespace, request.cache);
+    const reads = request.type === "cache_get" || request.type === "counter_get";
+    const rights = reads ? this.#readable : this.#writable;
+    if (!coversKey(rights, request.key)) return this.#end(REFUSAL.forbidden);
+    const cache = this.#cache;
+    if (cache === undefined) {
+      this.#fail(cacheNotFound(request.tenant_id, request.namespace, request.cache));
+    } else {
+      const shard = cacheShardOf(request.key, cache.definition.shards);
+      const stores = "value" in request || request.type === "counter_add";
+      const tooLong = stores ? keyRefusal(this.#context, request.key) : null;
+      if (tooLong !== null) this.#fail(tooLong);
+      else if (isSentAway(this.#context, this.#peer)) this.#fail(REFUSAL.draining);
+      else if (cache.elsewhere.has(shard) || this.#forwards?.holds(request)) {
+        this.#serveElsewhere(request, shard);
+      } else if (cache.logs === null) this.#serve(request, cache.shards[shard]!);
+      else this.#serveOnLog(request, cache.logs[shard]!);
+    }
+    return request.request_id !== undefined;
+  }
+
+  #quickOnLog(
+    { served }: CacheOnLogs,
+    quick: QuickCache,
+    payload: Uint8Array,
+  ): boolean {
+    const request = this.#context.quickRequest;
+    const log = served!;
+    if (request.operation === "put") {
+      this.#logs.put(log, request.key, request.value!, quick.requestId(payload, request));
+      return true;
+    }
+    if (request.operation !== "get") return false;
+    const found = this.#logs.quickValue(log, request.key);
+    if (found === undefined) return false;
+    quick.answerValue(this.#outbox.writer, payload, request, found.value, found.version);
+    return true;
+  }
+
+  /** Another broker has the shard. */
+  #serveElsewhere(request: CacheRequest, shard: number): void {
+    const { tenant_id: tenant, namespace, cache: name } = request;
+    const named = { kind: "cache", tenant, namespace, name, shard } as const;
+    const { forwards } = this.#context;
+    if (forwards === null) return this.#fail(notServed(this.#context, named));
+    if (isTooLarge(request)) return this.#fail(REFUSAL.valueTooLarge);
+    const tooLong = forwardedKeyRefusal(request.key);
+    if (tooLong !== null) return this.#fail(tooLong);
+    this.#forwards ??= new CacheForwards(
+      this.#context,
+      forwards,
+      this.#peer,
+      this.#outbox,
+      this.#answers,
+    );
+    this.#forwards.serve(request, named, coversKey(this.#readable, request.key));
+  }
+
+  #serveOnLog(request: CacheRequest, shard: CacheOnLogs): void {
+    if (isTooLarge(request)) return this.#fail(REFUSAL.valueTooLarge);
+    const mayRead = coversKey(this.#readable, request.key);
+    this.#logs.serve(request, shard.served!, mayRead, () => shard.counters());
+  }
+
+  #serve(request: CacheRequest, store: CacheStore): void {
+    const now = this.#context.wallMs();
+    switch (request.type) {
+      case "cache_get": {
+        const version = wide(this.#versionOf(store, request.key, now));
+        return this.#answers.say(cacheValue(request, this.#get(store, request.key, now), version));
+      }
+      case "cache_delete":
+        return this.#answers.say(cacheValue(request, this.#delete(store, request.key, now)));
+      case "cache_put_if":
+      case "cache_delete_if":
+        return this.#writeIf(request, store, now);
+      case "cache_put":
+        return this.#put(request, store, now);
+      default: {
+        // A broker with storage keeps every cache on logs, and only such a broker advertises these.
+        const message = `${request.type} not served: the cache is in memory`;
+        return this.#fail({ code: "invalid_request", message });
+      }
+    }
+  }
+
+  #get(store: CacheStore, key: string, now: number): Uint8Array | null {
+    const { cache } = this.#context.metrics;
+    const value = store.get(key, now);
+    cache.gets++;
+    if (value === null) cache.misses++;
+    else cache.hits++;
+    return value;
+  }
+
+  /** Answers the removed value, to those who may read it. */
+  #delete(store: CacheStore, key: string, now: number): Uint8Array | null {
+    this.#context.metrics.cache.deletes++;
+    const value = store.delete(key, now);
+    return coversKey(this.#readable, key) ? value : null;
+  }
+
+  /** Stores a value; `false` = it can never fit. */
+  #store(
+    store: CacheStore,
+    key: string,
+    value: Uint8Array,
+    ttlMs: number | null,
+    now: number,
+  ): boolean {
+    try {
+      store.put(key, value, ttlMs, now);
+    } catch (error) {
+      if (error instanceof CacheLimitError) return false;
+      throw error;
+    }
+    this.#context.metrics.cache.puts++;
+    return true;
+  }
+
+  #put({ key, value, ttl_ms, request_id }: CachePutMessage, store: CacheStore, now: number): void {
+    const ttlMs = ttl_ms === null ? null : Number(ttl_ms);
+    if (value.length > MAX_RECORD_BYTES || !this.#store(store, key, value, ttlMs, now)) {
+      return this.#fail(REFUSAL.valueTooLarge);
+    }
+    this.#answers.say(cacheOk(request_id));
+  }
+
+  #writeIf(
+    request: CachePutIfMessage | CacheDeleteIfMessage,
+    store: CacheStore,
+    now: number,
+  ): void {
+    const { key, request_id } = request;
+    const when = request.type === "cache_put_if" ? request.condition : request;
+    const holds = store.meets(
+      key,
+      when === "absent" ? when : { version: Number(when.version) },
+      now,
+    );
+    if (holds && request.type === "cache_put_if") {
+      const ttlMs = request.ttl_ms === undefined ? null : Number(request.ttl_ms);
+      if (isTooLarge(request) || !this.#store(store, key, request.value, ttlMs, now)) {
+        return this.#fail(REFUSAL.valueTooLarge);
+      }
+    } else if (holds) this.#delete(store, key, now);
+    this.#answers.say(conditionResult(request_id, holds, wide(store.versionOf(key, now))));
+  }
+
+  #versionOf(store: CacheStore, key: string, now: number): number | null {
+    return this.#peer.hasBaseline ? store.versionOf(key, now) : null;
+  }
+
+  #remember(namespace: string, name: string): void {
+    if (namespace === this.#namespace && name === this.#name && this.#cache?.active) return;
+    const { tenant, grants } = this.#peer;
+    const named = { tenant, namespace, name };
+    this.#namespace = namespace;
+    this.#name = name;
+    this.#cache = this.#context.catalog.caches.find(tenant, namespace, name);
+    this.#readable = keyRights(this.#context, grants, "cache.read", named);
+    this.#writable = keyRights(this.#context, grants, "cache.write", named);
+    this.#quick = new QuickCache(tenant, namespace, name);
+  }
+
+  #fail(refusal: Refusal): void {
+    this.#context.metrics.cache.failed++;
+    this.#answers.say(errorMessage(refusal, this.#peer.readsCodes));
+  }
+
+  #end(refusal: Refusal): false {
+    this.#answers.say(errorMessage(refusal, this.#peer.readsCodes));
+    return false;
+  }
+}
+
+function isTooLarge(request: CacheRequest): boolean {
+  return "value" in request && request.value.length > MAX_RECORD_BYTES;
+}
+
+function wide(version: number | null): bigint | null {
+  return version === null ? null : BigInt(version);
+}

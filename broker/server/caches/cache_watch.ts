@@ -1,0 +1,162 @@
+// Opening a cache watch: registered first, so that no change from then on is missed; then the event
+// stream with its hello, then the answer, then the changes, in that order and no other
+// (spec/wire.md §1.5, §4.6, spec/semantics.md §6.4).
+
+import { encodeMessage, FEATURE_SHARD_MOVED } from "@felix/wire";
+import type { CacheWatchMessage, Message } from "@felix/wire";
+import type { KeyFilter, WatchStart } from "@felix/storage";
+import type { Cache, ServedCache } from "../../core/mod.ts";
+import { coversKey, coversPrefix, keyRights } from "./cache_rights.ts";
+import { cacheShardOf } from "./cache_shard.ts";
+import type { ClientConnection } from "../connection.ts";
+import type { BrokerContext } from "../context.ts";
+import { encodeRedirect, notServed } from "../elsewhere.ts";
+import { LogIdentity } from "../log_identity.ts";
+import { offers } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+import type { Outbox } from "../outbox.ts";
+import { cacheNotFound, errorMessage, REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+import { WatchStream } from "./watch_stream.ts";
+
+interface Wanted {
+  readonly cache: Cache;
+  readonly shard: number;
+  readonly log: ServedCache;
+  readonly filter: KeyFilter;
+}
+
+/**
+ * Serves one `cache_watch`; the request stream carries nothing after it. Never rejects. No closure
+ * in here may use `outbox`: a watch would keep its request stream in memory, as in `subscribe`.
+ */
+export async function watchCache(
+  context: BrokerContext,
+  connection: ClientConnection,
+  peer: Peer,
+  request: CacheWatchMessage,
+  outbox: Outbox,
+): Promise<void> {
+  const room = connection.makeRoom();
+  if (room !== null) await room;
+  const wanted = find(context, peer, request);
+  if ("code" in wanted) return refuse(context, peer, outbox, wanted);
+  const identity = request.log_id === undefined
+    ? undefined
+    : new LogIdentity(wanted.cache.definition.incarnation, wanted.log.generations);
+  const otherLog = identity?.refusal(request.log_id!, request.from_offset, peer.readsCodes);
+  if (otherLog) return encodeMessage(otherLog, outbox.writer);
+  const id = request.subscription_id ?? context.nextSubscriptionId();
+  const refusal = connection.reserveSubscription(id);
+  if (refusal !== null) return refuse(context, peer, outbox, refusal);
+  const { subscriberQueueBytes } = context.settings;
+  const start = startOf(request, context.wallMs());
+  const result = wanted.log.watch(wanted.filter, start, subscriberQueueBytes);
+  if (result.kind === "in_future") {
+    connection.releaseSubscription(id);
+    return encodeMessage({
+      type: "subscribe_cursor_error",
+      reason: result.kind,
+      requested: request.from_offset!,
+      available: BigInt(result.available),
+    }, outbox.writer);
+  }
+  const { watch } = result;
+  const stream = await connection.openEventStream();
+  if (stream === null) {
+    watch.close();
+    connection.releaseSubscription(id);
+    return refuse(context, peer, outbox, REFUSAL.noStreamCredit);
+  }
+  const { cache, shard } = wanted;
+  const last = (restart: number | null) => lastMessage(context, peer, id, cache, shard, restart);
+  const events = new WatchStream(
+    context,
+    stream,
+    watch,
+    { id, peer, identity, lastMessage: last, tellsExpiry: request.tell_expiry === true },
+    () => {
+      connection.releaseSubscription(id);
+      context.metrics.cache.watches--;
+    },
+  );
+  context.metrics.cache.watches++;
+  connection.subscriptions.set(id, events);
+  await events.hello();
+  encodeMessage({
+    type: "cache_watch_started",
+    subscription_id: id,
+    resume_offset: BigInt(watch.resumeOffset),
+    resnapshot: watch.resnapshot,
+    ...(identity ? { log_id: identity.id } : {}),
+    ...(request.retained ? { retained_count: BigInt(watch.currentValues) } : {}),
+  }, outbox.writer);
+  outbox.flush();
+  events.start();
+}
+
+/** Why a watch ends whose shard is gone from here, and where it goes on. */
+function lastMessage(
+  { cluster }: BrokerContext,
+  peer: Peer,
+  subscription_id: bigint,
+  { active, definition }: Cache,
+  shard: number,
+  restart: number | null,
+): Message {
+  if (!active) {
+    return errorMessage({ code: "not_found", message: "the cache was removed" }, peer.readsCodes);
+  }
+  if (!offers(peer, FEATURE_SHARD_MOVED)) {
+    return { type: "cache_watch_lagged", resume_from: BigInt(restart ?? 0) };
+  }
+  const { tenant, namespace, cache: name } = definition;
+  const named = { kind: "cache", tenant, namespace, name, shard } as const;
+  const { unavailable: _, ...owner } = cluster?.ownerOf(named) ?? { generation: 0n };
+  const resume = restart === null ? {} : { resume_from: BigInt(restart) };
+  return { type: "shard_moved", subscription_id, ...owner, ...resume };
+}
+
+function refuse(context: BrokerContext, peer: Peer, outbox: Outbox, refusal: Refusal): void {
+  context.metrics.cache.failed++;
+  encodeRedirect(refusal, peer, outbox.writer);
+}
+
+/** An offset past 2^53 is past every frontier; the watch answers `in_future` for it. */
+function startOf({ retained, from_offset }: CacheWatchMessage, nowMs: number): WatchStart {
+  if (retained) return { kind: "retained", nowMs };
+  if (from_offset === undefined) return { kind: "live" };
+  return { kind: "from", offset: Number(from_offset), nowMs };
+}
+
+function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): Wanted | Refusal {
+  const { tenant_id, namespace, cache: name, key, prefix } = request;
+  if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+  const named = { tenant: tenant_id, namespace, name };
+  const rights = keyRights(context, peer.grants, "cache.read", named);
+  const mayRead = key === undefined ? coversPrefix(rights, prefix ?? "") : coversKey(rights, key);
+  if (!mayRead) return REFUSAL.forbidden;
+  if ((key === undefined) === (prefix === undefined)) {
+    return invalid("exactly one of key and prefix is needed");
+  }
+  if (request.retained && request.from_offset !== undefined) {
+    return invalid("retained and from_offset exclude each other");
+  }
+  const cache = context.catalog.caches.find(tenant_id, namespace, name);
+  if (cache === undefined || cache.logs === null) return cacheNotFound(tenant_id, namespace, name);
+  const { shards } = cache.definition;
+  if (key === undefined && request.shard === undefined && shards > 1) {
+    return invalid(`a prefix watch needs a shard: the cache has ${shards}`);
+  }
+  const shard = key === undefined ? request.shard ?? 0 : cacheShardOf(key, shards);
+  const log = cache.logs[shard]?.served;
+  if (log === undefined) return invalid(`shard is outside the cache's width of ${shards}`);
+  if (log === null) {
+    return notServed(context, { kind: "cache", tenant: tenant_id, namespace, name, shard });
+  }
+  return { cache, shard, log, filter: key === undefined ? { prefix: prefix! } : { key } };
+}
+
+function invalid(why: string): Refusal {
+  return { code: "invalid_request", message: `cache watch not served: ${why}` };
+}

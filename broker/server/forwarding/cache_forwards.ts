@@ -1,0 +1,160 @@
+// The cache requests of one client stream that other brokers have to serve (spec/replication.md
+// §11). Rules: of each key one request is on its way at a time, so that they take effect in the
+// order in which they came; their answers stand in the order of the stream, and are bounded there.
+
+import { encodeMessage, FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
+import type { Message } from "@felix/wire";
+import { cacheOk, cacheValue, conditionResult, counterValue } from "../caches/cache_answers.ts";
+import type { NamedShard } from "../cluster_view.ts";
+import type { BrokerContext } from "../context.ts";
+import type { CacheForward } from "./forward.ts";
+import type { Forwarded, Forwards } from "./forwards.ts";
+import type { LogCacheRequest } from "../caches/log_cache_requests.ts";
+import { offers } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+import type { OrderedAnswers } from "../ordered_answers.ts";
+import type { Outbox } from "../outbox.ts";
+import { errorMessage } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** What an owed answer counts beside the value that is sent. */
+const ANSWER_BYTES = 256;
+const NO_VALUE = new Uint8Array(0);
+
+/** Cache requests on their way from one client stream to other brokers. */
+export class CacheForwards {
+  readonly #context: BrokerContext;
+  readonly #forwards: Forwards;
+  readonly #peer: Peer;
+  readonly #outbox: Outbox;
+  readonly #answers: OrderedAnswers;
+  /** The last request for each key that has one on its way. */
+  readonly #last = new Map<string, Promise<Forwarded>>();
+
+  constructor(
+    context: BrokerContext,
+    forwards: Forwards,
+    peer: Peer,
+    outbox: Outbox,
+    answers: OrderedAnswers,
+  ) {
+    this.#context = context;
+    this.#forwards = forwards;
+    this.#peer = peer;
+    this.#outbox = outbox;
+    this.#answers = answers;
+  }
+
+  /** Whether anything is on its way. */
+  get isBusy(): boolean {
+    return this.#last.size > 0;
+  }
+
+  /** Whether a request for the same key is on its way: this one goes behind it. */
+  holds(request: LogCacheRequest): boolean {
+    return this.#last.has(keyOf(request));
+  }
+
+  /** Has a request served. Without `mayRead` the answer to a write holds no value. */
+  serve(request: LogCacheRequest, shard: NamedShard, mayRead: boolean): void {
+    const tellsVersions = offers(this.#peer, FEATURE_CACHE_CONDITIONAL);
+    const forward = forwardOf(request, tellsVersions);
+    const send = () => this.#forwards.send(shard, this.#peer.token, forward);
+    const key = keyOf(request);
+    const work = this.#last.get(key)?.then(send) ?? send();
+    this.#last.set(key, work);
+    void work.then(() => {
+      if (this.#last.get(key) === work) this.#last.delete(key);
+    });
+    const bytes = ANSWER_BYTES + forward.value.length;
+    this.#answers.add(bytes, work, (result) => {
+      if (result.kind === "refusal") return this.#fail(result.refusal);
+      this.#count(request, result);
+      encodeMessage(answerTo(request, result, mayRead), this.#outbox.writer);
+    }, (error) => {
+      throw error;
+    });
+  }
+
+  #fail(refusal: Refusal): void {
+    this.#context.metrics.cache.failed++;
+    encodeMessage(errorMessage(refusal, this.#peer.readsCodes), this.#outbox.writer);
+  }
+
+  /** As if it had been served here: clients are counted where they are. */
+  #count({ type }: LogCacheRequest, result: Forwarded): void {
+    const { cache } = this.#context.metrics;
+    if (type === "counter_add") cache.counterAdds++;
+    else if (type === "counter_get") cache.counterGets++;
+    else if (type === "cache_delete" || type === "cache_delete_if") cache.deletes++;
+    else if (type !== "cache_get") cache.puts++;
+    else {
+      cache.gets++;
+      if (result.kind === "cached" && result.value !== null) cache.hits++;
+      else cache.misses++;
+    }
+  }
+}
+
+function keyOf({ namespace, cache, key }: LogCacheRequest): string {
+  return `${namespace}/${cache}/${key}`;
+}
+
+function forwardOf(request: LogCacheRequest, tellsVersions: boolean): CacheForward {
+  const { key } = request;
+  const plain = { kind: "cache", key, ttlMs: null, value: NO_VALUE, condition: null } as const;
+  switch (request.type) {
+    case "cache_get":
+      return { ...plain, operation: "get", condition: tellsVersions ? "told" : null };
+    case "cache_put":
+    case "cache_put_if": {
+      const { value, ttl_ms } = request;
+      const ttlMs = ttl_ms === null || ttl_ms === undefined ? null : Number(ttl_ms);
+      const condition = request.type === "cache_put" ? null : request.condition;
+      return { ...plain, operation: "put", value, ttlMs, condition };
+    }
+    case "cache_delete":
+      return { ...plain, operation: "delete" };
+    case "cache_delete_if":
+      return { ...plain, operation: "delete", condition: { version: request.version } };
+    case "counter_add":
+      return { ...plain, operation: "counter_add", value: bytesOfNumber(request.delta) };
+    case "counter_get":
+      return { ...plain, operation: "counter_get" };
+  }
+}
+
+function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean): Message {
+  const nothing = { value: null, version: null, isApplied: true };
+  const { value, version, isApplied } = result.kind === "cached" ? result : nothing;
+  switch (request.type) {
+    case "cache_get":
+      return cacheValue(request, value, version);
+    case "cache_delete":
+      return cacheValue(request, mayRead ? value : null);
+    case "cache_put":
+      return cacheOk(request.request_id);
+    case "cache_put_if":
+    case "cache_delete_if":
+      return conditionResult(request.request_id, isApplied, version);
+    case "counter_add": {
+      // Clients need a number: without the right to read it is the one that they sent.
+      const sum = mayRead && value !== null ? numberIn(value) : request.delta;
+      return counterValue(request.request_id, sum);
+    }
+    case "counter_get":
+      return counterValue(request.request_id, value === null ? null : numberIn(value));
+  }
+}
+
+/** A counter's number as it travels between brokers: 8 bytes, signed, big-endian. */
+export function bytesOfNumber(number: bigint): Uint8Array {
+  const bytes = new Uint8Array(8);
+  new DataView(bytes.buffer).setBigInt64(0, number);
+  return bytes;
+}
+
+/** That number. */
+export function numberIn(bytes: Uint8Array): bigint {
+  return new DataView(bytes.buffer, bytes.byteOffset, bytes.length).getBigInt64(0);
+}

@@ -1,0 +1,111 @@
+// What happens after an answer to a request that was handed on, and what its client is told in the
+// end (spec/replication.md §11.2). Pure. Rules: what may have changed something is never sent
+// twice; no redirect leads to where it came from.
+
+import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
+import { REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** Brokers that are asked for one request, those asked twice included. */
+export const MAX_ATTEMPTS = 3;
+const FIRST_DELAY_MS = 5;
+const MAX_DELAY_MS = 80;
+
+/** What to do next. */
+export type ForwardStep =
+  | { readonly kind: "done"; readonly answer: ForwardDone }
+  /** Ask this broker at once. */
+  | { readonly kind: "follow"; readonly leader: ForwardTarget }
+  /** Look again who leads the shard, after a while. */
+  | { readonly kind: "retry"; readonly delayMs: number }
+  | {
+    readonly kind: "refuse";
+    readonly outcome: Exclude<ForwardOutcome, "ok">;
+    /** `null`: the client is sent there itself. */
+    readonly refusal: Refusal | null;
+  };
+
+type Failure = Exclude<ForwardAnswer, ForwardDone>;
+
+/**
+ * The step after the last broker of `asked` answered. `isRead`: the request changes nothing.
+ * `leftMs`: time that is left for it.
+ */
+export function stepAfter(
+  answer: ForwardAnswer,
+  asked: readonly ForwardTarget[],
+  isRead: boolean,
+  leftMs: number,
+): ForwardStep {
+  if (answer.kind === "published" || answer.kind === "cached") return { kind: "done", answer };
+  const final = finalRefusal(answer, isRead);
+  if (final !== null) return final;
+  const delayMs = Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (asked.length - 1));
+  if (answer.kind === "not_leader") {
+    const { leader } = answer;
+    if (asked.some((each) => isSame(each, leader))) {
+      return { kind: "refuse", outcome: "refused", refusal: unavailable(answer) };
+    }
+    if (asked.length < MAX_ATTEMPTS && leftMs > 0) return { kind: "follow", leader };
+  } else if (asked.length < MAX_ATTEMPTS && leftMs > delayMs) return { kind: "retry", delayMs };
+  return { kind: "refuse", outcome: "exhausted", refusal: unavailable(answer) };
+}
+
+function isSame(one: ForwardTarget, other: ForwardTarget): boolean {
+  return one.node === other.node && one.generation === other.generation;
+}
+
+/** The refusal where asking again is of no use, or does harm; `null`: it may help. */
+function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
+  if (answer.kind === "lost" && !isRead) {
+    const message = "the shard's broker did not say what became of the request";
+    const refusal: Refusal = { code: "unacknowledged", message };
+    return { kind: "refuse", outcome: "indeterminate", refusal };
+  }
+  if (answer.kind !== "refused") return null;
+  const { code, detail: message } = answer;
+  switch (code) {
+    case "unauthorized": {
+      // A redirected client authenticates at the leader with its current token.
+      if (message === "expired") return { kind: "refuse", outcome: "refused", refusal: null };
+      const refusal: Refusal = { code: "forbidden", message: `forbidden: ${message}` };
+      return { kind: "refuse", outcome: "refused", refusal };
+    }
+    case "malformed": {
+      const refusal: Refusal = { code: codeIn(message, MISTAKES) ?? "invalid_request", message };
+      return { kind: "refuse", outcome: "refused", refusal };
+    }
+    case "storage_failed": {
+      const refusal: Refusal = { code: codeIn(message, UNKNOWN_OUTCOMES) ?? "storage", message };
+      return { kind: "refuse", outcome: "indeterminate", refusal };
+    }
+    case "unsupported":
+      return { kind: "refuse", outcome: "refused", refusal: null };
+    default:
+      return null;
+  }
+}
+
+const MISTAKES = ["limit_exceeded"] as const;
+const UNKNOWN_OUTCOMES = ["quorum_timeout", "leadership_lost", "unacknowledged"] as const;
+
+/** The code that an owner put in front of what it says. */
+function codeIn<Code extends string>(detail: string, codes: readonly Code[]): Code | undefined {
+  return codes.find((code) => detail.startsWith(code));
+}
+
+/** Nothing was done, and it can be tried later. */
+function unavailable(answer: Failure): Refusal {
+  if (answer.kind === "refused" && answer.code === "overload") {
+    return REFUSAL.queueFull;
+  }
+  const code = "shard_unavailable";
+  if (answer.kind === "unsent" || answer.kind === "lost") {
+    const message = "the shard's broker cannot be reached";
+    return { code, message, reason: "owner_unavailable" };
+  }
+  if (answer.kind === "refused" && answer.code === "unavailable") {
+    return { code, message: `the shard is not served yet: ${answer.detail}`, reason: "not_ready" };
+  }
+  return { code, message: "the brokers do not agree yet on who serves the shard", reason: "stale" };
+}

@@ -1,0 +1,214 @@
+// Requests that other brokers hand on, served as if their clients had come here
+// (spec/replication.md §11.3): the client's own token is checked, and the work takes the way of
+// direct requests. Rule: what was handed on is never handed on again.
+
+import { AuthRefused } from "../../auth/grants.ts";
+import type { Grants } from "../../auth/grants.ts";
+import { objectPath } from "../../auth/object_path.ts";
+import { CacheLimitError, RECORD_PREFIX_BYTES, UnkeptError } from "../../core/mod.ts";
+import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
+import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
+import { coversKey, keyRights } from "../caches/cache_rights.ts";
+import type { NamedShard } from "../cluster_view.ts";
+import type { BrokerContext } from "../context.ts";
+import type {
+  CacheForward,
+  ForwardDone,
+  ForwardRefusal,
+  ForwardRefused,
+  PublishForward,
+  ServeForward,
+} from "./forward.ts";
+import { submitAlone } from "../streams/publish_request.ts";
+import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "../record_forms.ts";
+import { retryOf } from "../refusal.ts";
+import { storageRefusal } from "../storage_refusal.ts";
+
+type Served = ForwardDone | ForwardRefused;
+
+/** Serves the requests that others hand on to the broker of `context`. */
+export function forwardServer(context: BrokerContext): ServeForward {
+  return async (shard, token, request) => {
+    let grants: Grants;
+    try {
+      grants = await context.tokens.verify(shard.tenant, token);
+    } catch (error) {
+      if (!(error instanceof AuthRefused)) throw error;
+      context.onAuthRefused(error.reason, "another broker");
+      const isLater = error.reason === "keys_unavailable";
+      return refused(isLater ? "unavailable" : "unauthorized", error.reason);
+    }
+    return request.kind === "publish"
+      ? await servePublish(context, grants, shard, request)
+      : await serveCache(context, grants, shard, request);
+  };
+}
+
+function refused(code: ForwardRefusal, detail: string): ForwardRefused {
+  return { kind: "refused", code, detail };
+}
+
+const MOVED = refused("stale_route", "the shard is not served here");
+
+async function servePublish(
+  context: BrokerContext,
+  grants: Grants,
+  { tenant, namespace, name, shard: index }: NamedShard,
+  { isAcked: acked, count, bodies, blocks }: PublishForward,
+): Promise<Served> {
+  const object = `stream:${objectPath(tenant, namespace, name)}`;
+  if (!grants.allows("stream.publish", object)) return refused("unauthorized", "stream.publish");
+  const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
+  if (shard === undefined) return MOVED;
+  const body = bodies[0] ?? new Uint8Array(0);
+  const payloadBytes = body.length - RECORD_PREFIX_BYTES * count;
+  const publisher = publisherOn(context, shard, principalOf(grants));
+  // Who hands on keys and headers knows that the fleet has enabled them.
+  const batch = { body, count, payloadBytes, blocks: blocks?.[0]?.slice() ?? null, publisher };
+  const refusal = batchRefusal(shard, batch);
+  if (refusal !== null) return refused("malformed", `${refusal.code}: ${refusal.message}`);
+  // What one broker may have under way here is bounded where it is read.
+  const budget = context.pipeline.createBudget();
+  return answerTo(await submitAlone(context, { shard, batch, budget, acked }));
+}
+
+function answerTo(outcome: PublishOutcome): Served {
+  switch (outcome.kind) {
+    case "written":
+      return { kind: "published", first: outcome.durable ? outcome.offset : null };
+    case "shed":
+      return refused("overload", "shed");
+    case "refused":
+      if (outcome.code === "overloaded") return refused("overload", outcome.reason);
+      if (outcome.code === "not_served") return MOVED;
+      return refused("unavailable", outcome.code);
+    case "unknown":
+      return refused("storage_failed", `${outcome.code}: nobody can say whether it is kept`);
+    case "failed": {
+      const isUnsure = outcome.code === "storage" && outcome.unsure;
+      return refused(isUnsure ? "storage_failed" : "unavailable", outcome.message);
+    }
+    case "sequence_refused":
+      return refused("malformed", outcome.reason);
+    case "offset_refused":
+    case "trim_refused":
+      return refused("malformed", outcome.kind);
+  }
+}
+
+async function serveCache(
+  context: BrokerContext,
+  grants: Grants,
+  { tenant, namespace, name, shard }: NamedShard,
+  request: CacheForward,
+): Promise<Served> {
+  const may = (action: "cache.read" | "cache.write") =>
+    coversKey(keyRights(context, grants, action, { tenant, namespace, name }), request.key);
+  const isRead = request.operation === "get" || request.operation === "counter_get";
+  const right = isRead ? "cache.read" : "cache.write";
+  if (!may(right)) return refused("unauthorized", right);
+  const cache = context.catalog.caches.find(tenant, namespace, name);
+  if (cache === undefined || cache.elsewhere.has(shard)) return MOVED;
+  if (request.operation === "put" && request.value.length > MAX_RECORD_BYTES) return TOO_LARGE;
+  const mayRead = may("cache.read");
+  const { logs } = cache;
+  const now = context.wallMs();
+  if (logs === null) return inMemory(cache.shards[shard], request, now, mayRead);
+  const log = logs[shard]?.served;
+  if (!log) return MOVED;
+  try {
+    return await (request.operation === "counter_add" || request.operation === "counter_get"
+      ? onCounters(await logs[shard]!.counters(), request, mayRead)
+      : onLog(log, request, now, mayRead));
+  } catch (error) {
+    if (error instanceof UnkeptError) {
+      return refused("storage_failed", `${error.code}: ${error.message}`);
+    }
+    const refusal = storageRefusal(context, `cache ${request.operation}`, error);
+    const isUnsure = !isRead && retryOf(refusal) === "outcome_unknown";
+    return refused(isUnsure ? "storage_failed" : "unavailable", refusal.message);
+  }
+}
+
+const TOO_LARGE = refused("malformed", "limit_exceeded: the value is too large");
+
+function done(
+  value: Uint8Array | null,
+  version: number | null = null,
+  isApplied = true,
+): ForwardDone {
+  return { kind: "cached", isApplied, value, version: version === null ? null : BigInt(version) };
+}
+
+async function onLog(
+  log: ServedCache,
+  { operation, key, value, ttlMs, condition }: CacheForward,
+  now: number,
+  mayRead: boolean,
+): Promise<ForwardDone> {
+  if (operation === "get") {
+    const found = await log.get(key, now);
+    return done(found?.value ?? null, found?.version ?? null);
+  }
+  const version = typeof condition === "object" && condition !== null
+    ? Number(condition.version)
+    : null;
+  if (operation === "put") {
+    const when = version === null ? condition === "absent" ? condition : null : { version };
+    const write = await log.putIf(key, value, ttlMs, when, now);
+    return done(null, write.version, write.applied);
+  }
+  if (version === null) {
+    const removed = await log.delete(key, now);
+    return done(mayRead ? removed : null);
+  }
+  const write = await log.deleteIf(key, version, now);
+  return done(null, write.version, write.applied);
+}
+
+async function onCounters(
+  counters: ServedCounters,
+  { operation, key, value }: CacheForward,
+  mayRead: boolean,
+): Promise<Served> {
+  if (operation === "counter_get") {
+    const sum = await counters.getInOrder(key);
+    return done(sum === null ? null : bytesOfNumber(sum));
+  }
+  if (value.length !== 8) return refused("malformed", "a counter counts by 8 bytes");
+  const sum = await counters.add(key, numberIn(value));
+  if (sum === null) {
+    return refused("malformed", "counter add not served: the sum would leave 64 bits");
+  }
+  return done(mayRead ? bytesOfNumber(sum) : null);
+}
+
+function inMemory(
+  store: CacheStore | undefined,
+  { operation, key, value, ttlMs, condition }: CacheForward,
+  now: number,
+  mayRead: boolean,
+): Served {
+  if (store === undefined) return MOVED;
+  const version = () => store.versionOf(key, now);
+  // A copy: the store changes its values in place.
+  if (operation === "get") return done(store.get(key, now)?.slice() ?? null, version());
+  if (operation !== "put" && operation !== "delete") {
+    return refused("malformed", `${operation} not served: the cache is in memory`);
+  }
+  if (condition !== null && condition !== "told") {
+    const when = condition === "absent" ? condition : { version: Number(condition.version) };
+    if (!store.meets(key, when, now)) return done(null, version(), false);
+  }
+  if (operation === "delete") {
+    const removed = store.delete(key, now);
+    return done(mayRead ? removed : null);
+  }
+  try {
+    store.put(key, value, ttlMs, now);
+    return done(null, version());
+  } catch (error) {
+    if (error instanceof CacheLimitError) return TOO_LARGE;
+    throw error;
+  }
+}

@@ -1,0 +1,37 @@
+// Claimed records in the form that their client reads (spec/wire.md §4.7).
+
+import { FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } from "@felix/wire";
+import type { GroupRecordsMessage } from "@felix/wire";
+import type { GroupRecord, RecordOrigin } from "../../core/mod.ts";
+import { offers } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+
+type GroupRecordMessage = GroupRecordsMessage["records"][number];
+
+/** Adds the publishers and times that the client asked for. */
+export function withOrigins(
+  records: readonly GroupRecordMessage[],
+  origins: readonly (RecordOrigin | null)[],
+  peer: Peer,
+): GroupRecordMessage[] {
+  return records.map((record, at) => {
+    if (!origins[at]) return record;
+    const { publisher, timestampMicros: micros } = origins[at];
+    return {
+      ...record,
+      ...(publisher !== null && offers(peer, FEATURE_GROUP_PUBLISHER) ? { publisher } : {}),
+      ...(offers(peer, FEATURE_RECORD_TIMESTAMPS) ? { timestamp_micros: BigInt(micros) } : {}),
+    };
+  });
+}
+
+/** One record of `group_records`. */
+export function recordMessage(record: GroupRecord, tellsSkipped: boolean): GroupRecordMessage {
+  const { offset, payload, attempts, skippedBefore } = record;
+  return {
+    offset: BigInt(offset),
+    payload,
+    attempts,
+    skipped_before: tellsSkipped ? BigInt(skippedBefore) : 0n,
+  };
+}

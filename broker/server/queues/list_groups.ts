@@ -1,0 +1,55 @@
+// Which consumer groups a stream has and where each stands, a page at a time. Rule: a client is
+// told of those groups only that it may consume from.
+
+import type { GroupListAnswer, GroupListEntry, GroupListRequest } from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
+import type { ShardGroups } from "../../core/mod.ts";
+import type { BrokerContext } from "../context.ts";
+import type { Peer } from "../negotiation.ts";
+
+const PAGE_GROUPS = 500;
+
+/**
+ * Answers one request, for the shards that are served here; a stream that does not exist has no
+ * groups. @throws {StorageError} */
+export async function listGroups(
+  context: BrokerContext,
+  peer: Peer,
+  { tenant_id, namespace, stream, after = "" }: GroupListRequest,
+): Promise<GroupListAnswer> {
+  const { streams, groups } = context.catalog;
+  const shards: (ShardGroups | null)[] = [];
+  for (const shard of streams.find(tenant_id, namespace, stream)?.shards ?? []) {
+    const hasGroups = shard.active && shard.log !== null && groups !== null;
+    shards.push(hasGroups ? await groups.existing(shard) : null);
+  }
+  const names = new Set<string>();
+  for (const shard of shards) for (const name of shard?.names() ?? []) names.add(name);
+  const scope = objectPath(tenant_id, namespace, stream);
+  const sorted = [...names].filter((name) =>
+    name > after && peer.grants.allowsGroup("group.consume", scope, name)
+  ).sort();
+  const page = sorted.slice(0, PAGE_GROUPS);
+  const entries = page.flatMap((name) =>
+    shards.flatMap((shard, index) => shard === null ? [] : [entryOf(shard, index, name)])
+  );
+  const isMore = page.length < sorted.length;
+  return { groups: entries, ...(isMore ? { next: page.at(-1)! } : {}) };
+}
+
+function entryOf(shard: ShardGroups, index: number, group: string): GroupListEntry {
+  const view = shard.group(group).describe();
+  return {
+    group,
+    shard: index,
+    committed: view.committed,
+    tail: view.tail,
+    in_flight: view.inFlight,
+    owed: view.owed,
+    dead_letters: view.deadLetters,
+    oldest_claim_ms: Math.round(view.oldestClaimMs),
+    highest_attempts: view.highestAttempts,
+    waiting: view.waiting,
+    ...(view.finishedAhead === 0 ? {} : { finished: view.finishedAhead }),
+  };
+}

@@ -1,0 +1,49 @@
+// What acks promise, by settings and copies (spec/wire-next.md §5.12).
+
+import { assertEquals } from "@std/assert";
+import { load } from "../../config/config_fixture.ts";
+import { ackDurability } from "./ack_durability.ts";
+import type { ClusterView, CopySet } from "../cluster_view.ts";
+
+const STREAM = {
+  tenant: "t1",
+  namespace: "ns",
+  stream: "orders",
+  shards: 2,
+  routing: "modulo",
+  durable: true,
+} as const;
+
+const clusterOf = (...sets: CopySet[]): ClusterView => ({
+  serves: () => true,
+  brokers: () => [],
+  ownerOf: () => ({ generation: 1n }),
+  copiesOf: ({ shard }) => ({ set: sets[shard]! }),
+});
+
+/** `ack_at copies fsync` under these settings. */
+function promised(
+  env: Record<string, string> = {},
+  cluster: ClusterView | null = null,
+  durable = true,
+): string {
+  const { settings } = load({ env });
+  const { ack_at, copies, fsync } = ackDurability({ settings, cluster }, { ...STREAM, durable });
+  return `${ack_at} ${copies} ${fsync}`;
+}
+
+Deno.test("an ack is worth what the settings say", () => {
+  assertEquals(promised(), "write leader on_commit");
+  assertEquals(promised({ FELIX_ACK_ON_COMMIT: "false" }), "enqueue leader on_commit");
+  assertEquals(promised({}, null, false), "write leader undefined");
+});
+
+Deno.test("a majority counts when every shard has one that is asked for", () => {
+  const counted = { isQuorum: true, followers: ["b", "c"] };
+  const late = { FELIX_ACK_ON_COMMIT: "false" };
+  assertEquals(promised(late, clusterOf(counted, counted)), "write quorum on_commit");
+  assertEquals(promised({}, clusterOf(counted, counted), false), "write leader undefined");
+  for (const weak of [{ ...counted, isQuorum: false }, { ...counted, followers: [] }]) {
+    assertEquals(promised(late, clusterOf(counted, weak)), "enqueue leader on_commit");
+  }
+});

@@ -1,0 +1,147 @@
+// The frames that events travel in (spec/wire.md §5.6). Rule: most are written in place in front of
+// records that lie there already, and shared; whoever wants more than they say gets frames of its
+// own.
+
+import {
+  beginFrame,
+  ByteWriter,
+  endFrame,
+  EXTENSION_RECORD_HEADERS,
+  FLAG_BINARY_EVENT_BATCH_SHARED,
+  FLAG_EVENT_BATCH_OFFSETS,
+  FLAG_EVENT_BATCH_PUBLISHER,
+  FLAG_EVENT_BATCH_SKIPPED,
+  FLAG_EVENT_BATCH_TIMESTAMPS,
+  FLAG_EXTENDED,
+  writeEventHeader,
+  writeFrameHeader,
+} from "@felix/wire";
+import { bodyBytes, skipRecords } from "../../core/mod.ts";
+import type { Delivery, Envelope, FrameShape } from "../../core/mod.ts";
+
+/** What puts something between the events of a frame. */
+const BETWEEN_EVENTS = FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
+
+/** A batch of no events, which clients pass over (spec/wire.md §5.6). */
+export const NO_EVENTS: Uint8Array = (() => {
+  const out = new ByteWriter(16);
+  writeFrameHeader(out, FLAG_BINARY_EVENT_BATCH_SHARED, 4);
+  out.u32(0);
+  return out.written();
+})();
+
+/**
+ * Encodes an envelope's frame, with or without the offset of its first record: in place in front of
+ * its body, unless the other shape has that place. Once per envelope and shape.
+ */
+function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
+  const { base, bodyStart, count, storage } = envelope;
+  const taken = envelope.hasFrame(shape === "plain" ? "offsets" : "plain");
+  const own = taken ? storage.slice() : storage;
+  const offset = shape === "plain" ? undefined : base;
+  return own.subarray(writeEventHeader(own, bodyStart, own.length - bodyStart, count, offset));
+}
+
+/** What frames tell beside the events. */
+export interface FrameContent {
+  /** The offset of the first one. */
+  readonly offsets: boolean;
+  /** When each was appended. */
+  readonly times: boolean;
+  /** Who published them, where that is known. */
+  readonly publishers: boolean;
+  /** Key and headers of each, where one has any. */
+  readonly headers: boolean;
+}
+
+/** The frame that the subscribers of an envelope share; `null`: one of its own is due. */
+export function sharedFrame(batch: readonly Delivery[], content: FrameContent): Uint8Array | null {
+  const { envelope, from } = batch[0]!;
+  if (batch.length > 1 || from > 0) return null;
+  const flags = flagsOf(envelope, content);
+  if ((flags & FLAG_EXTENDED) !== 0) return envelope.extendedFrame(flags, encodeExtended);
+  if ((flags & (BETWEEN_EVENTS | FLAG_EVENT_BATCH_PUBLISHER)) !== 0) return null;
+  return envelope.frame(content.offsets ? "offsets" : "plain", encodeEnvelope);
+}
+
+/**
+ * Appends the events of consecutive deliveries, in one frame for each publisher that is told;
+ * `skipped` is told when it is not 0.
+ */
+export function appendEvents(
+  out: ByteWriter,
+  batch: readonly Delivery[],
+  content: FrameContent,
+  skipped: number,
+): void {
+  let flags = skipped > 0 ? FLAG_EVENT_BATCH_SKIPPED : 0;
+  for (let from = 0, to = 1; to <= batch.length; to++) {
+    const { envelope } = batch[to - 1]!;
+    flags |= flagsOf(envelope, content);
+    const goesOn = to < batch.length &&
+      (!content.publishers || batch[to]!.envelope.publisher === envelope.publisher);
+    if (goesOn) continue;
+    appendFrame(out, to - from === batch.length ? batch : batch.slice(from, to), flags, skipped);
+    from = to;
+    flags = 0;
+  }
+}
+
+function flagsOf({ publisher, blocks }: Envelope, content: FrameContent): number {
+  return FLAG_BINARY_EVENT_BATCH_SHARED | (content.offsets ? FLAG_EVENT_BATCH_OFFSETS : 0) |
+    (content.times ? FLAG_EVENT_BATCH_TIMESTAMPS : 0) |
+    (content.publishers && publisher !== null ? FLAG_EVENT_BATCH_PUBLISHER : 0) |
+    (content.headers && blocks !== null ? FLAG_EXTENDED : 0);
+}
+
+function encodeExtended(envelope: Envelope, flags: number): Uint8Array {
+  const times = (flags & FLAG_EVENT_BATCH_TIMESTAMPS) === 0 ? 0 : 8 * envelope.count;
+  const out = new ByteWriter(32 + bodyBytes(envelope) + times);
+  appendFrame(out, [envelope], flags, 0);
+  return out.written();
+}
+
+function appendFrame(
+  out: ByteWriter,
+  batch: readonly Delivery[],
+  flags: number,
+  skipped: number,
+): void {
+  const { base, envelope: { publisher } } = batch[0]!;
+  const start = beginFrame(out, flags);
+  if ((flags & FLAG_EXTENDED) !== 0) out.u32(EXTENSION_RECORD_HEADERS);
+  if ((flags & FLAG_EVENT_BATCH_OFFSETS) !== 0) out.u64n(base);
+  if ((flags & FLAG_EVENT_BATCH_SKIPPED) !== 0) out.u64n(skipped);
+  if ((flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0) {
+    out.u8(0);
+    const bytes = out.utf8(publisher!);
+    out.buffer[out.length - bytes - 1] = bytes;
+  }
+  out.u32(batch.reduce((sum, { count }) => sum + count, 0));
+  for (const delivery of batch) {
+    if ((flags & BETWEEN_EVENTS) !== 0) appendEach(out, delivery, flags);
+    else out.bytes(delivery.envelope.storage.subarray(delivery.bodyStart));
+  }
+  endFrame(out, start);
+}
+
+/** The deliveries of a batch as far as they lie before offset `end`. */
+export function upTo(batch: readonly Delivery[], end: number): readonly Delivery[] {
+  return batch.filter(({ base }) => base < end).map((delivery) => {
+    const { envelope, bodyStart, base, count } = delivery;
+    return base + count <= end ? delivery : envelope.part(bodyStart, base, end - base);
+  });
+}
+
+/** The events of a delivery, each with its time or its block in front, or both. */
+function appendEach(out: ByteWriter, delivery: Delivery, flags: number): void {
+  const { envelope: { storage, timestampMicros }, bodyStart, blocks } = delivery;
+  for (let at = bodyStart, block = 0; at < storage.length;) {
+    if ((flags & FLAG_EVENT_BATCH_TIMESTAMPS) !== 0) out.u64n(timestampMicros);
+    if ((flags & FLAG_EXTENDED) !== 0) {
+      if (blocks === null) out.u32(0);
+      else out.bytes(blocks.subarray(block, block = skipRecords(blocks, block, 1)));
+    }
+    out.bytes(storage.subarray(at, at = skipRecords(storage, at, 1)));
+  }
+}

@@ -1,0 +1,355 @@
+// The event stream of one subscription: takes what its queue holds and writes it, in as few frames
+// and writes as the bounds allow. A lone event leaves in the turn that published it; while a write
+// is under way the queue fills, and the next write takes what has gathered. No timer.
+
+import { LogGate } from "@felix/service";
+import { encodeMessage } from "@felix/wire";
+import type { ByteWriter, Message } from "@felix/wire";
+import { StorageError } from "@felix/storage";
+import type { SendStream } from "@felix/transport";
+import type { Delivery, Subscriber } from "../../core/mod.ts";
+import type { TenantRow } from "../../metrics/tenant_counters.ts";
+import type { Feed } from "../connection.ts";
+import type { BrokerContext } from "../context.ts";
+import { appendEvents, NO_EVENTS, sharedFrame, upTo } from "./event_frames.ts";
+import type { FrameContent } from "./event_frames.ts";
+import type { LogIdentity } from "../log_identity.ts";
+import type { Peer } from "../negotiation.ts";
+import { QuietReader } from "../quiet_reader.ts";
+import { errorMessage } from "../refusal.ts";
+import type { Deliverer } from "../turn.ts";
+
+/**
+ * Shortest delay that a timer is used for. Anything less is one turn of the event loop, which the
+ * write before took in any case.
+ */
+const MIN_DELAY_US = 1000;
+
+/** Longest time between two looks after a quiet reader. */
+const MAX_QUIET_MS = 30_000;
+
+/** What the client of a subscription is told beside the events. */
+export interface EventStreamContent extends FrameContent {
+  /** Frames may say how many offsets before their first event hold none. */
+  readonly skips: boolean;
+  /** A drop ends the stream with `subscription_lagged`. */
+  readonly lagged: boolean;
+}
+
+/** Which subscription it is. */
+export interface EventStreamOptions extends EventStreamContent {
+  /** Id of the subscription. */
+  readonly id: bigint;
+  /** The first offset that it is about. */
+  readonly start: number;
+  /** An `error` may carry code and retry class. */
+  readonly peer: Peer;
+  /** Present if the client asked for `log_id`. */
+  readonly identity?: LogIdentity | undefined;
+}
+
+/** Writes the events of one subscription until either side ends it. */
+export class EventStream implements Deliverer, Feed {
+  readonly peer: Peer;
+  readonly #context: BrokerContext;
+  readonly #stream: SendStream;
+  readonly #subscriber: Subscriber;
+  readonly #options: EventStreamOptions;
+  readonly #tenant: TenantRow;
+  readonly #onEnd: () => void;
+  readonly #sinceMs: number;
+  #scratch: ByteWriter | null = null;
+  /** A write is under way, or delivery has not begun yet. */
+  #busy = true;
+  #ended = false;
+  /** A page of history is on its way. */
+  #fetching = false;
+  readonly #quiet = new QuietReader(2, MAX_QUIET_MS);
+  /** Something was written since the last look after the reader. */
+  #active = false;
+  #reportedDrops = 0;
+  #dropLog: LogGate | null = null;
+  /** The offset behind the last event that was written, or where the subscription began. */
+  #next: number;
+  /** The last write left something behind: the next may wait for more to gather. */
+  #behind = false;
+  #delay: ReturnType<typeof setTimeout> | undefined;
+  #ending = false;
+  #last: Message | null = null;
+
+  /** `onEnd` is called once, when nothing more will be sent. */
+  constructor(
+    context: BrokerContext,
+    stream: SendStream,
+    subscriber: Subscriber,
+    options: EventStreamOptions,
+    onEnd: () => void,
+  ) {
+    this.#options = options;
+    this.peer = options.peer;
+    this.#next = options.start;
+    this.#context = context;
+    this.#stream = stream;
+    this.#subscriber = subscriber;
+    this.#tenant = context.metrics.tenants.row(subscriber.shard.stream.definition.tenant);
+    this.#onEnd = onEnd;
+    this.#sinceMs = context.nowMs();
+    subscriber.onReady = (): void => {
+      if (!this.#busy) context.turn.deliverLater(this);
+    };
+  }
+
+  /** Whether events are on their way or queued. */
+  get busy(): boolean {
+    return !this.#ended && (this.#busy || this.#subscriber.queuedEnvelopes > 0);
+  }
+
+  /** Its queue, the offset that it writes next, and when it began. */
+  get standing(): { subscriber: Subscriber; next: number; sinceMs: number } {
+    return { subscriber: this.#subscriber, next: this.#next, sinceMs: this.#sinceMs };
+  }
+
+  /** Writes the hello, which must come before anything else on the stream. Never rejects. */
+  async hello(): Promise<void> {
+    const out = this.#context.writers.borrow();
+    encodeMessage({ type: "event_stream_hello", subscription_id: this.#options.id }, out);
+    try {
+      await this.#stream.write(out.written());
+      this.#context.writers.give(out);
+    } catch {
+      this.#onStopped();
+    }
+  }
+
+  /** Begins delivery; the answer to the subscribe has been written. */
+  start(): void {
+    this.#busy = false;
+    this.deliver();
+  }
+
+  /** Ends cleanly after everything queued, `last` being the final frame (spec/wire.md §1.5). */
+  endWith(last: Message | null): void {
+    if (this.#ending) return;
+    this.#ending = true;
+    this.#subscriber.isSealed = last?.type === "error";
+    this.#last = last;
+    if (!this.#busy) this.#context.turn.deliverLater(this);
+  }
+
+  /** Stops at once and gives the queue up. */
+  abandon(): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    clearTimeout(this.#delay);
+    this.#subscriber.onReady = null;
+    this.#onEnd();
+  }
+
+  /** Looks whether a quiet reader is there when it is time; answers whether it did. */
+  lookAfter(nowMs: number): boolean {
+    const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
+    this.#active = false;
+    return isDue && this.probe() !== null;
+  }
+
+  /** Looks whether the reader is there; `null`: a write under way will tell. */
+  probe(): Promise<void> | null {
+    if (this.#busy || this.#ended) return null;
+    this.#busy = true;
+    return this.#stream.write(NO_EVENTS).then(this.#onWritten, this.#onStopped);
+  }
+
+  /** Says in the log that events were dropped, at most once in a while (spec/operations.md §10). */
+  reportDrops(subscriptionId: bigint, remoteAddress: string): void {
+    const { dropped, queuedEnvelopes } = this.#subscriber;
+    if (dropped === this.#reportedDrops) return;
+    if (!(this.#dropLog ??= new LogGate()).open(this.#context.nowMs())) return;
+    this.#context.log.warn("events dropped for subscriber", {
+      subscription_id: String(subscriptionId),
+      remote_addr: remoteAddress,
+      dropped: dropped - this.#reportedDrops,
+      queue: queuedEnvelopes,
+    });
+    this.#reportedDrops = dropped;
+  }
+
+  /** Starts the next write, if there is something to write and none is under way. */
+  deliver(): void {
+    if (this.#busy || this.#ended) return;
+    const bytes = this.#nextWrite();
+    const { wantsHistory } = this.#subscriber;
+    if (wantsHistory && !this.#fetching && !this.#ending) this.#fetchHistory();
+    if (bytes === null) return this.#idle();
+    this.#busy = true;
+    this.#active = true;
+    this.#stream.write(bytes).then(this.#onWritten, this.#onStopped);
+  }
+
+  /** Nothing is queued: history is on its way, or the stream has come to its end, or it waits. */
+  #idle(): void {
+    const { historyFrom, firstDroppedAt, end } = this.#subscriber;
+    if (this.#isOver) {
+      const subscription_id = this.#options.id;
+      this.#last = { type: "subscription_ended", subscription_id, end: BigInt(end) };
+    } else if (historyFrom !== null && !this.#ending) return;
+    else if (this.#options.lagged && firstDroppedAt >= 0) this.#last = this.#lagged(firstDroppedAt);
+    else if (!this.#ending) return;
+    this.#finish();
+  }
+
+  /** Whether everything below the end of the subscription has been written. */
+  get #isOver(): boolean {
+    const { end, isComplete, queuedEnvelopes, firstDroppedAt } = this.#subscriber;
+    return this.#next >= end || isComplete && queuedEnvelopes === 0 || firstDroppedAt >= end;
+  }
+
+  /** The next deliveries that make one frame; none behind the end of the subscription. */
+  #take(): readonly Delivery[] {
+    const { eventBatchMaxEvents, eventBatchMaxBytes } = this.#context.settings;
+    const { end } = this.#subscriber;
+    const batch = this.#next < end
+      ? this.#subscriber.take(eventBatchMaxEvents, eventBatchMaxBytes)
+      : [];
+    const last = batch.at(-1);
+    if (last === undefined || last.base + last.count <= end) return batch;
+    const cut = upTo(batch, end);
+    // What would come next lies behind the end.
+    if (cut.length === 0) this.#next = end;
+    return cut;
+  }
+
+  #lagged(resumeFrom: number): Message {
+    const subscription_id = this.#options.id;
+    return { type: "subscription_lagged", subscription_id, resume_from: BigInt(resumeFrom) };
+  }
+
+  /**
+   * Fetches the next page of history while the one before is written; live events follow in the
+   * turn in which history is complete.
+   */
+  #fetchHistory(): void {
+    this.#fetching = true;
+    const { shard } = this.#subscriber;
+    shard.replay(this.#subscriber).then(() => {
+      this.#fetching = false;
+      this.deliver();
+    }, (error) => this.#historyLost(error));
+  }
+
+  /** Never a bare end, which a client takes for the end of the stream (spec/semantics.md §4.7). */
+  #historyLost(error: unknown): void {
+    // A stream that was deleted says so: its log is closed, which is no news.
+    if (this.#ended || this.#ending) return;
+    const from = this.#subscriber.historyFrom!;
+    const code = error instanceof StorageError ? error.code : "internal";
+    this.#context.log.warn("history cannot be read on", { offset: from, code, error });
+    const message = `history cannot be read on from offset ${from}: ${code}`;
+    this.endWith(
+      this.#options.lagged
+        ? this.#lagged(from)
+        : errorMessage({ code: "storage", message, retry: "retry" }, this.peer.readsCodes),
+    );
+  }
+
+  readonly #onWritten = (): void => {
+    if (this.#scratch !== null) {
+      this.#context.writers.give(this.#scratch);
+      this.#scratch = null;
+    }
+    this.#busy = false;
+    if (this.#behind && this.#context.settings.eventBatchMaxDelayUs >= MIN_DELAY_US) this.#gather();
+    else this.deliver();
+  };
+
+  /** Lets events gather for the configured time, unless a frame's bounds are reached already. */
+  #gather(): void {
+    const { eventBatchMaxEvents, eventBatchMaxBytes, eventBatchMaxDelayUs } =
+      this.#context.settings;
+    const { queuedRecords, queuedBytes } = this.#subscriber;
+    const full = queuedRecords >= eventBatchMaxEvents || queuedBytes >= eventBatchMaxBytes;
+    if (full || this.#ending) return this.deliver();
+    this.#busy = true;
+    this.#delay = setTimeout(() => {
+      this.#busy = false;
+      this.deliver();
+    }, eventBatchMaxDelayUs / 1000);
+  }
+
+  readonly #onStopped = (): void => {
+    this.#context.metrics.subscribe.disconnects++;
+    this.abandon();
+  };
+
+  /** The bytes of the next write; `null` when the queue is empty. */
+  #nextWrite(): Uint8Array | null {
+    const { settings, writers } = this.#context;
+    const { subMaxBytesPerWrite } = settings;
+    const subscriber = this.#subscriber;
+    const update = this.#options.identity?.update();
+    if (update) {
+      encodeMessage(update, this.#scratch = writers.borrow());
+      return this.#scratch.written();
+    }
+    let batch = this.#take();
+    if (batch.length === 0) return null;
+    this.#behind = batch.length > 1 || subscriber.queuedEnvelopes > 0;
+    this.#count(batch);
+    let skipped = this.#skippedBefore(batch);
+    const frame = skipped > 0 ? null : sharedFrame(batch, this.#options);
+    // A frame that fills a write by itself is not copied to join others.
+    const fills = frame !== null && frame.length >= subMaxBytesPerWrite / 2;
+    if (frame !== null && (fills || subscriber.queuedEnvelopes === 0)) return frame;
+    const out = this.#scratch = writers.borrow();
+    if (frame === null) appendEvents(out, batch, this.#options, skipped);
+    else out.bytes(frame);
+    for (let frames = 1; frames < settings.subFlushMaxItems; frames++) {
+      if (out.length >= subMaxBytesPerWrite) break;
+      batch = this.#take();
+      if (batch.length === 0) break;
+      this.#count(batch);
+      skipped = this.#skippedBefore(batch);
+      const shared = skipped > 0 ? null : sharedFrame(batch, this.#options);
+      if (shared === null) appendEvents(out, batch, this.#options, skipped);
+      else out.bytes(shared);
+    }
+    return out.written();
+  }
+
+  /**
+   * Offsets directly before a batch that hold no event: a leader's records, not the client's. After
+   * a drop nobody can tell them from what was lost.
+   */
+  #skippedBefore(batch: readonly Delivery[]): number {
+    const { base } = batch[0]!;
+    const last = batch.at(-1)!;
+    const expected = this.#next;
+    this.#next = last.base + last.count;
+    return this.#options.skips && this.#subscriber.dropped === 0 ? base - expected : 0;
+  }
+
+  #count(batch: readonly Delivery[]): void {
+    const { subscribe } = this.#context.metrics;
+    for (let index = 0; index < batch.length; index++) {
+      const { count, payloadBytes } = batch[index]!;
+      subscribe.bytes += payloadBytes;
+      this.#tenant.deliveredMessages += count;
+      this.#tenant.deliveredBytes += payloadBytes;
+    }
+  }
+
+  async #finish(): Promise<void> {
+    this.#busy = true;
+    const out = this.#context.writers.borrow();
+    try {
+      if (this.#last !== null) {
+        encodeMessage(this.#last, out);
+        await this.#stream.write(out.written());
+      }
+      await this.#stream.finish();
+      this.#context.writers.give(out);
+    } catch {
+      // The client stopped reading first; it knows nothing less for it.
+    }
+    this.abandon();
+  }
+}

@@ -1,0 +1,39 @@
+// The shard of a stream that a request names, if its client may use it and this broker serves it.
+
+import { shardForKey } from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
+import type { StreamShard } from "../../core/mod.ts";
+import type { BrokerContext } from "../context.ts";
+import { namesOf, notServed } from "../elsewhere.ts";
+import type { Peer } from "../negotiation.ts";
+import { REFUSAL, streamNotFound } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** How requests name a shard. */
+export interface ShardNames {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly stream: string;
+  /** Absent: the one of `key`. */
+  readonly shard?: number;
+  /** Absent: the first shard's. */
+  readonly key?: Uint8Array;
+}
+
+/** Finds the shard for somebody who needs the permission `action`, or says why there is none. */
+export function findShard(
+  context: BrokerContext,
+  peer: Peer,
+  action: "stream.subscribe" | "stream.publish" | "stream.trim",
+  { tenant_id, namespace, stream, key, shard: index }: ShardNames,
+): StreamShard | Refusal {
+  if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+  const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
+  if (!peer.grants.allows(action, object)) return REFUSAL.forbidden;
+  const found = context.catalog.streams.find(tenant_id, namespace, stream);
+  if (found === undefined) return streamNotFound(tenant_id, namespace, stream);
+  const { shards, routing } = found.definition;
+  const shard = found.shards[index ?? shardForKey(key ?? null, shards, routing)];
+  if (shard === undefined) return REFUSAL.shardRange;
+  return shard.active ? shard : notServed(context, namesOf(shard));
+}

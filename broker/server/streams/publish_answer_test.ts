@@ -1,0 +1,39 @@
+// Answers to publishes, byte for byte as spec/wire.md §5.5 has them: another broker that wrote a
+// batch is named, to clients that read it.
+
+import { assertEquals } from "@std/assert";
+import { ByteWriter, FLAG_BINARY_PUBLISH_ACK_OWNER } from "@felix/wire";
+import type { Peer } from "../negotiation.ts";
+import { encodeAnswer } from "./publish_answer.ts";
+import type { Answer } from "./publish_answer.ts";
+
+const ANSWER: Answer = {
+  offset: -1,
+  requestId: 5n,
+  binary: true,
+  refusal: null,
+  settled: true,
+  isNumbered: false,
+};
+const writtenBy = { nodeId: "n2", addr: "h:1", generation: 4n };
+
+function frameOf(answer: Answer, flags: number): string {
+  const out = new ByteWriter(64);
+  encodeAnswer(answer, { flags } as Peer, out);
+  return out.written().toHex();
+}
+
+Deno.test("an ack names the broker that wrote the batch, if it was another one", () => {
+  const plain = "464c5831000100100000000b" + "0000000000000000050000";
+  const forwarded = "464c5831000100900000001c" + "0000000000000000050000" + "00026e32" +
+    "0003683a31" + "0000000000000004";
+  assertEquals(frameOf(ANSWER, FLAG_BINARY_PUBLISH_ACK_OWNER), plain);
+  assertEquals(frameOf({ ...ANSWER, writtenBy }, 0), plain, "only who offered to read it");
+  assertEquals(frameOf({ ...ANSWER, writtenBy }, FLAG_BINARY_PUBLISH_ACK_OWNER), forwarded);
+  const addressless = { ...writtenBy, addr: null };
+  assertEquals(
+    frameOf({ ...ANSWER, offset: 1000, writtenBy: addressless }, FLAG_BINARY_PUBLISH_ACK_OWNER),
+    "464c58310001109000000021" + "0000000000000000050000" + "00026e32" + "0000" +
+      "0000000000000004" + "00000000000003e8",
+  );
+});

@@ -1,0 +1,146 @@
+// One publish on its way through the pipeline, as its stream knows it, and what its client is told
+// when it was not written. One object per publish: it is the job, and later the answer.
+
+import type { PublishAckOwner } from "@felix/wire";
+import type {
+  ConnectionBudget,
+  ProducerStamp,
+  PublishJob,
+  PublishOutcome,
+  RecordBatch,
+  SequenceRefusal,
+  StreamShard,
+} from "../../core/mod.ts";
+import type { BrokerContext } from "../context.ts";
+import { namesOf, notServed } from "../elsewhere.ts";
+import type { Answer } from "./publish_answer.ts";
+import { REFUSAL, streamNotFound } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** Who is told about a request. */
+export interface RequestOwner {
+  readonly peer: { readonly tenant: string };
+  /** The pipeline's verdict; once per request. */
+  settled(request: PublishRequest, outcome: PublishOutcome): void;
+  /** A request that had to wait has found room. */
+  admitted(): void;
+}
+
+/** One acked or unacked publish. */
+export class PublishRequest implements PublishJob, Answer {
+  refusal: Refusal | null = null;
+  offset = -1;
+  settled = false;
+  writtenBy: PublishAckOwner | null = null;
+  readonly tenant: string;
+
+  /** `condition` is `null` unless the batch is numbered. */
+  constructor(
+    readonly owner: RequestOwner,
+    readonly requestId: bigint,
+    readonly binary: boolean,
+    readonly acked: boolean,
+    readonly shard: StreamShard,
+    readonly batch: RecordBatch,
+    readonly budget: ConnectionBudget,
+    readonly startedMs: number,
+    readonly condition: ProducerStamp | null,
+  ) {
+    this.tenant = owner.peer.tenant;
+  }
+
+  get isNumbered(): boolean {
+    return this.condition !== null;
+  }
+
+  settle(outcome: PublishOutcome): void {
+    this.owner.settled(this, outcome);
+  }
+
+  onAdmitted(): void {
+    this.owner.admitted();
+  }
+}
+
+/** Runs a publish that belongs to no client stream's turn. */
+export function submitAlone(
+  context: BrokerContext,
+  job: Omit<PublishJob, "tenant" | "settle">,
+): Promise<PublishOutcome> {
+  const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
+  const { tenant } = job.shard.stream.definition;
+  context.pipeline.submit({ ...job, tenant, settle: resolve }, context.nowMs());
+  context.pump();
+  context.pipeline.ownPending();
+  return promise;
+}
+
+/** Why nobody can say what became of a publish. */
+const UNKNOWN_BECAUSE = {
+  unacknowledged: "the outcome of the publish did not come in time",
+  quorum_timeout: "too few copies of the shard had the records in time",
+  leadership_lost: "another broker leads the shard by now; it may have the records",
+} as const;
+
+/** How an outcome that is no success is said. */
+export function refusalOf(
+  outcome: Exclude<PublishOutcome, { kind: "written" }>,
+  request: Pick<PublishJob, "shard" | "condition">,
+  context: BrokerContext,
+): Refusal {
+  switch (outcome.kind) {
+    case "refused":
+      if (outcome.code === "not_found") {
+        const { tenant, namespace, stream } = request.shard.stream.definition;
+        return streamNotFound(tenant, namespace, stream);
+      }
+      if (outcome.code === "not_served") return notServed(context, namesOf(request.shard));
+      if (outcome.code === "moving") {
+        const message = "the shard is moving to another broker; nothing was written, try again";
+        return { code: "shard_unavailable", message, reason: "moving" };
+      }
+      if (outcome.code === "stalled") {
+        const message = "too few copies of the shard answer; nothing was written";
+        return { code: "shard_unavailable", message, reason: "not_ready" };
+      }
+      return REFUSAL.queueFull;
+    case "unknown":
+      return { code: outcome.code, message: UNKNOWN_BECAUSE[outcome.code] };
+    case "failed":
+      if (outcome.code === "internal") return { code: "internal", message: outcome.message };
+      return {
+        code: "storage",
+        message: outcome.message,
+        ...(outcome.unsure ? {} : { retry: "retry" }),
+      };
+    case "sequence_refused":
+      return sequenceRefusal(outcome, request.condition as ProducerStamp);
+    case "offset_refused": {
+      const tail = BigInt(outcome.tail);
+      const message = `the shard ends at offset ${tail}; nothing was written`;
+      return { code: "invalid_request", message, refused: { offset_mismatch: { tail } } };
+    }
+    case "trim_refused":
+      return { code: "stream_has_commits", message: "a trim would take the state of commits" };
+    case "shed":
+      return { code: "overloaded", message: "server overloaded" };
+  }
+}
+
+function sequenceRefusal(outcome: SequenceRefusal, stamp: ProducerStamp): Refusal {
+  const batch = `sequence ${stamp.sequence} of producer ${stamp.producerId}`;
+  const code = "invalid_request";
+  switch (outcome.reason) {
+    case "sequence_gap": {
+      const { expected } = outcome;
+      const refused = { sequence_gap: { expected } };
+      return { code, message: `${batch}: expected ${expected}`, refused };
+    }
+    case "sequence_reused":
+      return { code, message: `${batch} was used for other records`, refused: outcome.reason };
+    case "sequence_expired":
+      return { code, message: `${batch} is no longer remembered`, refused: outcome.reason };
+    case "unknown_producer":
+      return { code, message: `${batch}: the producer is not known`, refused: outcome.reason };
+  }
+}

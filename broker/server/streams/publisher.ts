@@ -1,0 +1,399 @@
+// The publishes of one stream: decoded, checked, handed to the pipeline, and answered. Every acked
+// publish gets exactly one answer with its request id; with a granted window the answers leave in
+// the order the stream carried the publishes, unless the client takes them as they come
+// (spec/wire.md §8, spec/wire-next.md §6.1).
+
+import {
+  decodePublish,
+  FEATURE_ACK_ON_COMMIT,
+  FEATURE_SEQUENCE_REUSED,
+  FLAG_BINARY_PUBLISH_ACK_OFFSET,
+  shardForKey,
+  WireError,
+} from "@felix/wire";
+import type {
+  PublishBatchMessage,
+  PublishFrame,
+  PublishIdempotentMessage,
+  PublishMessage,
+  PublishWidthMessage,
+} from "@felix/wire";
+import { bodyBytes, recordBatchOf } from "../../core/mod.ts";
+import type {
+  ConnectionBudget,
+  ProducerStamp,
+  PublishOutcome,
+  RecordBatch,
+  StreamShard,
+} from "../../core/mod.ts";
+import type { TenantRow } from "../../metrics/tenant_counters.ts";
+import type { BrokerContext } from "../context.ts";
+import { DeclaredWidth } from "./declared_width.ts";
+import { MAX_FORWARDED_RECORDS } from "../forwarding/forward.ts";
+import { isSentAway } from "../elsewhere.ts";
+import { offers } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+import type { Outbox } from "../outbox.ts";
+import { encodeAnswer } from "./publish_answer.ts";
+import type { Answer } from "./publish_answer.ts";
+import { PublishOrder } from "./publish_order.ts";
+import { PublishForwards } from "../forwarding/publish_forwards.ts";
+import { PublishRequest, refusalOf } from "./publish_request.ts";
+import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
+import { REFUSAL, streamNotFound } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+import { PublishScopes } from "./publish_scopes.ts";
+import type { PublishScope } from "./publish_scopes.ts";
+
+/**
+ * Bytes that may wait for a shard which its readers hold up. The stream is then read no
+ * further: its publisher feels it, where else the broker stored seconds of records.
+ */
+const HELD_UP_BYTES = 512 * 1024;
+
+/** What became of a publish frame, for the stream that carried it: a refusal is left to say. */
+export type PublishVerdict =
+  | "taken"
+  | "end"
+  | { readonly refusal: Refusal; readonly ends: boolean };
+
+/** Publishes of one authenticated stream. */
+export class Publisher {
+  readonly peer: Peer;
+  readonly #context: BrokerContext;
+  readonly #budget: ConnectionBudget;
+  readonly #outbox: Outbox | null;
+  readonly #scopes: PublishScopes;
+  readonly #acksFollowWrite: boolean;
+  readonly #tellsOffsets: boolean;
+  readonly #tenant: TenantRow;
+  readonly #order: PublishOrder;
+  #unanswered = 0;
+  /** Bytes of publishes that may wait, handed to the pipeline and without an outcome. */
+  #pendingBytes = 0;
+  /** `null` until another broker is to take something. */
+  #forwards: PublishForwards | null = null;
+  #lastShard: StreamShard | null = null;
+  readonly #width = new DeclaredWidth();
+  #waiting = false;
+  #roomWaiter: (() => void) | null = null;
+  #answeredWaiters: (() => void)[] = [];
+  /** While a turn runs its end flushes; answers at other times ask for a flush. */
+  inTurn = false;
+
+  /** `outbox` is `null` on a stream that only the client writes: nothing is answered there. */
+  constructor(
+    context: BrokerContext,
+    peer: Peer,
+    budget: ConnectionBudget,
+    outbox: Outbox | null,
+  ) {
+    this.#context = context;
+    this.peer = peer;
+    this.#budget = budget;
+    this.#outbox = outbox;
+    this.#order = new PublishOrder(peer, (answer) => this.#write(answer));
+    this.#scopes = new PublishScopes(context.catalog.streams, peer);
+    this.#tenant = context.metrics.tenants.row(peer.tenant);
+    this.#tellsOffsets = (peer.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
+    this.#acksFollowWrite = context.settings.ackOnCommit || offers(peer, FEATURE_ACK_ON_COMMIT);
+  }
+
+  /** Acked publishes that have not been answered. */
+  get unanswered(): number {
+    return this.#unanswered;
+  }
+
+  /** Whether the stream must not be read on: too much of it waits already. */
+  get full(): boolean {
+    const window = this.peer.publishWindow || this.#context.settings.publishWindow || 256;
+    return this.#waiting || this.#unanswered >= window || this.#heldUp ||
+      this.#forwards?.full === true;
+  }
+
+  get #heldUp(): boolean {
+    return this.#pendingBytes > HELD_UP_BYTES && this.#lastShard!.heldUp;
+  }
+
+  /** Resolves when `full` has become false. */
+  room(): Promise<void> {
+    if (!this.full) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#roomWaiter = resolve;
+    });
+  }
+
+  /** Resolves when every acked publish has been answered. */
+  async allAnswered(): Promise<void> {
+    while (this.#unanswered > 0) {
+      await new Promise<void>((resolve) => this.#answeredWaiters.push(resolve));
+    }
+  }
+
+  /** The client says by which width it routes; who stands alone takes every record anyway. */
+  declareWidth(message: PublishWidthMessage): void {
+    if (this.#context.cluster !== null) this.#width.declare(message);
+  }
+
+  /** Takes one binary publish frame. */
+  frame(flags: number, payload: Uint8Array): PublishVerdict {
+    let publish: PublishFrame;
+    try {
+      publish = decodePublish(flags, payload);
+    } catch (error) {
+      return this.#undecodable(error);
+    }
+    const acked = publish.ack !== 0;
+    if (acked && this.#outbox === null) return "end";
+    const scope = this.#scopes.ofFrame(publish);
+    if (scope.refusal !== null) {
+      if (!acked) return "end";
+      this.#refuse(publish.requestId, true, REFUSAL.forbidden);
+      return "taken";
+    }
+    const { key, requestId, producerId, sequence } = publish;
+    if (key !== null && this.#width.isStale(scope)) {
+      const isNumbered = producerId !== undefined;
+      this.#turnAway(REFUSAL.staleWidth, requestId, !isNumbered, acked, isNumbered);
+    } else if (producerId === undefined) {
+      this.#submit(scope, key, undefined, publish, requestId, true, acked, null);
+    } else {
+      // Its answers are JSON, whatever form it came in (spec/wire.md §5.4).
+      const stamp = { producerId, sequence: sequence! };
+      this.#submit(scope, key, undefined, publish, requestId, false, true, stamp);
+    }
+    return "taken";
+  }
+
+  /** Takes one JSON publish; `end` after a refusal that ends the stream. */
+  message(
+    message: PublishMessage | PublishBatchMessage | PublishIdempotentMessage,
+  ): PublishVerdict {
+    this.#context.metrics.publish.json(message.type);
+    const single = message.type === "publish";
+    const stamp = message.type === "publish_idempotent"
+      ? { producerId: message.producer_id, sequence: message.sequence }
+      : null;
+    const unacked = "ack" in message && message.ack === "none";
+    const acked = !unacked && this.#outbox !== null;
+    const requestId = message.request_id;
+    const scope = this.#scopes.ofNames(message.tenant_id, message.namespace, message.stream);
+    if (scope.refusal !== null) {
+      if (this.#outbox === null) return "end";
+      const tenantMismatch = scope.refusal === REFUSAL.tenantMismatch;
+      if (!acked || requestId === undefined || tenantMismatch) {
+        return { refusal: scope.refusal, ends: true };
+      }
+      this.#refuse(requestId, false, scope.refusal);
+      return "end";
+    }
+    if (acked && requestId === undefined) {
+      return { refusal: single ? REFUSAL.noRequestId : REFUSAL.noRequestIdBatch, ends: false };
+    }
+    const batch = recordBatchOf(single ? [message.payload] : message.payloads);
+    const { key, shard } = message;
+    const isRouted = !single && key !== undefined && shard === undefined;
+    if (isRouted && this.#width.isStale(scope)) {
+      this.#turnAway(REFUSAL.staleWidth, requestId ?? 0n, false, acked, stamp !== null);
+    } else this.#submit(scope, key ?? null, shard, batch, requestId ?? 0n, false, acked, stamp);
+    return "taken";
+  }
+
+  /** Its bytes, unless it is shed where others wait: what is shed must not hold up the stream. */
+  #mayWait({ acked, batch }: PublishRequest): number {
+    return acked || this.#context.settings.pubIngressWait ? bodyBytes(batch) : 0;
+  }
+
+  #undecodable(error: unknown): PublishVerdict {
+    if (!(error instanceof WireError)) throw error;
+    this.#context.metrics.wire.malformedFrames++;
+    const body = error.code === "malformed_body" && error.requestId !== undefined;
+    if (!body || this.#outbox === null) return "end";
+    this.#refuse(error.requestId, true, REFUSAL.malformedBatch);
+    return "taken";
+  }
+
+  #submit(
+    scope: PublishScope,
+    key: Uint8Array | null,
+    explicitShard: number | undefined,
+    publish: PublishFrame | RecordBatch,
+    requestId: bigint,
+    binary: boolean,
+    acked: boolean,
+    stamp: ProducerStamp | null,
+  ): void {
+    const isNumbered = stamp !== null;
+    const shard = this.#target(scope, key, explicitShard, acked);
+    if ("code" in shard) return this.#turnAway(shard, requestId, binary, acked, isNumbered);
+    const { count, payloadBytes, blocks = null } = publish;
+    const body = "body" in publish ? publish.body : publish.records;
+    const publisher = publisherOn(this.#context, shard, this.peer.principal);
+    const batch = { body, count, payloadBytes, blocks, publisher };
+    const refusal = this.#unfit(shard, batch, isNumbered);
+    if (refusal !== null) return this.#turnAway(refusal, requestId, binary, acked, isNumbered);
+    const now = this.#context.nowMs();
+    const request = new PublishRequest(
+      this,
+      requestId,
+      binary,
+      acked,
+      shard,
+      batch,
+      this.#budget,
+      now,
+      stamp,
+    );
+    if (acked) this.#expect(request);
+    this.#pendingBytes += this.#mayWait(request);
+    this.#lastShard = shard;
+    if ((!shard.served || this.#forwards !== null) && this.#forward(request)) return;
+    const submitted = this.#context.pipeline.submit(request, now);
+    if (submitted === "waiting") this.#waiting = true;
+    else if (
+      acked && stamp === null && !this.#acksFollowWrite && !request.settled &&
+      (shard.log === null || !shard.log.isQuorum && shard.log.moveHoldMs === null)
+    ) {
+      request.settled = true;
+      this.#accepted("ok", request);
+      this.#context.metrics.publish.latency(this.#context.nowMs() - now, "enqueue");
+      this.#answerReady(request);
+    }
+  }
+
+  /** The shard that a publish goes to, or why it goes nowhere. */
+  #target(
+    scope: PublishScope,
+    key: Uint8Array | null,
+    explicitShard: number | undefined,
+    acked: boolean,
+  ): StreamShard | Refusal {
+    const stream = scope.stream();
+    if (stream === undefined) return streamNotFound(scope.tenant, scope.namespace, scope.name);
+    const { shards, routing } = stream.definition;
+    const index = explicitShard ?? (shards === 1 ? 0 : shardForKey(key, shards, routing));
+    const shard = stream.shards[index];
+    if (shard === undefined) return REFUSAL.shardRange;
+    return acked && isSentAway(this.#context, this.peer) ? REFUSAL.draining : shard;
+  }
+
+  #unfit(shard: StreamShard, batch: RecordBatch, isNumbered: boolean): Refusal | null {
+    if (isNumbered && batch.count === 0) return REFUSAL.emptyBatch;
+    const isKept = !batch.blocks || writes(this.#context, "record_headers");
+    return isKept ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
+  }
+
+  /** Has the shard's own broker take a publish; false: it is not for others, or cannot be sent. */
+  #forward(request: PublishRequest): boolean {
+    const { forwards } = this.#context;
+    const { shard, condition, batch } = request;
+    // A producer's numbers do not travel: it is told where to go.
+    if (forwards === null || condition !== null || batch.count > MAX_FORWARDED_RECORDS) {
+      return false;
+    }
+    if (shard.served && !this.#forwards!.holds(shard)) return false;
+    this.#forwards ??= new PublishForwards(this.#context, forwards, this.peer.token);
+    this.#forwards.take(request);
+    return true;
+  }
+
+  /** Does not write a publish: that is answered when it is acked, else counted. */
+  #turnAway(
+    refusal: Refusal,
+    requestId: bigint,
+    binary: boolean,
+    acked: boolean,
+    isNumbered: boolean,
+  ): void {
+    if (acked) this.#refuse(requestId, binary, refusal, isNumbered);
+    else this.#context.metrics.publish.result("dropped", 0);
+  }
+
+  #refuse(requestId: bigint, binary: boolean, refusal: Refusal, isNumbered = false): void {
+    const answer: Answer = { requestId, binary, refusal, offset: -1, settled: true, isNumbered };
+    this.#context.metrics.publish.result("error", 0);
+    this.#expect(answer);
+    this.#answerReady(answer);
+  }
+
+  #expect(answer: Answer): void {
+    this.#unanswered++;
+    this.#order.expect(answer);
+  }
+
+  /** A waiting publish found room (called by the pipeline). */
+  admitted(): void {
+    this.#waiting = false;
+    this.#wakeReader();
+  }
+
+  /** The pipeline's verdict on a request (called by the pipeline, once per request). */
+  settled(request: PublishRequest, outcome: PublishOutcome): void {
+    this.#waiting = false;
+    this.#pendingBytes -= this.#mayWait(request);
+    const { publish } = this.#context.metrics;
+    if (!request.acked) {
+      if (outcome.kind === "written") this.#accepted("accepted", request);
+      else publish.result("dropped", 0);
+      this.#wakeReader();
+      return;
+    }
+    if (request.settled) return this.#afterEnqueueAck(outcome);
+    request.settled = true;
+    if (outcome.kind === "written") {
+      if (outcome.durable && this.#tellsOffsets) request.offset = outcome.offset;
+      this.#accepted("ok", request);
+      publish.latency(this.#context.nowMs() - request.startedMs);
+    } else this.#refused(request, outcome);
+    this.#answerReady(request);
+  }
+
+  #refused(request: PublishRequest, outcome: Exclude<PublishOutcome, { kind: "written" }>): void {
+    if (outcome.kind === "sequence_refused" && outcome.reason === "sequence_reused") {
+      // To a client that knows no such refusal it is a duplicate; nothing is written either way.
+      if (!offers(this.peer, FEATURE_SEQUENCE_REUSED)) {
+        if (outcome.durable && this.#tellsOffsets) request.offset = outcome.offset;
+        this.#context.metrics.publish.result("ok", 0);
+        return;
+      }
+    }
+    this.#context.metrics.publish.result("error", 0);
+    request.refusal ??= refusalOf(outcome, request, this.#context);
+  }
+
+  #accepted(result: "ok" | "accepted", { batch }: PublishRequest): void {
+    this.#context.metrics.publish.result(result, batch.payloadBytes);
+    this.#tenant.publishedMessages += batch.count;
+    this.#tenant.publishedBytes += batch.payloadBytes;
+  }
+
+  /** The client has its answer; one that turned out wrong is counted (spec/semantics.md §2.1). */
+  #afterEnqueueAck(outcome: PublishOutcome): void {
+    if (outcome.kind !== "written") {
+      const reason = outcome.kind === "refused" ? "not_found" : "internal";
+      this.#context.metrics.publish.ackedDropped[reason]++;
+    }
+    this.#wakeReader();
+  }
+
+  #answerReady(answer: Answer): void {
+    this.#order.ready(answer);
+    if (!this.inTurn) this.#context.turn.flushLater(this.#outbox!);
+    this.#wakeReader();
+  }
+
+  #write(answer: Answer): void {
+    this.#unanswered--;
+    encodeAnswer(answer, this.peer, this.#outbox!.writer);
+  }
+
+  #wakeReader(): void {
+    if (this.#unanswered === 0 && this.#answeredWaiters.length > 0) {
+      for (const resolve of this.#answeredWaiters.splice(0)) resolve();
+    }
+    const wake = this.#roomWaiter;
+    if (wake === null || this.full) return;
+    this.#roomWaiter = null;
+    wake();
+  }
+}

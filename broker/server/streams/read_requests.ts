@@ -1,0 +1,104 @@
+// Pages of a stream's records, positions by time and the state of commits (spec/wire.md §4.8,
+// §4.9). Rule: what is answered was the newest when it was asked for, whoever has come to lead the
+// shard since; a read changes nothing, so any refusal may be tried again.
+
+import { FEATURE_HI_HEAD_TRIM } from "@felix/wire";
+import type {
+  Message,
+  OffsetForTimeMessage,
+  StateGetMessage,
+  StreamReadMessage,
+} from "@felix/wire";
+import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
+import type { PageResult, StreamShard } from "../../core/mod.ts";
+import { confirmed } from "../confirmed.ts";
+import { offersHigh } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+
+/** A request for what a stream holds. */
+export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMessage;
+
+/** Whether a message is such a request. */
+export function isReadRequest(message: Message): message is ReadRequest {
+  return message.type === "stream_read" || message.type === "offset_for_time" ||
+    message.type === "state_get";
+}
+
+/** Payload bytes that its answer may have. */
+export function readBytes(request: ReadRequest): number {
+  if (request.type === "state_get") return MAX_PAGE_BYTES;
+  return request.type === "stream_read" ? maxBytesOf(request) : 0;
+}
+
+/**
+ * Answers a request to a durable shard that is served here.
+ * @throws {StorageError} @throws {UnkeptError} another broker may lead the shard by now
+ */
+export function answerRead(shard: StreamShard, request: ReadRequest, peer: Peer): Promise<Message> {
+  return confirmed(shard, read(shard, request, peer));
+}
+
+async function read(shard: StreamShard, request: ReadRequest, peer: Peer): Promise<Message> {
+  const { request_id } = request;
+  if (request.type === "state_get") {
+    const { value, version, asOf } = await shard.log!.stateOf(request.key, shard.tail);
+    return {
+      type: "state_value",
+      value,
+      ...(version === null ? {} : { version: BigInt(version) }),
+      ...(asOf === null ? {} : { as_of: BigInt(asOf) }),
+      request_id,
+    };
+  }
+  if (request.type === "offset_for_time") {
+    const offset = await offsetForTime(shard, Number(request.at_micros));
+    return {
+      type: "offset_value",
+      ...(offset === null ? {} : { offset: BigInt(offset) }),
+      request_id,
+    };
+  }
+  const { from, end, max_records } = request;
+  const result = await readPage(shard, {
+    from: Number(from),
+    end: end === undefined ? Infinity : Number(end),
+    maxRecords: max_records || Infinity,
+    maxBytes: maxBytesOf(request),
+  });
+  if (result.kind !== "page") return cursorError(result, shard, peer);
+  return pageMessage(result, request_id);
+}
+
+function maxBytesOf({ max_bytes }: StreamReadMessage): number {
+  return max_bytes === 0n ? MAX_PAGE_BYTES : Math.min(Number(max_bytes), MAX_PAGE_BYTES);
+}
+
+/** The answer to who would begin outside what a shard holds. */
+export function cursorError(
+  { kind, requested, available }: Exclude<PageResult, { kind: "page" }>,
+  { log }: StreamShard,
+  peer: Peer,
+): Message {
+  const headers = kind === "too_old" && offersHigh(peer, FEATURE_HI_HEAD_TRIM) && log?.trimHeaders;
+  return {
+    type: "subscribe_cursor_error",
+    reason: kind,
+    requested: BigInt(requested),
+    available: BigInt(available),
+    ...(headers ? { trim_headers: headers } : {}),
+  };
+}
+
+function pageMessage(result: PageResult & { kind: "page" }, request_id: bigint): Message {
+  return {
+    type: "stream_records",
+    records: result.records.map(({ offset, payload, publisher, timestampMicros }) => ({
+      offset: BigInt(offset),
+      payload,
+      ...(publisher === null ? {} : { publisher }),
+      timestamp_micros: BigInt(timestampMicros),
+    })),
+    next_offset: BigInt(result.next),
+    request_id,
+  };
+}

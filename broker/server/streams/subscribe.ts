@@ -1,0 +1,205 @@
+// Opening a subscription: the subscriber is registered first, so that nothing published from then
+// on is missed; then the event stream with its hello, then the answer, then backlog and live
+// events, in that order and no other (spec/wire.md §1.5, spec/semantics.md §4.5).
+
+import {
+  encodeMessage,
+  FEATURE_HI_STREAM_DELETED,
+  FEATURE_SHARD_MOVED,
+  FEATURE_SUBSCRIPTION_LAGGED,
+  FLAG_EVENT_BATCH_OFFSETS,
+  FLAG_EVENT_BATCH_PUBLISHER,
+  FLAG_EVENT_BATCH_SKIPPED,
+  FLAG_EVENT_BATCH_TIMESTAMPS,
+} from "@felix/wire";
+import type { Message, SubscribedMessage, SubscribeMessage } from "@felix/wire";
+import type { StreamShard, Subscriber, SubscribeStart } from "../../core/mod.ts";
+import { CLOSE_SHUTDOWN } from "../connection.ts";
+import type { ClientConnection } from "../connection.ts";
+import type { BrokerContext } from "../context.ts";
+import { encodeRedirect, namesOf } from "../elsewhere.ts";
+import { EventStream } from "./event_stream.ts";
+import type { EventStreamContent } from "./event_stream.ts";
+import { findShard } from "./find_shard.ts";
+import { LogIdentity } from "../log_identity.ts";
+import { offers, offersHigh } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+import type { Outbox } from "../outbox.ts";
+import { cursorError } from "./read_requests.ts";
+import { REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** Serves a request that nothing comes behind on its stream. */
+export type Serve<Request> = (
+  context: BrokerContext,
+  connection: ClientConnection,
+  peer: Peer,
+  request: Request,
+  outbox: Outbox,
+) => Promise<void>;
+
+/**
+ * Serves one `subscribe`; the request stream carries nothing after it. Never rejects.
+ *
+ * No closure in here may use `outbox`: all closures of a function hold what any of them uses, and
+ * two of these live as long as the subscription, which would keep its request stream in memory.
+ */
+export async function subscribe(
+  context: BrokerContext,
+  connection: ClientConnection,
+  peer: Peer,
+  request: SubscribeMessage,
+  outbox: Outbox,
+): Promise<void> {
+  const room = connection.makeRoom();
+  if (room !== null) await room;
+  const shard = shardFor(context, peer, request);
+  if ("code" in shard) return refuse(context, peer, outbox, shard);
+  const identity = request.log_id === undefined ? undefined : LogIdentity.of(shard);
+  const next = typeof request.start === "object" ? request.start.offset : undefined;
+  const otherLog = identity?.refusal(request.log_id!, next, peer.readsCodes);
+  if (otherLog) return encodeMessage(otherLog, outbox.writer);
+  const id = request.subscription_id ?? context.nextSubscriptionId();
+  const refusal = connection.reserveSubscription(id);
+  if (refusal !== null) return refuse(context, peer, outbox, refusal);
+  const content = contentFor(peer, shard, request);
+  const { offsets } = content;
+  const result = shard.subscribe(startOf(request), {
+    endsAtDrop: content.lagged,
+    isTimed: content.times,
+    end: request.end === undefined ? Infinity : Number(request.end),
+    policy: context.settings.subQueuePolicy,
+    capacityEnvelopes: capacityOf(context, request),
+    budgetBytes: context.settings.subscriberQueueBytes,
+  });
+  if (result.kind !== "subscribed") {
+    connection.releaseSubscription(id);
+    return encodeMessage(cursorError(result, shard, peer), outbox.writer);
+  }
+  const { subscriber } = result;
+  const stream = await connection.openEventStream();
+  if (stream === null) {
+    shard.unsubscribe(subscriber);
+    connection.releaseSubscription(id);
+    return refuse(context, peer, outbox, REFUSAL.noStreamCredit);
+  }
+  const onGone = (): void => {
+    identity?.freeze();
+    const { historyFrom } = subscriber;
+    const last = lastMessage(context, peer, id, { shard, historyFrom }, offsets);
+    // A clean end would tell the client that the stream has ended.
+    if (last === "unsayable") connection.close(CLOSE_SHUTDOWN, "a shard has moved");
+    else events.endWith(last);
+  };
+  const events = new EventStream(context, stream, subscriber, {
+    id,
+    start: result.start,
+    ...content,
+    identity,
+    peer,
+  }, () => {
+    shard.onGone.delete(onGone);
+    shard.unsubscribe(subscriber);
+    connection.releaseSubscription(id);
+    context.metrics.subscribe.active--;
+    context.turn.pumpLater();
+  });
+  shard.onGone.add(onGone);
+  context.metrics.subscribe.requests.ok++;
+  context.metrics.subscribe.active++;
+  connection.subscriptions.set(id, events);
+  await events.hello();
+  const positions = offsets ? result : null;
+  const answer = subscribedMessage(id, request, subscriber, positions);
+  encodeMessage(identity ? { ...answer, log_id: identity.id } : answer, outbox.writer);
+  outbox.flush();
+  events.start();
+  if (!shard.active) onGone();
+}
+
+function shardFor(
+  context: BrokerContext,
+  peer: Peer,
+  request: SubscribeMessage,
+): StreamShard | Refusal {
+  const shard = findShard(context, peer, "stream.subscribe", request);
+  if ("code" in shard || request.end === undefined) return shard;
+  return contentFor(peer, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
+}
+
+/** What the client of a subscription reads beside the events; most of it only logs tell. */
+function contentFor(
+  peer: Peer,
+  { log }: StreamShard,
+  { end }: SubscribeMessage,
+): EventStreamContent {
+  const reads = (flag: number) => log !== null && (peer.flags & flag) !== 0;
+  const offsets = reads(FLAG_EVENT_BATCH_OFFSETS);
+  return {
+    offsets,
+    skips: offsets && reads(FLAG_EVENT_BATCH_SKIPPED),
+    times: reads(FLAG_EVENT_BATCH_TIMESTAMPS),
+    publishers: (peer.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
+    headers: peer.readsHeaders,
+    // Who waits for an end has to know that it did not get there.
+    lagged: offsets && (end !== undefined || offers(peer, FEATURE_SUBSCRIPTION_LAGGED)),
+  };
+}
+
+function refuse(context: BrokerContext, peer: Peer, outbox: Outbox, refusal: Refusal): void {
+  context.metrics.subscribe.requests.refused++;
+  encodeRedirect(refusal, peer, outbox.writer);
+}
+
+/** Why a subscription ends whose shard is gone from here, and where it goes on. */
+function lastMessage(
+  { cluster }: BrokerContext,
+  peer: Peer,
+  subscription_id: bigint,
+  { shard, historyFrom }: { readonly shard: StreamShard } & Pick<Subscriber, "historyFrom">,
+  tellsOffsets: boolean,
+): Message | null | "unsayable" {
+  if (!shard.stream.active) {
+    // A client that does not know `stream_deleted` takes the clean end as the same.
+    const reads = offersHigh(peer, FEATURE_HI_STREAM_DELETED);
+    return reads ? { type: "stream_deleted", subscription_id } : null;
+  }
+  const resume = { resume_from: BigInt(historyFrom ?? shard.tail) };
+  if (offers(peer, FEATURE_SHARD_MOVED)) {
+    const { unavailable: _, ...owner } = cluster?.ownerOf(namesOf(shard)) ?? { generation: 0n };
+    return { type: "shard_moved", subscription_id, ...owner, ...(tellsOffsets ? resume : {}) };
+  }
+  const lags = tellsOffsets && offers(peer, FEATURE_SUBSCRIPTION_LAGGED);
+  return lags ? { type: "subscription_lagged", subscription_id, ...resume } : "unsayable";
+}
+
+/** An offset past 2^53 is past every tail; the shard answers `in_future` for it. */
+function startOf(request: SubscribeMessage): SubscribeStart {
+  const { start } = request;
+  if (start === undefined || start === "latest" || start === "earliest") return start ?? "latest";
+  return { offset: Number(start.offset) };
+}
+
+function capacityOf(context: BrokerContext, request: SubscribeMessage): number {
+  const { subscriberQueueCapacity, subscriberQueueCapacityMax } = context.settings;
+  if (request.queue_capacity === undefined) return subscriberQueueCapacity;
+  return Math.min(Math.max(1, request.queue_capacity), subscriberQueueCapacityMax);
+}
+
+function subscribedMessage(
+  id: bigint,
+  request: SubscribeMessage,
+  subscriber: Subscriber,
+  positions: { readonly start: number; readonly live: number } | null,
+): SubscribedMessage {
+  return {
+    type: "subscribed",
+    subscription_id: id,
+    ...(positions === null
+      ? {}
+      : { start_offset: BigInt(positions.start), live_offset: BigInt(positions.live) }),
+    ...(request.queue_capacity === undefined
+      ? {}
+      : { queue_capacity: subscriber.capacityEnvelopes }),
+  };
+}

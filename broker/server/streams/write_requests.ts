@@ -1,0 +1,144 @@
+// Writes that depend on where a shard ends: conditional publishes, commits and trims (spec/wire.md
+// §4.4, §4.8, §4.9). Rule: they travel on a stream of their own, outside order and window of
+// other publishes, and go to no other broker.
+
+import { encodeCommitBody, encodeTrimBody } from "@felix/storage";
+import type { CommitMessage, Message, PublishIfMessage, TrimBeforeMessage } from "@felix/wire";
+import { recordBatchOf } from "../../core/mod.ts";
+import type {
+  ConnectionBudget,
+  LogCondition,
+  PublishOutcome,
+  StreamShard,
+} from "../../core/mod.ts";
+import { confirmed } from "../confirmed.ts";
+import type { BrokerContext } from "../context.ts";
+import { isSentAway } from "../elsewhere.ts";
+import { keyRefusal } from "../key_limit.ts";
+import type { Peer } from "../negotiation.ts";
+import { refusalOf, submitAlone } from "./publish_request.ts";
+import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
+import { REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** Most bytes of a trim's headers: every shard keeps its newest in memory. */
+const MAX_TRIM_HEADER_BYTES = 64 * 1024;
+
+/** A request for such a write. */
+export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
+
+/** Whether a message is one. */
+export function isWriteRequest(message: Message): message is WriteRequest {
+  const { type } = message;
+  return type === "publish_if" || type === "commit" || type === "trim_before";
+}
+
+/** Bytes that it holds. */
+export function writeBytes(request: WriteRequest): number {
+  if (request.type === "trim_before") return request.headers?.length ?? 0;
+  if (request.type === "publish_if") {
+    return request.payloads.reduce((sum, { length }) => sum + length, 0);
+  }
+  return request.changes.reduce(
+    (sum, change) => sum + change.key.length + (change.op === "put" ? change.value.length : 0),
+    request.event.length,
+  );
+}
+
+/** Writes to a durable shard that is served here. @throws {UnkeptError} see `confirmed` */
+export async function answerWrite(
+  context: BrokerContext,
+  peer: Peer,
+  budget: ConnectionBudget,
+  shard: StreamShard,
+  request: WriteRequest,
+): Promise<Message | Refusal> {
+  const write = writeOf(context, request);
+  if ("code" in write) return write;
+  const { payloads, condition } = write;
+  const publisher = publisherOn(context, shard, peer.principal);
+  const batch = { ...recordBatchOf(payloads), publisher };
+  const refusal = isSentAway(context, peer) ? REFUSAL.draining : batchRefusal(shard, batch);
+  if (refusal !== null) return refusal;
+  const outcome = await submitAlone(context, { shard, batch, budget, condition, acked: true });
+  if (request.type === "trim_before") return await trimmed(context, shard, request, outcome);
+  const { publish, tenants } = context.metrics;
+  if (outcome.kind !== "written") {
+    publish.result("error", 0);
+    return await notWritten(context, shard, request, outcome);
+  }
+  publish.result("ok", batch.payloadBytes);
+  const row = tenants.row(peer.tenant);
+  row.publishedMessages += batch.count;
+  row.publishedBytes += batch.payloadBytes;
+  const type = request.type === "commit" ? "commit_ok" : "publish_ok";
+  return { type, request_id: request.request_id, offset: BigInt(outcome.offset) };
+}
+
+/** What a request asks the log to hold, or why it cannot be asked. */
+function writeOf(
+  context: BrokerContext,
+  request: WriteRequest,
+): { readonly payloads: readonly Uint8Array[]; readonly condition: LogCondition } | Refusal {
+  if (request.type === "commit") {
+    if (!writes(context, "atomic_commit")) return notEnabled(context, "atomic_commit");
+    const { event, changes: operations, expected_offset: at } = request;
+    for (const { op, key } of operations) {
+      const tooLong = op === "put" ? keyRefusal(context, key) : null;
+      if (tooLong !== null) return tooLong;
+    }
+    const condition = { kind: "commit", expected: at === undefined ? null : Number(at) } as const;
+    return { payloads: [encodeCommitBody({ event, operations })], condition };
+  }
+  const expected = Number(request.expected_offset);
+  if (request.type === "publish_if") {
+    const { payloads } = request;
+    if (payloads.length === 0) return REFUSAL.emptyBatch;
+    return { payloads, condition: { kind: "batch", expected } };
+  }
+  if (!writes(context, "head_trim")) return notEnabled(context, "head_trim");
+  if (request.before > request.expected_offset) {
+    const message = "a trim hides nothing behind its own offset";
+    return { code: "invalid_request", message, reason: "trim_past_tail" };
+  }
+  if (writeBytes(request) > MAX_TRIM_HEADER_BYTES) {
+    return { code: "limit_exceeded", message: "the headers of a trim are larger than 64 KiB" };
+  }
+  // No shard ends further out, so such a trim is refused for its offset.
+  const before = Math.min(Number(request.before), Number.MAX_SAFE_INTEGER);
+  const payloads = [encodeTrimBody({ before, headers: request.headers ?? null })];
+  return { payloads, condition: { kind: "trim", expected, before } };
+}
+
+async function trimmed(
+  context: BrokerContext,
+  shard: StreamShard,
+  request: TrimBeforeMessage,
+  outcome: PublishOutcome,
+): Promise<Message | Refusal> {
+  const { request_id } = request;
+  const done = { type: "trim_ok", request_id, oldest: BigInt(shard.base) } as const;
+  if (outcome.kind === "written") return { ...done, offset: BigInt(outcome.offset) };
+  if (outcome.kind === "trim_refused" && outcome.reason === "hides_nothing") {
+    return await confirmed(shard, Promise.resolve(done));
+  }
+  if (outcome.kind === "unknown" && outcome.code !== "leadership_lost") {
+    const message = "the trim was not kept in time, and may be yet; read the shard to see";
+    return { code: "unacknowledged", message, reason: "trim_timed_out" };
+  }
+  return await notWritten(context, shard, request, outcome);
+}
+
+async function notWritten(
+  context: BrokerContext,
+  shard: StreamShard,
+  { request_id }: WriteRequest,
+  outcome: Exclude<PublishOutcome, { kind: "written" }>,
+): Promise<Message | Refusal> {
+  const refusal = refusalOf(outcome, { shard }, context);
+  if (outcome.kind !== "offset_refused") return refusal;
+  // Where the shard ends is for its leader to say.
+  const { refused, message } = refusal;
+  const answer = { type: "publish_refused", request_id, reason: refused!, message } as const;
+  return await confirmed(shard, Promise.resolve(answer));
+}
