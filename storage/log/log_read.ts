@@ -121,6 +121,7 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
       const collector = new RunCollector();
       state.checkHeld(next);
       const { next: end } = state.segmentOf(next);
+      if (next >= end && next < state.readable) await outwaitCut(state);
       const until = Math.min(limits.until ?? Infinity, end);
       next = await readOnce(state, next, { maxBytes: bytes, until }, true, (...taken) => {
         collector.take(...taken);
@@ -188,11 +189,23 @@ async function readOnce(
     if (next < state.base) break;
     // A segment is left at its end; a page that ends before that is full.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
-    next = await readSegment(state, state.segmentOf(next), next, budget, take);
+    const segment = state.segmentOf(next);
+    if (next >= segment.next) await outwaitCut(state);
+    next = await readSegment(state, segment, next, budget, take);
   }
   counters.readRecords += most - budget.records;
   counters.readBytes += bytes - budget.bytes;
   return next;
+}
+
+/**
+ * A cut removes segments before it moves the tail, so a read may fall between those that are left.
+ * `untilNotCut` repeats it once the cut has ended.
+ */
+async function outwaitCut(state: LogState): Promise<never> {
+  await state.restructuring;
+  state.check();
+  throw new StorageError("busy", `${state.label}: the log was cut during a read`);
 }
 
 async function readSegment(

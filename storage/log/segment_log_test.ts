@@ -257,6 +257,25 @@ Deno.test("a truncation at any offset leaves exactly the records before it", asy
   }
 });
 
+Deno.test("a read that meets a truncation half done waits for it", async () => {
+  await withFolder(async (directory) => {
+    const shared = environment({ segmentBytes: 100 });
+    const log = await SegmentLog.open(shared, directory, "l");
+    for (let at = 0; at < 10; at++) await log.append([plain(`value ${at}`)]);
+    const syncDirectory = shared.disk.syncDirectory.bind(shared.disk);
+    const reads: Promise<{ next: number }>[] = [];
+    let removed = 0;
+    shared.disk.syncDirectory = (path) => {
+      // The active segment and the one before it are gone, and the tail has not moved.
+      if (++removed === 2) reads.push(log.read(7), log.readRun(7));
+      return syncDirectory(path);
+    };
+    await log.truncate(3);
+    assertEquals((await Promise.all(reads)).map(({ next }) => next), [7, 7]);
+    await log.close();
+  });
+});
+
 Deno.test("a reset begins anew at another offset", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 100 });
