@@ -41,6 +41,7 @@ export const LATER_SETTINGS = {
   fsyncMode: "on_commit",
   fsyncIntervalMs: 250,
   groupAckFsync: "on_commit",
+  jobMemoryBytes: 536_870_912,
   segmentBytes: 268_435_456,
   retentionBytes: null,
   retentionSeconds: null,

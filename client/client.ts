@@ -18,6 +18,9 @@ import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/gro
 import { Groups } from "./groups/groups.ts";
 import { HookRunner } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
+import { Jobs } from "./jobs/jobs.ts";
+import { FelixQueue } from "./jobs/queue_handle.ts";
+import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
 import * as known from "./known_options.ts";
 import type { Broker } from "./link/broker.ts";
 import type { ClientCore } from "./link/client_core.ts";
@@ -93,6 +96,7 @@ export class Client implements FelixClient {
   readonly #producers: Producers;
   readonly #cache: CacheEngine;
   readonly #groups: Groups;
+  readonly #jobs: Jobs;
   readonly #subscriptions: Subscriptions;
   readonly #watches: Watches;
   readonly #routes: Routes;
@@ -125,6 +129,7 @@ export class Client implements FelixClient {
     this.#subscriptions = new Subscriptions(context, this.#queries);
     this.#watches = new Watches(context, this.#queries);
     this.#groups = new Groups(context, this.#queries);
+    this.#jobs = new Jobs(this.#groups);
     this.inspect = inspectorOf(context, this.#queries, this.#ask.bind(this));
   }
 
@@ -177,6 +182,7 @@ export class Client implements FelixClient {
       stream: (stream) => this.stream(stream, { namespace }),
       cache: (cache) => this.cache(cache, { namespace }),
       counters: (cache) => this.counters(cache, { namespace }),
+      queue: (queue, options) => this.queue(queue, { ...options, namespace }),
       group: (stream, group, options) => this.group(stream, group, { ...options, namespace }),
     };
   }
@@ -193,6 +199,7 @@ export class Client implements FelixClient {
       core: this.#core,
       fleet: this.#fleet,
       subscriptions: this.#subscriptions,
+      jobs: this.#jobs,
       group: (group: string, options: StreamGroupOptions) =>
         this.group(stream, group, { ...options, namespace: scope.namespace }),
     };
@@ -227,6 +234,14 @@ export class Client implements FelixClient {
     const route = this.#routes.route("stream", this.#namespace(options), name);
     const scope = { tenant: this.tenant, group: requireName(group, "group", "group"), route };
     return new FelixGroup(this.#groups, scope, options);
+  }
+
+  queue<Data, Result>(name: string, options: QueueOptions<Data> = {}): QueueHandle<Data, Result> {
+    this.#core.hooks.optionNames.check("queue", options, known.QUEUE);
+    const stream = requireName(name, "queue", "queue");
+    const route = this.#routes.route("stream", this.#namespace(options), stream);
+    const group = requireName(options.group ?? "workers", "group", "queue");
+    return new FelixQueue(this.#jobs, { tenant: this.tenant, group, route }, options);
   }
 
   endpoints(): readonly string[] {
@@ -302,6 +317,7 @@ export class Client implements FelixClient {
       this.#publisher.drained(),
       this.#producers.drained(),
       this.#cache.drained(),
+      this.#jobs.drained(),
       this.#groups.drained(drainMs),
     ]);
     let stopTimer: (() => void) | undefined;

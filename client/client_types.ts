@@ -6,6 +6,7 @@ import type { CounterHandle } from "./cache/counter_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import type { FeatureName } from "./features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
+import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
@@ -20,6 +21,11 @@ export interface NamespaceView {
   cache(name: string): CacheHandle;
   /** The counters of a cache in it. */
   counters(cache: string): CounterHandle;
+  /** A job queue in it. */
+  queue<Data = unknown, Result = unknown>(
+    name: string,
+    options?: Omit<QueueOptions<Data>, "namespace">,
+  ): QueueHandle<Data, Result>;
   /** A consumer group on a stream in it. */
   group(stream: string, group: string, options?: StreamGroupOptions): GroupHandle;
 }
@@ -42,6 +48,11 @@ export interface FelixClient extends AsyncDisposable {
   counters(cache: string, options?: { namespace?: string }): CounterHandle;
   /** A consumer group on a stream: the stream as a queue; nothing is asked of a broker yet. */
   group(stream: string, group: string, options?: GroupOptions): GroupHandle;
+  /** A job queue on the durable stream `name`; nothing is asked of a broker yet. */
+  queue<Data = unknown, Result = unknown>(
+    name: string,
+    options?: QueueOptions<Data>,
+  ): QueueHandle<Data, Result>;
   /** Addresses that it may use: the ones it was given and the ones it learned. */
   endpoints(): readonly string[];
   /** Asks the entry broker which brokers there are. @throws {UnsupportedError} it does not say */

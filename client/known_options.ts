@@ -13,6 +13,7 @@ export const PUBLISH = {
   ack: true,
   delivery: true,
   retrySafe: true,
+  delayMs: true,
   expectedOffset: true,
 } as const;
 export const COMMIT = { ...STATE, changes: true, expectedOffset: true } as const;
@@ -87,6 +88,21 @@ export const CONSUME = {
   signal: true,
   drainMs: true,
 } as const;
+export const ACK = { ...CALL, result: true } as const;
+export const KEYS = { ...MIRROR, after: true, limit: true } as const;
+export const QUEUE = { ...NAMESPACE, group: true, schema: true, codec: true } as const;
+const JOB_FIELDS = { key: true, priority: true, attempts: true, headers: true } as const;
+const JOB = {
+  ...JOB_FIELDS,
+  id: true,
+  dedupeMs: true,
+  delayMs: true,
+  at: true,
+  replace: true,
+} as const;
+export const ADD = { ...CALL, ...JOB } as const;
+export const NEW_JOB = { ...JOB, data: true } as const;
+export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;
 export const CONNECT = {
   ...CALL,
   addresses: true,

@@ -30,6 +30,7 @@ export type { FelixClient, NamespaceView } from "./client_types.ts";
 export type { StreamHandle } from "./stream_handle.ts";
 export type { CacheHandle, CachePutOptions, CacheWriteOptions } from "./cache/cache_handle.ts";
 export type { CacheEntry } from "./cache/versioned.ts";
+export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
 export type { CacheMirror } from "./cache/cache_mirror.ts";
 export type { CacheChange } from "./cache/mirror_state.ts";
 export type { CacheChangeItem, CacheWatch, WatchItem, WatchOptions } from "./cache/watch_types.ts";
@@ -54,6 +55,7 @@ export type {
   WorkerRetry,
   WorkerStats,
 } from "./groups/worker_types.ts";
+export type * from "./jobs/queue_types.ts";
 export type { ConnectOptions, FlowLimits, PoolOptions, TlsOptions } from "./options.ts";
 export type { ReconnectPolicy } from "./retry_policy.ts";
 export type { PublishOptions, PublishResult } from "./publish/publish_options.ts";

@@ -5,6 +5,8 @@ import { routingKey } from "./bytes.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
 import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "./groups/group_types.ts";
 import { listGroups } from "./groups/list_groups.ts";
+import { publishDelayed } from "./jobs/delayed_publish.ts";
+import type { Jobs } from "./jobs/jobs.ts";
 import * as known from "./known_options.ts";
 import type { ClientCore } from "./link/client_core.ts";
 import type { Fleet } from "./link/fleet.ts";
@@ -146,6 +148,7 @@ export interface StreamParts {
   readonly core: ClientCore;
   readonly fleet: Fleet;
   readonly subscriptions: Subscriptions;
+  readonly jobs: Jobs;
   group(name: string, options: StreamGroupOptions): GroupHandle;
 }
 
@@ -292,7 +295,11 @@ export class FelixStream implements StreamHandle {
     const shard = namedShard(options, operation);
     const payloads = records.map((record) => payloadOf(record, operation));
     const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
-    const { expectedOffset } = options;
+    const { expectedOffset, delayMs = 0 } = options;
+    if (delayMs !== 0) {
+      const delayed = { operation, payloads, blocks, to: key ?? shard };
+      return publishDelayed(this.#parts.jobs, this.#scope.route, delayed, options);
+    }
     if (expectedOffset !== undefined) {
       refuseBlocks(blocks, "expectedOffset", operation);
       return this.#sendIf({ operation, payloads, shard, expectedOffset }, key, options);

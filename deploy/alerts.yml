@@ -47,6 +47,14 @@ groups:
       - alert: FelixLogFailed
         expr: felix_storage_failed_logs > 0
         labels: { severity: critical }
+      - alert: FelixJobsWaiting
+        expr: felix_jobs_oldest_waiting_seconds > 900
+        for: 5m
+        labels: { severity: warning }
+      - alert: FelixTimersLate
+        expr: felix_jobs_timer_lateness_seconds > 10
+        for: 1m
+        labels: { severity: warning }
       - alert: FelixCertificateEnds
         expr: felix_certificate_expires_in_seconds < 1209600
         labels: { severity: warning }

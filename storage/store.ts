@@ -11,7 +11,7 @@ import { EncodeBuffer } from "./log/encode_buffer.ts";
 import { OpenSegments } from "./log/open_segments.ts";
 import { finishRemovals, removeLog } from "./log/remove_log.ts";
 import { partBytes } from "./log/retention.ts";
-import type { RetentionPolicy } from "./log/retention.ts";
+import type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
 import { SegmentLog } from "./log/segment_log.ts";
 import { checkLogSettings, DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 import type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
@@ -56,6 +56,7 @@ export interface Refusal {
 }
 
 interface Slot {
+  readonly key: ShardKey;
   readonly opening: Promise<SegmentLog>;
   log: SegmentLog | null;
   retention: RetentionPolicy;
@@ -69,6 +70,8 @@ const CLOSED_AT_ONCE = 64;
 
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
+  /** Makes the guard that retention asks before it removes records of a log. */
+  guardOf: ((key: ShardKey, log: SegmentLog) => RetentionGuard) | null = null;
   /** Evidence of lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
   /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
@@ -210,6 +213,7 @@ export class LogStore {
     const label = kind === "streams" ? shardLabel(key) : `${kind}/${shardLabel(key)}`;
     const slot: Slot = {
       opening: SegmentLog.open(this.#of(kind), directory, label, 0, kind === "streams"),
+      key,
       log: null,
       retention,
     };
@@ -222,6 +226,11 @@ export class LogStore {
       () => this.#slots.delete(directory),
     );
     return slot.opening;
+  }
+
+  /** A log, if it is open. */
+  find(kind: LogKind, key: ShardKey): SegmentLog | null {
+    return this.#slots.get(this.directoryOf(kind, key))?.log ?? null;
   }
 
   /** Changes what an open log keeps: its segments at once, what goes at the next pass. */
@@ -286,10 +295,10 @@ export class LogStore {
    */
   async retain(): Promise<void> {
     const now = this.#environment.nowMicros();
-    for (const { log, retention } of this.#slots.values()) {
+    for (const { key, log, retention } of this.#slots.values()) {
       if (log === null || log.failure !== null) continue;
       try {
-        await log.retain(retention, now);
+        await log.retain(retention, now, this.guardOf?.(key, log));
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
       }

@@ -99,6 +99,14 @@ export interface GroupRecord {
   readonly publisher?: string;
   /** Append time, microseconds since the Unix epoch. */
   readonly timestamp_micros?: bigint;
+  /** Key and headers, if the poll had `tell_jobs`. */
+  readonly block?: Uint8Array;
+  /** The id that the job was added with, if the poll had `tell_jobs`. */
+  readonly job_id?: string;
+  /** The schedule that added the job, if the poll had `tell_jobs`. */
+  readonly schedule?: string;
+  /** Unix time of that schedule's tick. */
+  readonly tick_ms?: bigint;
 }
 
 /** Who a shard is assigned to. */

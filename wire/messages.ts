@@ -58,6 +58,8 @@ import type {
   CacheDeleteMessage,
   CacheEventMessage,
   CacheGetMessage,
+  CacheKeyPageMessage,
+  CacheKeysMessage,
   CacheOkMessage,
   CachePutIfMessage,
   CachePutMessage,
@@ -92,6 +94,24 @@ import type {
   SubscriptionsListInfoMessage,
   SubscriptionsListMessage,
 } from "./messages_group.ts";
+import type {
+  GroupConfiguredMessage,
+  GroupConfigureMessage,
+  JobAddedMessage,
+  JobAddMessage,
+  JobCancelMessage,
+  JobChangedMessage,
+  JobGetMessage,
+  JobListMessage,
+  JobPageMessage,
+  QueueConfigureMessage,
+  QueueDescribeMessage,
+  QueueInfoMessage,
+  ScheduleDeleteMessage,
+  ScheduleListMessage,
+  SchedulePageMessage,
+  SchedulePutMessage,
+} from "./messages_job.ts";
 
 /** A JSON message. */
 export type Message =
@@ -175,7 +195,25 @@ export type Message =
   | ShardInspectMessage
   | ShardInspectInfoMessage
   | SubscriptionsListMessage
-  | SubscriptionsListInfoMessage;
+  | SubscriptionsListInfoMessage
+  | CacheKeysMessage
+  | CacheKeyPageMessage
+  | JobAddMessage
+  | JobAddedMessage
+  | JobCancelMessage
+  | JobChangedMessage
+  | JobGetMessage
+  | JobListMessage
+  | JobPageMessage
+  | QueueConfigureMessage
+  | QueueDescribeMessage
+  | QueueInfoMessage
+  | SchedulePutMessage
+  | ScheduleDeleteMessage
+  | ScheduleListMessage
+  | SchedulePageMessage
+  | GroupConfigureMessage
+  | GroupConfiguredMessage;
 
 /** Names of the messages. */
 export type MessageType = Message["type"];

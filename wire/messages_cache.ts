@@ -244,3 +244,37 @@ export interface CounterValueMessage {
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }
+
+/** Asks for keys of one shard, in order; answered by `deno.cache_key_page`. */
+export interface CacheKeysMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.cache_keys";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Cache. */
+  readonly cache: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** What the keys start with. */
+  readonly prefix: string;
+  /** Only keys after this one. */
+  readonly after?: string;
+  /** Maximum number of keys. */
+  readonly limit: number;
+}
+
+/** Keys without their values. */
+export interface CacheKeyPageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.cache_key_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Ascending by UTF-16 code unit. */
+  readonly keys: readonly string[];
+  /** Whether further keys match. */
+  readonly more: boolean;
+}

@@ -41,6 +41,8 @@ export interface GroupPollMessage {
   readonly max_attempts?: number;
   /** This implementation only: asks for `log_id` and `visible_ms` in the answer. */
   readonly tell_claim?: boolean;
+  /** Asks for keys, headers and ids, and for `limited` (spec/jobs.md §6). */
+  readonly tell_jobs?: boolean;
 }
 
 /** Finishes a record. */
@@ -63,6 +65,10 @@ export interface GroupAckMessage {
   readonly request_id: bigint;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
+  /** The delivery that is meant; with durable claims, a superseded one is refused. */
+  readonly attempts?: number;
+  /** Stored as the job's result; at most 64 KiB. */
+  readonly result?: Uint8Array;
 }
 
 /** Gives a record back. */
@@ -143,6 +149,8 @@ export interface GroupDeadLetterMessage {
   readonly reason?: string;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
+  /** The delivery that is meant; with durable claims, a superseded one is refused. */
+  readonly attempts?: number;
 }
 
 /** Asks for the dead letters. */
@@ -277,6 +285,8 @@ export interface GroupRecordsMessage {
   readonly log_id?: string;
   /** This implementation only: how long after the poll arrived the claims lapse. */
   readonly visible_ms?: bigint;
+  /** The group has limits or priorities, so a worker should not prefetch. */
+  readonly limited?: boolean;
 }
 
 /** A claim's new time. */
@@ -331,6 +341,8 @@ export interface GroupInfoMessage {
   readonly request_id: bigint;
   /** Finished records above `committed`, if the request asked for it. */
   readonly finished?: bigint;
+  /** Whether claims survive a failover; absent: leader. */
+  readonly claims?: "leader" | "durable";
 }
 
 /** Whether the group existed. */

@@ -5,6 +5,7 @@ import {
   BOOL,
   BYTES,
   I64,
+  list,
   message,
   nullable,
   omitted,
@@ -12,6 +13,7 @@ import {
   present,
   required,
   TEXT,
+  U16,
   U32,
   U64,
 } from "./json_schema.ts";
@@ -131,4 +133,21 @@ export const CACHE_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
   ),
   message("counter_value", optional("value", I64), required("request_id", U64)),
+  message(
+    "deno.cache_keys",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("cache", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+    required("prefix", TEXT),
+    optional("after", TEXT),
+    required("limit", U16),
+  ),
+  message(
+    "deno.cache_key_page",
+    required("request_id", U64),
+    required("keys", list(TEXT)),
+    required("more", BOOL),
+  ),
 ];

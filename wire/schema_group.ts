@@ -3,6 +3,7 @@
 
 import {
   BOOL,
+  BYTES,
   defaulted,
   list,
   message,
@@ -12,6 +13,7 @@ import {
   TEXT,
   U32,
   U64,
+  word,
 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
@@ -42,6 +44,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     omitted("visibility_ms", U64, 0n),
     optional("max_attempts", U32),
     optional("tell_claim", BOOL),
+    optional("tell_jobs", BOOL),
   ),
   message(
     "group_ack",
@@ -53,6 +56,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("offset", U64),
     required("request_id", U64),
     optional("log_id", TEXT),
+    optional("attempts", U32),
+    optional("result", BYTES),
   ),
   message(
     "group_nack",
@@ -93,6 +98,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("reason", TEXT),
     optional("log_id", TEXT),
+    optional("attempts", U32),
   ),
   message(
     "group_dead_letters",
@@ -160,6 +166,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("request_id", U64),
     optional("log_id", TEXT),
     optional("visible_ms", U64),
+    optional("limited", BOOL),
   ),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
   message(
@@ -183,6 +190,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("dead_letters", U64),
     required("request_id", U64),
     optional("finished", U64),
+    optional("claims", word("leader", "durable")),
   ),
   message("group_deleted", required("existed", BOOL), required("request_id", U64)),
   message(

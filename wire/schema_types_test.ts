@@ -13,6 +13,7 @@ const FILES = [
   "messages_subscribe.ts",
   "messages_cache.ts",
   "messages_group.ts",
+  "messages_job.ts",
 ];
 
 /** Members of an interface as `name?: type`, in order. */
@@ -59,7 +60,9 @@ function typeOf(shape: JsonShape): string {
     case "uint":
       return "number";
     case "word":
-      return name === "RoutingMapping" ? name : shape.words.map((word) => `"${word}"`).join(" | ");
+      return name === "RoutingMapping" || name === "JobState"
+        ? name
+        : shape.words.map((word) => `"${word}"`).join(" | ");
     case "list":
       return `readonly ${typeOf(shape.of)}[]`;
     default:
@@ -75,7 +78,8 @@ function memberText({ name, shape, presence }: JsonMember): string {
 }
 
 function pascal(type: string): string {
-  return type.replace(/(?:^|_)(\w)/g, (_, letter: string) => letter.toUpperCase()) + "Message";
+  return type.replace(/(?:^deno\.|^|_)(\w)/g, (_, letter: string) => letter.toUpperCase()) +
+    "Message";
 }
 
 Deno.test("every table has an interface with the same members", () => {
@@ -95,7 +99,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 15);
+  assertEquals(objects, 21);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

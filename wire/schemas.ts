@@ -4,6 +4,7 @@
 import type { MessageSchema } from "./json_schema.ts";
 import { CACHE_MESSAGES } from "./schema_cache.ts";
 import { GROUP_MESSAGES } from "./schema_group.ts";
+import { JOB_MESSAGES } from "./schema_job.ts";
 import { PUBLISH_MESSAGES } from "./schema_publish.ts";
 import { SESSION_MESSAGES } from "./schema_session.ts";
 import { SUBSCRIBE_MESSAGES } from "./schema_subscribe.ts";
@@ -16,6 +17,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...SUBSCRIBE_MESSAGES,
     ...CACHE_MESSAGES,
     ...GROUP_MESSAGES,
+    ...JOB_MESSAGES,
   ]
     .map((schema) => [schema.type, schema]),
 );

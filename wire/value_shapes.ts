@@ -12,6 +12,7 @@ import {
   optional,
   required,
   TEXT,
+  U16,
   U32,
   U64,
   word,
@@ -97,6 +98,10 @@ export const GROUP_RECORD: JsonShape = object(
   omitted("skipped_before", U64, 0n),
   optional("publisher", TEXT),
   optional("timestamp_micros", U64),
+  optional("block", BYTES),
+  optional("job_id", TEXT),
+  optional("schedule", TEXT),
+  optional("tick_ms", U64),
 );
 /** `AckDurability`. */
 export const ACK_DURABILITY: JsonShape = object(
@@ -187,4 +192,71 @@ export const SUBSCRIPTION_INFO: JsonShape = object(
   optional("position", U64),
   required("tail", U64),
   required("age_ms", U64),
+);
+/** `JobState`. */
+export const JOB_STATE: JsonShape = word(
+  "delayed",
+  "waiting",
+  "active",
+  "retrying",
+  "completed",
+  "dead",
+  "cancelled",
+  "expired",
+);
+/** `JobContent`. */
+export const JOB_CONTENT: JsonShape = object(
+  required("payload", BYTES),
+  optional("block", BYTES),
+  optional("priority", U16),
+  optional("attempts", U16),
+  optional("id", TEXT),
+  optional("dedupe_ms", U64),
+  optional("delay_ms", U64),
+  optional("at_ms", U64),
+  optional("replace", BOOL),
+);
+/** `JobReceipt`. */
+export const JOB_RECEIPT: JsonShape = object(
+  optional("offset", U64),
+  optional("duplicate", BOOL),
+);
+/** `JobEntry`. */
+export const JOB_ENTRY: JsonShape = object(
+  required("state", JOB_STATE),
+  optional("id", TEXT),
+  optional("offset", U64),
+  optional("payload", BYTES),
+  optional("block", BYTES),
+  required("priority", U16),
+  required("attempts", U32),
+  optional("due_ms", U64),
+  optional("result", BYTES),
+  optional("reason", TEXT),
+);
+/** `ScheduleRule`. */
+export const SCHEDULE_RULE: JsonShape = object(
+  optional("cron", TEXT),
+  optional("time_zone", TEXT),
+  optional("every_ms", U64),
+  optional("missed", word("one", "none", "all")),
+);
+/** `ScheduleEntry`. */
+export const SCHEDULE_ENTRY: JsonShape = object(
+  required("name", TEXT),
+  required("rule", SCHEDULE_RULE),
+  required("payload", BYTES),
+  optional("next_ms", U64),
+);
+/** `GroupLimits`. */
+export const GROUP_LIMITS: JsonShape = object(
+  optional("paused", BOOL),
+  optional("keep", BOOL),
+  optional("claims", word("leader", "durable")),
+  optional("attempts", U16),
+  optional("concurrency", U32),
+  optional("key_concurrency", U32),
+  optional("rate_max", U32),
+  optional("rate_per_ms", U32),
+  optional("result_ttl_ms", U32),
 );

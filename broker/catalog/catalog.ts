@@ -11,7 +11,7 @@ import type {
   ShardKey,
 } from "@felix/storage";
 import { StorageError } from "@felix/storage";
-import { CacheRegistry, StreamRegistry } from "../core/mod.ts";
+import { CacheRegistry, jobEnvironment, StreamRegistry } from "../core/mod.ts";
 import type {
   Cache,
   CacheDefinition,
@@ -25,6 +25,7 @@ import type {
 import type { Stream, StreamDefinition, StreamRegistryOptions } from "../core/mod.ts";
 import type { StreamShard } from "../core/mod.ts";
 import type { CatalogFile, ListedStream } from "./catalog_file.ts";
+import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
 import { beside, cacheName, register, streamName, unlessDamaged } from "./list_change.ts";
@@ -60,7 +61,9 @@ export interface CatalogOptions {
   /** What caches on logs share; a store needs it. */
   readonly cacheEnvironment?: CacheEnvironment;
   /** What consumer groups share; a store needs it. */
-  readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs">;
+  readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs" | "jobs">;
+  /** Memory for delayed jobs, job ids and schedules, in bytes; default 512 MiB. */
+  readonly jobMemoryBytes?: number;
   /** Whether group journals may be converted to the unified format; absent: they may. */
   readonly mayConvertJournals?: () => boolean;
   /** What is kept of a durable stream's shard where the stream itself does not say. */
@@ -110,7 +113,11 @@ export class ListedCatalog implements Catalog {
     this.groups = new DurableGroups({
       store,
       logs,
-      groups: { wallMs: logs.nowMs, ...groups },
+      groups: {
+        wallMs: logs.nowMs,
+        ...groups,
+        jobs: jobEnvironment(nextTick, options.jobMemoryBytes),
+      },
       mayConvert: options.mayConvertJournals ?? (() => true),
       isCopied: (shard) => this.#isCopied({ kind: "stream", ...shard }),
     });

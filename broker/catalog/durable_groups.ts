@@ -4,7 +4,7 @@
 
 import { ownKeeper, shardLabel, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
-import { GroupJournal, ShardGroups } from "../core/mod.ts";
+import { firstJobIn, floorIn, GroupJournal, ShardGroups } from "../core/mod.ts";
 import type { GroupEnvironment, JournalLeader, JournalLogName, StreamShard } from "../core/mod.ts";
 import { streamShardKey } from "./shard_keys.ts";
 
@@ -50,6 +50,26 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
+    const { store, isCopied } = options;
+    store.guardOf = (key, log) => async (until, hasHeaders) => {
+      const journal = store.find("groups", key);
+      if (journal === null && store.has("groups", key)) return 0;
+      const floor = journal && await floorIn(journal);
+      // A follower may have received the jobs and not yet their journal.
+      return floor ?? (hasHeaders && isCopied(key) ? await firstJobIn(log, until) : until);
+    };
+  }
+
+  /** Memory and counters of jobs. */
+  get jobs(): GroupEnvironment["jobs"] {
+    return this.#options.groups.jobs;
+  }
+
+  /** The shards whose journal is open. */
+  *open(): Generator<readonly [StreamShard, ShardGroups]> {
+    for (const [shard, groups] of this.#shards) {
+      if (groups instanceof ShardGroups) yield [shard, groups];
+    }
   }
 
   /** Records in flight, over all groups. */
@@ -144,6 +164,8 @@ export class DurableGroups {
   }
 
   async #close(shard: StreamShard, opening: ShardGroups | Promise<ShardGroups>): Promise<void> {
+    // The logs may be a follower's from the next turn on.
+    if (opening instanceof ShardGroups) opening.jobs.close();
     try {
       await (await opening).close();
     } catch (error) {
@@ -182,7 +204,9 @@ export class DurableGroups {
           void replicated.paused[name].then(pause());
         },
       });
-      return await whileServed(shard, () => ShardGroups.open(shard, log, journal!, groups));
+      const secure = (): Promise<unknown> =>
+        replicated.leader?.secureStream(log.tail) ?? log.flush();
+      return await whileServed(shard, () => ShardGroups.open(shard, log, journal!, groups, secure));
     } catch (error) {
       await journal?.close();
       replicated.pause = {};

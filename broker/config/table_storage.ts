@@ -132,6 +132,10 @@ export const GROUP_SETTINGS = {
       summary: "Records of one group and shard that may be claimed and not settled.",
     }),
   },
+  jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "536870912", {
+    key: "groups.job_memory_bytes",
+    summary: "Memory for delayed jobs, job ids and schedules; each counts 300 bytes plus its name.",
+  }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {
     key: "groups.ack_fsync",
     summary:

@@ -101,6 +101,11 @@ export class CacheStore {
     return this.#entries.size;
   }
 
+  /** Every entry, expired or not. */
+  entries(): IterableIterator<CacheEntry> {
+    return this.#entries.values();
+  }
+
   /** Bytes that they cost. */
   get bytes(): number {
     return this.#bytes;

@@ -8,6 +8,7 @@ import {
   StorageError,
 } from "@felix/storage";
 import type { LogRecord } from "@felix/storage";
+import { NO_BLOCK } from "./record_batch.ts";
 
 /**
  * The event of a record, which lies in the log `label`; `null`: it is for no reader.
@@ -32,4 +33,9 @@ export interface RecordOrigin {
 /** What a stored record says of that. */
 export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
   return { timestampMicros, publisher: extension ? decodeExtension(extension).publisher : null };
+}
+
+/** The key and headers of a stored record; empty if it has neither. */
+export function blockOf({ extension }: LogRecord): Uint8Array {
+  return extension ? decodeExtension(extension).block : NO_BLOCK;
 }

@@ -42,6 +42,7 @@ export type { PageRequest, PageResult, ReadRecord } from "./read_page.ts";
 export {
   bodyBytes,
   hasRecordOver,
+  NO_BLOCK,
   RECORD_PREFIX_BYTES,
   recordBatchOf,
   recordsAt,
@@ -57,3 +58,10 @@ export { DEFAULT_SUBSCRIBER_BYTES } from "./subscriber.ts";
 export type { DeliveryCounters, QueuePolicy, Subscriber, SubscriberOptions } from "./subscriber.ts";
 export type { JournalLeader, JournalLogName } from "./groups/group_journal.ts";
 export { invariant } from "./core_error.ts";
+export type { NewJob } from "./jobs/add_jobs.ts";
+export { type JobEnvironment, jobEnvironment } from "./jobs/job_environment.ts";
+export { type JobBody, NEVER_MS, type TickRule } from "./jobs/job_format.ts";
+export type { JobView } from "./jobs/job_queries.ts";
+export { kindIn, stampIn, StampKind, withoutStamp } from "./jobs/job_stamp.ts";
+export { firstJobIn, floorIn } from "./jobs/retention_floor.ts";
+export { Smallest } from "./smallest.ts";

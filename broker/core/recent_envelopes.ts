@@ -20,6 +20,8 @@ export interface RecentRecords {
   /** Offset of the first one. */
   readonly first: number;
   readonly payloads: Uint8Array[];
+  /** Key and headers of each; `null`: none has any. */
+  readonly blocks: Uint8Array[] | null;
   /** When they were appended, microseconds since 1970. */
   readonly timestampMicros: number;
   readonly publisher: string | null;
@@ -64,11 +66,13 @@ export class RecentEnvelopes {
       if (this.#ring.at(middle)!.base <= offset) low = middle;
       else high = middle - 1;
     }
-    const { base: first, count, storage, timestampMicros, publisher } = this.#ring.at(low)!;
+    const envelope = this.#ring.at(low)!;
+    const { base: first, count, storage, timestampMicros, publisher } = envelope;
     // What is no record for readers is in the log alone.
     if (offset >= first + count) return null;
     const payloads = recordsAt(storage, HEADROOM_BYTES, count);
-    return { first, payloads, timestampMicros, publisher };
+    const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);
+    return { first, payloads, blocks, timestampMicros, publisher };
   }
 
   /** Gives `take` everything from offset `first` on, up to the envelope that holds `end`. */

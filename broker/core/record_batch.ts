@@ -6,6 +6,9 @@ import { bodyOf } from "@felix/storage";
 /** Bytes in front of every record of a body: its length. */
 export const RECORD_PREFIX_BYTES = 4;
 
+/** The block of a record without key and headers. */
+export const NO_BLOCK: Uint8Array = new Uint8Array(0);
+
 /** Records of one publish. */
 export interface RecordBatch {
   /** The records back to back, lengths included (spec/wire.md §5.1). */

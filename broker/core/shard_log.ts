@@ -159,6 +159,11 @@ export class ShardLog {
     return (this.#state ??= new CommitState(this.#log)).get(key, until);
   }
 
+  /** Whether unfinished jobs hold the log above its size limit. */
+  get isOverfull(): boolean {
+    return this.#log.isOverfull;
+  }
+
   /** Why the log takes nothing any more; `null`: it does. */
   get failure(): Error | null {
     return this.#log.failure;
@@ -193,7 +198,7 @@ export class ShardLog {
 
   /** Whether another append may be staged. */
   get hasRoom(): boolean {
-    return this.#pauses === 0 && this.#appends.length < MAX_FLUSHING;
+    return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
   }
 
   /** Nothing is staged until `proceed`: a record that is not for readers comes in between. */
@@ -243,6 +248,7 @@ export class ShardLog {
         (error) => done(storageError(error)),
       ).finally(() => {
         this.#isRolling = false;
+        this.#owner.onRoom();
       });
     } catch (error) {
       done(storageError(error));

@@ -5,9 +5,7 @@ import { encodeExtensions, RecordKind } from "@felix/storage";
 import type { BatchTag, NewRecord } from "@felix/storage";
 import { HEADROOM_BYTES } from "./envelope.ts";
 import type { Envelope } from "./envelope.ts";
-import { recordsAt } from "./record_batch.ts";
-
-const NO_BLOCK = new Uint8Array(0);
+import { NO_BLOCK, recordsAt } from "./record_batch.ts";
 
 /** A part of a batch on its way into the log: all of it but the first `held` records. */
 export interface BatchPart {

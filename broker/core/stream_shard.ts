@@ -61,6 +61,8 @@ export class StreamShard implements SubscribedShard {
   readonly log: ShardLog | null;
   /** Called when appending has become possible again; the publish pipeline's. */
   onRoom: (() => void) | null = null;
+  /** Called before `onRoom`, so that publishes do not make timers late. */
+  onJobRoom: (() => void) | null = null;
   /** Called when readers see more; the consumer groups'. */
   onPublished: (() => void) | null = null;
   /** Called once, in order of addition, when the shard is not served here any more. */
@@ -111,7 +113,7 @@ export class StreamShard implements SubscribedShard {
         mayPublish: () => this.#full === 0,
         publish: (envelope) => this.#publish(envelope),
         pass: (next) => this.#pass(next),
-        onRoom: () => this.onRoom?.(),
+        onRoom: () => this.#room(),
       },
       options.encodeStats,
       keeper!,
@@ -315,7 +317,7 @@ export class StreamShard implements SubscribedShard {
   subscriberCaughtUp(): void {
     this.#behind--;
     invariant(this.#behind >= 0, "B6: a subscriber holds its shard up once");
-    if (this.#behind === 0 && this.mayAppend() && this.onRoom !== null) this.onRoom();
+    if (this.#behind === 0 && this.mayAppend()) this.#room();
   }
 
   /** A `block` subscriber became full; for `Subscriber`. */
@@ -329,7 +331,14 @@ export class StreamShard implements SubscribedShard {
     invariant(this.#full >= 0, "B6: a subscriber blocks its shard once");
     if (this.#full > 0) return;
     this.log?.resume();
-    if (this.mayAppend() && this.onRoom !== null) this.onRoom();
+    if (this.mayAppend()) this.#room();
+  }
+
+  #room(): void {
+    // A subscriber may leave during a fan-out, when nothing can be appended.
+    if (!this.#fanningOut) this.onJobRoom?.();
+    else void Promise.resolve().then(this.onJobRoom);
+    this.onRoom?.();
   }
 
   #fanOut(envelope: Envelope): void {

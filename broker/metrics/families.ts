@@ -17,8 +17,10 @@ import type { LogStore } from "@felix/storage";
 import { MAX_APPEND_JOBS } from "../core/mod.ts";
 import { clusterFamilies } from "./cluster_families.ts";
 import type { ClusterMetrics } from "./cluster_families.ts";
+import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
+import { jobFamilies } from "./job_families.ts";
 import { storageFamilies } from "./storage_families.ts";
 
 /** What the process knows beside its counters. */
@@ -37,6 +39,8 @@ export interface ProcessReadings {
   readonly cluster?: ClusterMetrics | null;
   /** Records that consumer groups have in flight. */
   readonly groupsInFlight?: () => number;
+  /** For the families of jobs. */
+  readonly groups?: DurableGroups | null;
   /** The memory of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
 }
@@ -50,6 +54,7 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...connectionFamilies(metrics),
     ...cacheFamilies(metrics, process),
     ...groupFamilies(metrics.groups, process.groupsInFlight),
+    ...jobFamilies(process.groups ?? null),
     ...authFamilies(metrics),
     ...processFamilies(metrics, process),
     ...(process.certificates == null ? [] : [process.certificates.family]),

@@ -9,7 +9,7 @@ export function groupEnvironment(
   settings: GroupSettings,
   counters: GroupCounters,
   log: Logger,
-): GroupEnvironment {
+): Omit<GroupEnvironment, "jobs"> {
   return {
     settings,
     counters,

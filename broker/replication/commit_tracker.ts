@@ -33,6 +33,7 @@ export function logKeeper(leader: ShardLeader, name: ShardLogName): LogKeeper {
 export function journalLeader(leader: ShardLeader): JournalLeader {
   return {
     open: (name) => leader.open(name).catch(throwAsStorageError),
+    secureStream: logKeeper(leader, "stream").secure,
     keepers: {
       group_cursors: logKeeper(leader, "group_cursors"),
       group_dead_letters: logKeeper(leader, "group_dead_letters"),

@@ -20,6 +20,7 @@ export const RECORD_FORMS = [
   "head_trim",
   "record_headers",
   "publisher_principal",
+  "deno_jobs",
 ] as const;
 
 /** One of them. */
@@ -46,6 +47,13 @@ export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal 
   return { code: "feature_not_enabled", message: `${form} is not enabled: ${cure}`, reason: form };
 }
 
+/** Why a request that needs a form is refused; `null`: it is not. */
+export function featureRefusal(context: FormContext, form: RecordForm | undefined): Refusal | null {
+  if (form === undefined) return null;
+  if (!writes(context, form)) return notEnabled(context, form);
+  return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;
+}
+
 /** What records call the bearer of a token; `null`: its name does not fit. */
 export function principalOf({ subject }: Grants): string | null {
   const bytes = new TextEncoder().encode(subject).length;
@@ -61,9 +69,10 @@ export function publisherOn(
   return log === null || writes(context, "publisher_principal") ? principal : null;
 }
 
-/** Why a shard never takes a batch; `null`: it may. */
+/** Why a shard does not take a batch; `null`: it may. */
 export function batchRefusal(shard: StreamShard, batch: RecordBatch): Refusal | null {
   if (batch.blocks && hasReservedHeader(batch.blocks)) return REFUSAL.reservedHeader;
+  if (shard.log?.isOverfull) return REFUSAL.overfull;
   if (publisherBytes(shard, batch) > 2 * MAX_RECORD_BYTES) return REFUSAL.tooManyRecords;
   const mayBeTooLarge = bodyBytes(batch) > MAX_RECORD_BYTES;
   return mayBeTooLarge && hasRecordOver(batch, MAX_RECORD_BYTES) ? REFUSAL.recordTooLarge : null;

@@ -62,6 +62,17 @@ export const REFUSAL = {
     message: "too many records to note the publisher of each; send smaller batches",
   },
   reservedHeader: { code: "invalid_request", message: "header names with `felix.` are reserved" },
+  moving: {
+    code: "shard_unavailable",
+    reason: "moving",
+    message: "the shard is on its way to another broker",
+  },
+  overfull: {
+    code: "limit_exceeded",
+    message:
+      "unfinished or dead jobs fill the stream: finish or cancel them, or raise its size limit",
+    reason: "queue_full",
+  },
   queueFull: {
     code: "overloaded",
     message: "publish queue full; retry in 10 ms",

@@ -3,14 +3,15 @@
 
 import { encodeMessage, GROUP_LIST } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { CacheRequests, isCacheRequest, needsNoLog } from "./caches/cache_requests.ts";
+import { type CacheRequest, CacheRequests } from "./caches/cache_requests.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
-import { GroupRequests, isGroupRequest } from "./queues/group_requests.ts";
+import { type GroupRequest, GroupRequests } from "./queues/group_requests.ts";
 import type { Peer } from "./negotiation.ts";
 import { OrderedAnswers } from "./ordered_answers.ts";
 import type { Outbox } from "./outbox.ts";
-import { isShardRequest, ShardRequests } from "./streams/shard_requests.ts";
+import { type ShardRequest, ShardRequests } from "./streams/shard_requests.ts";
+import { rowOf } from "./request_table.ts";
 
 /** The requests of one stream. */
 export class Requests {
@@ -74,20 +75,23 @@ export class Requests {
    */
   serve(peer: Peer, request: Message): boolean | null {
     const hasStorage = this.#context.settings.durableStorageDir !== null;
-    if (isCacheRequest(request) && (hasStorage || needsNoLog(request, peer))) {
-      this.#caches ??= new CacheRequests(this.#context, peer, this.#outbox, this.#ordered());
-      return this.#caches.serve(request);
-    }
-    if (!hasStorage && !(peer.hasBaseline && isShardRequest(request))) return null;
-    if (isGroupRequest(request)) return this.#groupRequests(peer).serve(request);
-    if (request.type === "extension" && request.name === GROUP_LIST) {
+    if (hasStorage && request.type === "extension" && request.name === GROUP_LIST) {
       return this.#groupRequests(peer).list(request);
     }
-    if (!isShardRequest(request)) return null;
+    const row = rowOf(request);
+    if (row === undefined) return null;
+    if (!(hasStorage || row.inMemory === "always" || row.inMemory && peer.hasBaseline)) return null;
+    if (row.owner === "journal") {
+      return this.#groupRequests(peer).serve(request as GroupRequest, row);
+    }
+    if (row.owner === "key") {
+      this.#caches ??= new CacheRequests(this.#context, peer, this.#outbox, this.#ordered());
+      return this.#caches.serve(request as CacheRequest, row);
+    }
     const { budget } = this.#connection;
     const answers = this.#ordered();
     this.#shards ??= new ShardRequests(this.#context, peer, budget, this.#outbox, answers);
-    return this.#shards.serve(request);
+    return this.#shards.serve(request as ShardRequest, row);
   }
 
   #groupRequests(peer: Peer): GroupRequests {

@@ -28,10 +28,10 @@ import { answerQuery } from "./queries.ts";
 import type { Query } from "./queries.ts";
 import { encodeError, errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
+import { rowOf } from "./request_table.ts";
 import { Requests } from "./requests.ts";
 import { subscribe } from "./streams/subscribe.ts";
 import type { Serve } from "./streams/subscribe.ts";
-import { isUnservedRequest, unsupportedMessage } from "./unserved_requests.ts";
 import { within } from "./within.ts";
 
 /** Answers queued on one stream beyond which its requests are left unread. */
@@ -243,7 +243,8 @@ export class Session {
     if (message.type === "extension") {
       return this.#unsupported(peer, message.type, message.request_id, message.name);
     }
-    if (!isUnservedRequest(message)) return this.#end(REFUSAL.unexpectedType);
+    const isRequest = message.type === "cache_watch" || rowOf(message) !== undefined;
+    if (!isRequest) return this.#end(REFUSAL.unexpectedType);
     const id = "request_id" in message ? message.request_id : undefined;
     if (offers(peer, FEATURE_UNSUPPORTED)) return this.#unsupported(peer, message.type, id);
     const text = `${message.type} is not served by this broker`;
@@ -255,7 +256,12 @@ export class Session {
       this.#ended = true;
       return null;
     }
-    return this.#say(unsupportedMessage(requestType, requestId, extension));
+    return this.#say({
+      type: "unsupported",
+      request_type: requestType,
+      ...(extension === undefined ? {} : { extension }),
+      ...(requestId === undefined ? {} : { request_id: requestId }),
+    });
   }
 
   #undecodable(error: unknown): Promise<void> | null {

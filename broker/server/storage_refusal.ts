@@ -2,7 +2,7 @@
 // names files and is for the operator's log; a client learns whether trying again can help.
 
 import { StorageError } from "@felix/storage";
-import { NotReadyError, UnkeptError } from "../core/mod.ts";
+import { GroupRefused, NotReadyError, UnkeptError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -30,4 +30,20 @@ export function storageRefusal(
     ? `${operation} not served: whether it is kept is known after a restart`
     : `${operation} not served: the log refused it: ${code}`;
   return { code: "storage", message, ...(unsure ? {} : { retry: "retry" }) };
+}
+
+/** The refusal of a request that is safe to repeat: the next leader takes it, or has had it. */
+export function repeatableRefusal(
+  context: BrokerContext,
+  operation: string,
+  error: unknown,
+): Refusal {
+  const isDeposed = error instanceof StorageError && error.code === "stale_generation";
+  if (isDeposed || error instanceof UnkeptError) {
+    const message = `${operation} not served: another broker may lead the shard by now`;
+    return { code: "leadership_lost", retry: "retry", message };
+  }
+  if (!(error instanceof GroupRefused)) return storageRefusal(context, operation, error);
+  const { code, retry } = error;
+  return { code, retry, message: `${operation} not served: ${error.message}` };
 }

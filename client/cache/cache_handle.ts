@@ -16,6 +16,7 @@ import { CacheRequest } from "./cache_call.ts";
 import type { CacheScope } from "./cache_call.ts";
 import type { CacheEngine } from "./cache_engine.ts";
 import { fitsFrame } from "./cache_frames.ts";
+import { type KeyPage, type KeysOptions, listKeys } from "./cache_keys.ts";
 import { LiveMirror, systemClock } from "./cache_mirror.ts";
 import type { CacheMirror, MirrorClock } from "./cache_mirror.ts";
 import { deleteIf, getEntry, putIf } from "./versioned.ts";
@@ -125,6 +126,8 @@ export interface CacheHandle {
    * @throws {UnsupportedError} the broker has no watches of current values
    */
   mirror(options: { readonly prefix: string } & CallOptions): Promise<CacheMirror>;
+  /** One sorted page of keys. Each page costs the brokers one pass over all keys of the cache. */
+  keys(options?: KeysOptions): Promise<KeyPage>;
   /** Asks how many shards there are. */
   shards(options?: CallOptions): Promise<number>;
 }
@@ -258,6 +261,12 @@ export class FelixCache implements CacheHandle {
     const resolved = resolveWatch({ prefix: options.prefix, retained: true });
     const watch = await this.#watches.open(this.#scope.route, resolved, purpose, options);
     return new LiveMirror(watch, this.#clock);
+  }
+
+  async keys(options: KeysOptions = {}): Promise<KeyPage> {
+    this.#core.hooks.optionNames.check("cache.keys", options, known.KEYS);
+    const { prefix: _prefix, after: _after, limit: _limit, ...call } = options;
+    return await listKeys(this.#context, this.#scope.route, await this.shards(call), options);
   }
 
   async shards(options: CallOptions = {}): Promise<number> {

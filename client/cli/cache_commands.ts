@@ -41,6 +41,18 @@ async function remove(call: Call): Promise<void> {
   call.printLine({ key, done: "deleted" }, `deleted ${key}`);
 }
 
+async function listKeys(call: Call): Promise<void> {
+  const prefix = call.flags.text("prefix");
+  await using client = await call.connect();
+  const cache = client.cache(call.args[0]!);
+  let after: string | undefined;
+  do {
+    const page = await cache.keys({ prefix, after, limit: 10_000 });
+    for (const key of page.keys) call.printLine({ key }, key);
+    after = page.next;
+  } while (after !== undefined);
+}
+
 function watchOptions({ flags }: Call): WatchOptions {
   const key = flags.text("key");
   const prefix = flags.text("prefix");
@@ -120,6 +132,14 @@ export const CACHE_COMMANDS: readonly Command[] = [
     summary: "delete a key",
     examples: ["cache del sessions alice"],
     run: remove,
+  },
+  {
+    name: "cache keys",
+    takes: "CACHE",
+    summary: "print the keys in order, without their values",
+    flags: { prefix: { takes: "PREFIX", summary: "only keys that begin with it" } },
+    examples: ["cache keys sessions --prefix user-"],
+    run: listKeys,
   },
   {
     name: "cache watch",

@@ -76,7 +76,7 @@ Deno.test("every example is understood, and a flag takes the same wherever it is
   for (const { name, examples, flags = {} } of COMMANDS) {
     assert(examples.length > 0, name);
     for (const example of examples) {
-      const line = parsed(example.replace(/ <.*/, ""));
+      const line = parsed(example.replace(/ <.*/, "").replace(/'[^']*'/g, "quoted"));
       assertEquals(typeof line === "object" && line.command, name);
     }
     for (const [flag, { takes }] of Object.entries(flags)) {

@@ -18,7 +18,9 @@ import { GROUP_CLAIM_COMMANDS } from "./group_claims.ts";
 import { GROUP_POSITION_COMMANDS } from "./group_positions.ts";
 import { GROUP_STATE_COMMANDS } from "./group_state.ts";
 import { INSPECT_COMMAND } from "./inspect_command.ts";
+import { JOB_COMMANDS } from "./job_commands.ts";
 import { KEYGEN_COMMANDS } from "./keygen_commands.ts";
+import { QUEUE_COMMANDS } from "./queue_commands.ts";
 import { READ_COMMAND } from "./read_command.ts";
 import { STREAM_COMMANDS } from "./stream_commands.ts";
 import { TOPOLOGY_COMMANDS } from "./topology_command.ts";
@@ -43,6 +45,8 @@ const CONNECTED: readonly Command[] = [
   READ_COMMAND,
   TRIM_COMMAND,
   ...COMMIT_COMMANDS,
+  ...JOB_COMMANDS,
+  ...QUEUE_COMMANDS,
   ...GROUP_STATE_COMMANDS,
   ...GROUP_POSITION_COMMANDS,
   ...GROUP_CLAIM_COMMANDS,
@@ -59,7 +63,10 @@ export const COMMANDS: readonly Command[] = [...CONNECTED, completionsCommand(CO
 
 /** What commands with a common first word are about. */
 export const TOPICS: Readonly<Record<string, string>> = {
-  group: "queues",
+  job: "single jobs",
+  queue: "counts and limits of job queues",
+  schedule: "recurring jobs",
+  group: "consumer groups",
   "group dead-letters": "records that were set aside",
   cache: "keys and values",
   context: "connections with a name",

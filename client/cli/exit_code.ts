@@ -23,6 +23,7 @@ const CODES: Readonly<Record<string, number>> = {
   stale_claim: 4,
   offset_mismatch: 4,
   not_found: 5,
+  job_unknown: 5,
   unknown_node: 5,
   unknown_shard: 5,
   validation_error: 2,

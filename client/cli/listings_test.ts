@@ -15,9 +15,9 @@ const HOSTILE = "a\nforged\t1\x1b[2J\u202eb";
 const SHOWN = "a\\nforged\\t1\\x1b[2J\\u202eb";
 
 /** Commands that print a table or a stream of things that have names. */
-const LISTS = /(?:^| )(?:ls|list|plan|moves|replication|topology|watch|get|show)$/;
+const LISTS = /(?:^| )(?:ls|list|keys|plan|moves|replication|topology|watch|get|show)$/;
 /** They print numbers, or a value that was asked for. */
-const NAMELESS = ["group dead-letters ls", "cache get", "counter get"];
+const NAMELESS = ["group dead-letters ls", "cache get", "counter get", "queue show"];
 
 /** One thing with the members of all things that the control plane lists. */
 const THING = {
@@ -54,6 +54,14 @@ const ANSWER = {
 const GROUP = { group: HOSTILE, shard: 0, committed: 0n, tail: 1n, lag: 1n, inFlight: 0, owed: 0 };
 const CHANGE = { type: "change", key: HOSTILE, shard: 0, offset: 1n, retained: false };
 
+const JOB = {
+  id: HOSTILE,
+  state: "dead",
+  key: HOSTILE,
+  error: HOSTILE,
+  data: new TextEncoder().encode(HOSTILE),
+};
+
 /** A client that knows one thing of each kind. */
 const CLIENT = {
   stream: () => ({ groups: () => Promise.resolve([{ ...GROUP, deadLetters: 0 }]) }),
@@ -61,6 +69,7 @@ const CLIENT = {
     readDeadLetters: () => [{ ...CHANGE, reason: HOSTILE, payload: new Uint8Array(0) }],
   }),
   cache: () => ({
+    keys: () => Promise.resolve({ keys: [HOSTILE] }),
     watch: () =>
       Promise.resolve({
         async *[Symbol.asyncIterator]() {
@@ -69,6 +78,11 @@ const CLIENT = {
         },
         [Symbol.asyncDispose]: () => Promise.resolve(),
       }),
+  }),
+  queue: () => ({
+    jobs: () => [JOB],
+    job: () => ({ info: () => Promise.resolve(JOB) }),
+    schedules: () => Promise.resolve([{ name: HOSTILE, cron: HOSTILE, data: JOB.data }]),
   }),
   supports: () => true,
   refreshTopology: () => Promise.resolve([{ nodeId: HOSTILE, addr: HOSTILE }]),

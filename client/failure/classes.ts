@@ -268,3 +268,13 @@ export class ClosedError extends FelixError {
     super("closed", init);
   }
 }
+
+/** A job has no result: `job_dead`, `job_cancelled`, `job_expired` or `job_unknown`. */
+export class JobError extends FelixError {
+  /** Name of the class. */
+  override readonly name = "JobError";
+  /** Builds the failure for one state. */
+  constructor(state: "dead" | "cancelled" | "expired" | "unknown", init: FelixErrorInit) {
+    super(`job_${state}`, { ...init, retryable: false });
+  }
+}

@@ -1,15 +1,16 @@
 // A claimed record. The rule: it is settled once; what is asked of it afterwards does nothing, and
 // a repeated request that finds its work done counts as done.
 
-import type { GroupRecord } from "@felix/wire";
-import { fromUtf8, timeOf } from "../bytes.ts";
+import { decodeRecordBlock, type GroupExtendedMessage, type GroupRecord } from "@felix/wire";
+import { fromUtf8, timeOf, toBytes } from "../bytes.ts";
 import { InvalidArgumentError, StaleClaimError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
 import * as known from "../known_options.ts";
 import type { Counters } from "../metrics.ts";
 import type { OptionNames } from "../option_names.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import type { CallOptions, Offset } from "../types.ts";
+import { withTrace } from "../runtime/tracing.ts";
+import type { BytesLike, CallOptions, Offset } from "../types.ts";
 import type { HeldClaim } from "./claim_types.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
@@ -22,6 +23,7 @@ import {
 } from "./settle_request.ts";
 import type { SettleRequest } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
+import type { GroupAnswer } from "./group_stream.ts";
 
 /** What claims need. */
 export interface ClaimParts {
@@ -29,6 +31,12 @@ export interface ClaimParts {
   readonly settles: Settles;
   readonly counters: Counters;
   readonly optionNames: OptionNames;
+}
+
+/** What the answer to a poll says about all its records. */
+interface Polled {
+  readonly logId?: string | undefined;
+  readonly isLimited?: boolean;
 }
 
 /** Whether a repeated request was refused with `code` because the first one had done it. */
@@ -45,7 +53,8 @@ export class FelixClaim implements HeldClaim {
   readonly publisher?: string;
   readonly time: Date | undefined;
   readonly skippedBefore: bigint;
-  readonly #logId: string | undefined;
+  readonly #record: GroupRecord;
+  readonly #poll: Polled;
   readonly #parts: ClaimParts;
   #lapsesMs: number;
   #settling: Promise<void> | null = null;
@@ -57,9 +66,10 @@ export class FelixClaim implements HeldClaim {
     shard: number,
     record: GroupRecord,
     lapsesMs: number,
-    logId?: string,
+    poll: Polled = {},
   ) {
-    this.#logId = logId;
+    this.#record = record;
+    this.#poll = poll;
     this.#parts = parts;
     this.shard = shard;
     this.offset = record.offset;
@@ -80,7 +90,34 @@ export class FelixClaim implements HeldClaim {
   }
 
   get logId(): string | undefined {
-    return this.#logId;
+    return this.#poll.logId;
+  }
+
+  get isLimited(): boolean {
+    return this.#poll.isLimited ?? false;
+  }
+
+  /** The record as the broker sent it. */
+  get record(): GroupRecord {
+    return this.#record;
+  }
+
+  get recordKey(): Uint8Array | undefined {
+    return this.#record.block && decodeRecordBlock(this.#record.block).key;
+  }
+
+  get headers(): HeldClaim["headers"] {
+    const { block } = this.#record;
+    return block ? decodeRecordBlock(block).headers.map(({ name, value }) => [name, value]) : [];
+  }
+
+  header(name: string): string | undefined {
+    const found = this.headers.findLast(([each]) => each === name);
+    return found && fromUtf8(found[1]);
+  }
+
+  traced<T>(run: () => T): T {
+    return withTrace((name) => this.header(name), run);
   }
 
   get settled(): boolean {
@@ -95,9 +132,12 @@ export class FelixClaim implements HeldClaim {
     return JSON.parse(this.text()) as T;
   }
 
-  async ack(options: CallOptions = {}): Promise<void> {
-    this.#parts.optionNames.check("group.ack", options, known.CALL);
-    await this.#settle(ackRequest(this.#parts.scope, this), "acks", options);
+  async ack(
+    options: CallOptions & { readonly result?: BytesLike | undefined } = {},
+  ): Promise<void> {
+    this.#parts.optionNames.check("group.ack", options, known.ACK);
+    const result = options.result === undefined ? undefined : toBytes(options.result, "group.ack");
+    await this.#settle(ackRequest(this.#parts.scope, this, result), "acks", options);
   }
 
   async nack(
@@ -126,7 +166,9 @@ export class FelixClaim implements HeldClaim {
     }
     const sentAtMs = monotonicMs();
     const request = extendRequest(this.#parts.scope, this, extendMs);
-    const grantedMs = await this.#ask(request, options);
+    const grantedMs = Number(
+      (await this.#ask(request, options) as GroupExtendedMessage).visible_ms,
+    );
     this.#lapsesMs = sentAtMs + grantedMs;
     return grantedMs;
   }
@@ -169,7 +211,7 @@ export class FelixClaim implements HeldClaim {
     if (counter !== null) this.#parts.counters.groups[counter]++;
   }
 
-  async #ask(request: SettleRequest, options: CallOptions): Promise<number> {
+  async #ask(request: SettleRequest, options: CallOptions): Promise<GroupAnswer> {
     try {
       return await this.#parts.settles.settle(request, options);
     } catch (error) {

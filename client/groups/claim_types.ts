@@ -1,6 +1,6 @@
 // A claimed record as the application sees it (spec/client.md §11).
 
-import type { CallOptions, Offset } from "../types.ts";
+import type { BytesLike, CallOptions, Offset } from "../types.ts";
 
 /** Names one record of a group. */
 export interface RecordReference {
@@ -26,8 +26,8 @@ export interface DeadLetter extends RecordReference {
 
 /** What can be done with a claimed record. */
 export interface ClaimControl {
-  /** Finishes the record. */
-  ack(options?: CallOptions): Promise<void>;
+  /** Finishes the record. A `result` of up to 64 KiB is stored for `job.result()`. */
+  ack(options?: CallOptions & { readonly result?: BytesLike | undefined }): Promise<void>;
   /**
    * Gives the record back to the group, after `delayMs` if one is given. After its last delivery
    * it becomes a dead letter with `reason`.
@@ -52,6 +52,8 @@ export interface ClaimControl {
 export interface HeldClaim extends Claim {
   /** When it lapses, on the monotonic clock. */
   readonly lapsesMs: number;
+  /** Its group has limits or priorities, so that a worker should not prefetch. */
+  readonly isLimited?: boolean;
   /** Gives the record back without using an attempt. */
   release(): Promise<void>;
 }
@@ -66,6 +68,14 @@ export interface Claim extends ClaimControl, AsyncDisposable {
   readonly attempts: number;
   /** Its bytes. */
   readonly payload: Uint8Array;
+  /** The key that was stored with it. */
+  readonly recordKey: Uint8Array | undefined;
+  /** Its headers, in order. */
+  readonly headers: readonly (readonly [name: string, value: Uint8Array])[];
+  /** The last header of this name, as text. */
+  header(name: string): string | undefined;
+  /** Runs `run` in the trace context of the publisher. */
+  traced<T>(run: () => T): T;
   /** Who published it, when the client asked for publishers. */
   readonly publisher?: string;
   /** When it was appended, if the client asked to be told and the broker knows. */

@@ -27,7 +27,7 @@ import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
 import { readDeadLetters } from "./read_dead_letters.ts";
 import { RemovalWatch } from "./removal_watch.ts";
-import { ClaimWorker } from "./worker.ts";
+import { ClaimWorker, type WorkerHandler } from "./worker.ts";
 import { checkNumber, resolveWorker } from "./worker_options.ts";
 import type { WorkerSettings } from "./worker_options.ts";
 import type { PollOrder } from "./worker_plan.ts";
@@ -128,7 +128,7 @@ export class FelixGroup implements GroupHandle {
     }
   }
 
-  async ackAll(claims: readonly Claim[], options: CallOptions = {}): Promise<void> {
+  async ackAll(claims: readonly Pick<Claim, "ack">[], options: CallOptions = {}): Promise<void> {
     const acks = await Promise.allSettled(claims.map((claim) => claim.ack(options)));
     const failed = acks.find((ack) => ack.status === "rejected");
     if (failed !== undefined) throw failed.reason;
@@ -233,8 +233,18 @@ export class FelixGroup implements GroupHandle {
   }
 
   consume(handler: ClaimHandler, options: GroupWorkerOptions = {}): GroupWorker {
-    this.#claims.optionNames.check("group.consume", options, known.CONSUME);
-    this.#groups.checkOpen("group.consume");
+    return this.startWorker("group.consume", handler, options, false);
+  }
+
+  /** With `startsLimited` it prefetches nothing until the broker has said that it may. */
+  startWorker(
+    operation: string,
+    handler: WorkerHandler,
+    options: GroupWorkerOptions,
+    startsLimited: boolean,
+  ): GroupWorker {
+    this.#claims.optionNames.check(operation, options, known.CONSUME);
+    this.#groups.checkOpen(operation);
     const settings = resolveWorker(options);
     const removals = new RemovalWatch(
       `${this.#scope.route.resource}/${this.name}`,
@@ -245,6 +255,7 @@ export class FelixGroup implements GroupHandle {
     );
     const worker = new ClaimWorker(
       {
+        startsLimited,
         random: this.#groups.context.core.random,
         shards: (signal) => this.#allShards({ signal, policy: ONCE }),
         poll: (order, settings, signal, overdue) =>
@@ -289,10 +300,11 @@ export class FelixGroup implements GroupHandle {
     const { shard, visibilityMs } = request;
     const asked = { ...request, scope: this.#scope, consumer: this.#consumer };
     const answer = await this.#groups.polls.poll(asked, options);
-    const { records, claimedAtMs, logId } = answer;
+    const { records, claimedAtMs, logId, isLimited } = answer;
+    const polled = { logId, isLimited };
     const lapsesMs = answer.lapsesMs ??
       claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
-    return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, logId));
+    return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, polled));
   }
 
   #knownShards(): number[] | null {

@@ -7,6 +7,7 @@ import type {
   CacheOkMessage,
   GroupExtendedMessage,
   GroupRecordsMessage,
+  JobAddedMessage,
   Message,
 } from "@felix/wire";
 import { ProtocolError } from "../failure/classes.ts";
@@ -34,7 +35,11 @@ export interface StreamRequest {
 }
 
 /** What answers such a request. */
-export type GroupAnswer = CacheOkMessage | GroupExtendedMessage | GroupRecordsMessage;
+export type GroupAnswer =
+  | CacheOkMessage
+  | GroupExtendedMessage
+  | GroupRecordsMessage
+  | JobAddedMessage;
 
 /** What a request was sent as. */
 export interface SentAs {
@@ -146,6 +151,7 @@ export class GroupStream implements ChannelUser {
       case "cache_ok":
       case "group_extended":
       case "group_records":
+      case "deno.job_added":
         return this.#answer(message);
       case "not_leader":
         return this.#pending.takeOldest(message.type).resolve(new Redirect(message));

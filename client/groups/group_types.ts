@@ -101,7 +101,7 @@ export interface GroupHandle {
    */
   poll(options?: PollOptions): Promise<Claim[]>;
   /** Finishes several records at once. Rejects with the first failure, after all were answered. */
-  ackAll(claims: readonly Claim[], options?: CallOptions): Promise<void>;
+  ackAll(claims: readonly Pick<Claim, "ack">[], options?: CallOptions): Promise<void>;
   /**
    * A record that was claimed elsewhere, as by another process: settles it by its name alone.
    * Without `attempts` the delivery that stands is meant, whoever has it.

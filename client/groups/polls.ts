@@ -58,6 +58,8 @@ export interface PollAnswer {
   readonly lapsesMs: number | undefined;
   /** The log that they were claimed from, if the broker said. */
   readonly logId: string | undefined;
+  /** The group has limits or priorities. */
+  readonly isLimited: boolean;
 }
 
 /** Polls of all groups. */
@@ -171,10 +173,11 @@ export class Polls {
   }
 
   /** An answer that was under way for longer than this would have met a dead connection. */
-  #answerOf({ records, visible_ms, log_id }: GroupRecordsMessage, sentAtMs: number): PollAnswer {
+  #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
+    const { records, visible_ms, log_id: logId, limited: isLimited = false } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
     const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
-    return { records, lapsesMs, logId: log_id, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
+    return { records, lapsesMs, logId, isLimited, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
   }
 
   async #ask(
@@ -265,6 +268,7 @@ function pollMessage(
     ...(consumer === undefined ? {} : { consumer }),
     reclaim,
     tell_claim: true,
+    tell_jobs: true,
     visibility_ms: BigInt(Math.round(visibilityMs)),
     ...(maxAttempts === Infinity ? {} : { max_attempts: Math.min(maxAttempts, 2 ** 32 - 1) }),
   };

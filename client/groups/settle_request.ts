@@ -25,7 +25,11 @@ export interface Delivery {
 }
 
 /** Finishes a record. */
-export function ackRequest(scope: GroupScope, { shard, offset, logId }: Delivery): SettleRequest {
+export function ackRequest(
+  scope: GroupScope,
+  { shard, offset, attempts, logId }: Delivery,
+  result?: Uint8Array,
+): SettleRequest {
   return {
     operation: "group.ack",
     scope,
@@ -39,6 +43,8 @@ export function ackRequest(scope: GroupScope, { shard, offset, logId }: Delivery
       offset,
       ...logField(logId),
       request_id,
+      attempts,
+      ...result && { result },
     }),
   };
 }
@@ -119,7 +125,7 @@ function reasonField(reason: string | undefined): { readonly reason?: string } {
 /** Sets a record aside. */
 export function deadLetterRequest(
   scope: GroupScope,
-  { shard, offset, logId }: Delivery,
+  { shard, offset, attempts, logId }: Delivery,
   reason?: string,
 ): SettleRequest {
   return {
@@ -134,6 +140,7 @@ export function deadLetterRequest(
       ...groupFields(scope, shard),
       ...reasonField(reason),
       offset,
+      attempts,
       ...logField(logId),
       request_id,
     }),

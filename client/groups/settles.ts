@@ -1,4 +1,4 @@
-// Everything that settles claims, of all groups of one client. The rule: that of one shard goes
+// Settles claims and adds jobs, for all groups of one client. The rule: requests of one shard go
 // on one stream, straight away while all is well; only a request that failed, or one with a signal
 // or a time limit of its own, pays for retries. Each is safe to send twice.
 
@@ -10,12 +10,8 @@ import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
 import { groupResource } from "./group_scope.ts";
-import type { SettleRequest } from "./settle_request.ts";
-import type { GroupAnswer } from "./group_stream.ts";
+import type { GroupAnswer, StreamRequest } from "./group_stream.ts";
 import type { GroupStreams } from "./group_streams.ts";
-
-/** Milliseconds that a claim holds from now on after `extend`; 0 for everything else. */
-export type SettleAnswer = number;
 
 /** How a request that was sent at once failed. */
 interface FirstFailure {
@@ -42,7 +38,7 @@ export class Settles {
    * @throws {StaleClaimError} the claim is no longer this client's
    * @throws {OutcomeUnknownError} given up before the answer came
    */
-  async settle(request: SettleRequest, options: CallOptions = {}): Promise<SettleAnswer> {
+  async settle(request: StreamRequest, options: CallOptions = {}): Promise<GroupAnswer> {
     if (this.#closed) {
       throw new ClosedError({ message: "the client is closed", operation: request.operation });
     }
@@ -55,7 +51,7 @@ export class Settles {
       if (broker === null || stream === null) return await this.#retrying(request, options, null);
       try {
         const answer = await stream.ask(request, this.#streams.sentAs(1));
-        if (!(answer instanceof Redirect)) return settled(answer);
+        if (!(answer instanceof Redirect)) return answer;
       } catch (error) {
         return await this.#retrying(request, options, { error, broker });
       }
@@ -81,10 +77,10 @@ export class Settles {
   }
 
   async #retrying(
-    request: SettleRequest,
+    request: StreamRequest,
     options: CallOptions,
     first: FirstFailure | null,
-  ): Promise<SettleAnswer> {
+  ): Promise<GroupAnswer> {
     const { core } = this.#context;
     const { operation, scope, shard } = request;
     const resource = groupResource(scope, shard);
@@ -101,12 +97,11 @@ export class Settles {
           }
           throw error;
         }
-        const ask = async (broker: Broker): Promise<SettleAnswer | Redirect> => {
+        const ask = async (broker: Broker): Promise<GroupAnswer | Redirect> => {
           const stream = await this.#streams.take(broker, request);
           guard.check();
           sent = true;
-          const answer = await stream.ask(request, this.#streams.sentAs(attempt.attempts));
-          return answer instanceof Redirect ? answer : settled(answer);
+          return await stream.ask(request, this.#streams.sentAs(attempt.attempts));
         };
         const question = { operation, resource, route: scope.route, shard, ask };
         return askLeader(this.#context, question, attempt);
@@ -124,8 +119,4 @@ export class Settles {
     if (this.#unanswered > 0 || this.#idle.length === 0) return;
     for (const resolve of this.#idle.splice(0)) resolve();
   }
-}
-
-function settled(answer: GroupAnswer): SettleAnswer {
-  return answer.type === "group_extended" ? Number(answer.visible_ms) : 0;
 }

@@ -12,13 +12,13 @@ import type { WorkerSettings } from "./worker_options.ts";
 import { WorkerPlan } from "./worker_plan.ts";
 import type { PollOrder } from "./worker_plan.ts";
 import type {
-  ClaimHandler,
   GroupWorker,
   GroupWorkerOptions,
+  HandlerContext,
   Verdict,
   WorkerStats,
 } from "./worker_types.ts";
-import { isVerdict, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
+import { AckWith, isVerdict, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
 /** Milliseconds between two looks at what is due. */
@@ -26,9 +26,14 @@ const TICK_MS = 100;
 /** Milliseconds that a stopping worker waits until what it gave back is settled. */
 const SETTLE_MS = 2000;
 
+/** A `ClaimHandler` that may also return an `AckWith`. */
+export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
+
 /** Where a worker's records come from. */
 export interface WorkerSource {
   readonly random: () => number;
+  /** The group counts as limited until a poll says otherwise. */
+  readonly startsLimited?: boolean;
   /** Shards of the group; one attempt. */
   shards(signal: AbortSignal): Promise<readonly number[]>;
   /**
@@ -49,7 +54,7 @@ export interface WorkerSource {
 export class ClaimWorker implements GroupWorker {
   readonly done: Promise<void>;
   readonly #source: WorkerSource;
-  readonly #handler: ClaimHandler;
+  readonly #handler: WorkerHandler;
   readonly #settings: WorkerSettings;
   readonly #onError: GroupWorkerOptions["onError"];
   readonly #polling = new AbortController();
@@ -75,7 +80,7 @@ export class ClaimWorker implements GroupWorker {
   /** Starts at once. */
   constructor(
     source: WorkerSource,
-    handler: ClaimHandler,
+    handler: WorkerHandler,
     settings: WorkerSettings,
     options: GroupWorkerOptions,
   ) {
@@ -155,6 +160,7 @@ export class ClaimWorker implements GroupWorker {
     try {
       const shards = await this.#source.shards(this.#polling.signal);
       this.#plan = new WorkerPlan(concurrency, prefetch, shards);
+      this.#plan.isLimited = this.#source.startsLimited ?? false;
       this.#pump();
     } catch (error) {
       this.#failed(this.#search, 0, error);
@@ -177,6 +183,7 @@ export class ClaimWorker implements GroupWorker {
     };
     try {
       const claims = await this.#source.poll(order, this.#settings, signal, overdue);
+      plan.isLimited = claims[0]?.isLimited ?? plan.isLimited;
       const fresh = claims.filter((claim) => this.#receive(claim)).length;
       if (late) plan.arrivedLate(shard, fresh);
       else if (plan.answered(shard, fresh)) this.#reconnects++;
@@ -194,7 +201,7 @@ export class ClaimWorker implements GroupWorker {
     const known = this.#jobs.get(key);
     // After a lossy failover or in a recreated stream, the offset may hold another record.
     if (known !== undefined && !hasSamePayload(known.claim, claim)) this.#lose(this.#plan!, known);
-    if (known !== undefined && known.state !== "returning" && !known.signal.aborted) {
+    if (known !== undefined && known.state !== "returning" && !known.isAborted) {
       known.adopt(claim, monotonicMs());
       return false;
     }
@@ -222,11 +229,16 @@ export class ClaimWorker implements GroupWorker {
 
   /** Runs the handler; `null` = there is nothing left to settle. */
   async #handle(job: WorkerJob): Promise<Settlement | null> {
-    const { claim, signal } = job;
+    const { claim } = job;
     const { retry } = this.#settings;
     let verdict: Verdict;
     try {
-      const result = await this.#handler(claim, { signal });
+      const result = await this.#handler(claim, {
+        get signal() {
+          return job.signal;
+        },
+      });
+      if (result instanceof AckWith) job.result = result.result;
       verdict = isVerdict(result) ? result : "ack";
       this.#counts.handled++;
     } catch (error) {
@@ -234,7 +246,7 @@ export class ClaimWorker implements GroupWorker {
       if (error instanceof Error || typeof error === "string") job.failure = String(error);
       verdict = await this.#judge(error, claim);
     }
-    if (signal.aborted || claim.settled) return null;
+    if (job.isAborted || claim.settled) return null;
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());
   }
 
@@ -261,7 +273,7 @@ export class ClaimWorker implements GroupWorker {
 
   /** A claim has a new holder. */
   #lose(plan: WorkerPlan, job: WorkerJob): void {
-    if (job.signal.aborted) return;
+    if (job.isAborted) return;
     this.#counts.staleClaims++;
     job.abort(
       new StaleClaimError({ message: "the claim was lost", operation: "group.consume" }),

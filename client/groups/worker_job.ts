@@ -29,7 +29,10 @@ export class WorkerJob {
   state: JobState = "waiting";
   /** What its handler threw: the reason, should it become a dead letter. */
   failure: string | undefined;
-  readonly #abort = new AbortController();
+  /** What its ack carries. */
+  result: Uint8Array | undefined;
+  /** Made on demand: most handlers never look at their signal. */
+  #abort: AbortController | undefined;
   /** What is asked for. */
   #wantedMs = 0;
   /** What is known to be granted, or taken for it. */
@@ -45,7 +48,11 @@ export class WorkerJob {
 
   /** Fires when the claim was lost or the worker stopped waiting. */
   get signal(): AbortSignal {
-    return this.#abort.signal;
+    return (this.#abort ??= new AbortController()).signal;
+  }
+
+  get isAborted(): boolean {
+    return this.#abort?.signal.aborted ?? false;
   }
 
   /** Whether too little of the claim's life is left to begin. */
@@ -62,7 +69,7 @@ export class WorkerJob {
 
   /** Tells the handler to stop. */
   abort(reason: unknown): void {
-    this.#abort.abort(reason);
+    (this.#abort ??= new AbortController()).abort(reason);
   }
 
   /** Extends the claim when a third of what was granted has passed; false when it is lost. */
@@ -93,6 +100,11 @@ export class WorkerJob {
         return await this.#settleOnce(settlement);
       } catch (error) {
         if (error instanceof StaleClaimError) return "stale";
+        // A cluster that stores no results yet must not run the job again for that.
+        if (this.result && (error as FelixError).brokerCode === "feature_not_enabled") {
+          this.result = undefined;
+          continue;
+        }
         const again = error instanceof FelixError && (error.retryable || error.outcomeUnknown);
         const left = this.claim.lapsesMs - monotonicMs();
         if (!again || left <= SETTLE_AGAIN_MS) return "lapsed";
@@ -104,7 +116,7 @@ export class WorkerJob {
   async #settleOnce(settlement: Settlement): Promise<Settlement["kind"]> {
     const { claim } = this;
     if (settlement.kind === "ack" || settlement.kind === "release") {
-      await claim[settlement.kind]();
+      await (settlement.kind === "ack" ? claim.ack({ result: this.result }) : claim.release());
       return settlement.kind;
     }
     const delayMs = settlement.kind === "nack" ? settlement.delayMs : 0;

@@ -49,6 +49,8 @@ export class WorkerPlan {
   running = 0;
   /** Records whose settling is under way. */
   settling = 0;
+  /** A prefetched record would occupy a limited slot, or overtake a higher priority. */
+  isLimited = false;
   readonly #concurrency: number;
   readonly #fixedPrefetch: number | null;
   readonly #shards: ReadonlyMap<number, ShardPlan>;
@@ -157,6 +159,7 @@ export class WorkerPlan {
    */
   get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
+    if (this.isLimited) return 0;
     const pace = Math.max(this.#ended, this.#endedBefore);
     return Math.max(this.#concurrency, Math.min(pace, MAX_POLL_RECORDS));
   }

@@ -11,6 +11,11 @@ export type Settlement =
   | { readonly kind: "ack" | "deadLetter" | "release" }
   | { readonly kind: "nack"; readonly delayMs: number };
 
+/** What a job's handler returns to ack with a result. */
+export class AckWith {
+  constructor(readonly result: Uint8Array) {}
+}
+
 /** Milliseconds until a record comes again: uniform below a bound that doubles each time. */
 export function redeliveryDelayMs(retry: ResolvedRetry, attempts: number, random: number): number {
   const doublings = Math.min(Math.max(attempts - 1, 0), 30);

@@ -23,6 +23,11 @@ export interface PublishOptions extends CallOptions, ShardChoice, RecordFields {
    * durable streams only. `delivery` and `retrySafe` say nothing then.
    */
   readonly expectedOffset?: Offset;
+  /**
+   * Stores the records now and appends them, once, after this many milliseconds; durable streams
+   * only. The result has no offset, and a batch is not atomic.
+   */
+  readonly delayMs?: number;
 }
 
 /** What became of a publish. */

@@ -1,7 +1,7 @@
 // One received record. It is a view: offset, text and JSON are worked out when asked for. A batch
 // is kept as it came and shared by the events in it.
 
-import { decodeRecordBlock } from "@felix/wire";
+import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
 import type { RecordBlock } from "@felix/wire";
 import { fromUtf8, timeOf } from "../bytes.ts";
 import { withTrace } from "../runtime/tracing.ts";
@@ -171,7 +171,11 @@ export class ReceivedEvent implements FelixEvent {
 
   #block(): RecordBlock {
     const bytes = this.#batch.run.eventBlocks?.[this.#index];
-    return bytes === undefined ? { headers: [] } : decodeRecordBlock(bytes);
+    if (bytes === undefined) return { headers: [] };
+    const block = decodeRecordBlock(bytes);
+    // A job's stamp is for brokers, and would be refused if the headers were published again.
+    const isStamped = block.headers[0]?.name === JOB_STAMP_HEADER;
+    return isStamped ? { ...block, headers: block.headers.slice(1) } : block;
   }
 
   text(): string {

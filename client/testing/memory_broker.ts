@@ -4,7 +4,7 @@
 import { recordViews, shardForKey } from "@felix/wire";
 import type { Message, PublishFrame, SubscribeMessage } from "@felix/wire";
 import type { BrokerStream, EventSender } from "./broker_stream.ts";
-import { MemoryGroups } from "./memory_groups.ts";
+import { isGroupMessage, MemoryGroups } from "./memory_groups.ts";
 
 /** One shard of a stream. */
 export interface MemoryShard {
@@ -125,7 +125,7 @@ export class MemoryBroker {
       case "publish_width":
         return;
       default:
-        if ("group" in message) return await this.groups.serve(stream, message);
+        if (isGroupMessage(message)) return await this.groups.serve(stream, message);
         stream.send({ type: "unsupported", request_type: message.type });
     }
   }

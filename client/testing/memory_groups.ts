@@ -6,7 +6,15 @@ import type { GroupPollMessage, Message } from "@felix/wire";
 import type { BrokerStream } from "./broker_stream.ts";
 
 /** Messages to a group. */
-export type GroupMessage = Extract<Message, { group: string }>;
+export type GroupMessage = Extract<
+  Message,
+  { type: `group_${string}`; group: string; shard: number }
+>;
+
+/** Whether `MemoryGroups` serves a message. */
+export function isGroupMessage(message: Message): message is GroupMessage {
+  return "group" in message && /^group_(?!configure)/.test(message.type);
+}
 
 interface Standing {
   untilMs: number;

@@ -37,6 +37,7 @@ const FROM_THE_START = [
   "head_trim",
   "record_headers",
   "group_journal",
+  "deno_jobs",
 ];
 /** Assignments of one command. */
 export const WRITES_AT_ONCE = 500;

@@ -17,6 +17,12 @@ export interface RetentionPolicy {
 }
 
 /**
+ * Asked before records below `until` are removed; answers the lowest offset that is still needed.
+ * `hasHeaders`: some of those records may have keys or headers.
+ */
+export type RetentionGuard = (until: number, hasHeaders: boolean) => Promise<number>;
+
+/**
  * Segments that a log within its bounds has, about: so much of what is to be kept may go with the
  * oldest one.
  */

@@ -28,10 +28,11 @@ import {
   partBytes,
   removeCondemned,
 } from "./retention.ts";
-import type { RetentionPolicy } from "./retention.ts";
+import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
 import { writeAll } from "./segment.ts";
 import { verifyMetadata } from "./verify_metadata.ts";
+import { EXTENDED_VERSION } from "../format/record.ts";
 
 /** Records that are written and may not be durable yet. */
 export interface StagedAppend {
@@ -43,6 +44,8 @@ export interface StagedAppend {
 
 /** An open log; made by `SegmentLog.open`. */
 export class SegmentLog {
+  /** Whether a guard held the log above its size limit at the last retention pass. */
+  isOverfull = false;
   readonly #state: LogState;
   readonly #operations = new OperationQueue();
   #removal: Promise<void> = Promise.resolve();
@@ -263,7 +266,11 @@ export class SegmentLog {
    * Removes what `policy` lets go at `nowMicros`, and what a trim has hidden for good; resolves to
    * the bytes that this freed. An active segment that is due is sealed, so that it can go later.
    */
-  async retain(policy: RetentionPolicy, nowMicros: number): Promise<number> {
+  async retain(
+    policy: RetentionPolicy,
+    nowMicros: number,
+    guard?: RetentionGuard,
+  ): Promise<number> {
     this.#state.check();
     const { sealed, active, environment: { counters, settings } } = this.#state;
     this.segmentBytes = partBytes(policy, settings.segmentBytes);
@@ -273,7 +280,13 @@ export class SegmentLog {
       isRollDue(active.bytes, this.#sinceMicros, policy, nowMicros);
     try {
       const expired = countExpired(sealed, active.bytes, policy, nowMicros);
-      const bytes = await this.#remove(Math.max(expired, countBelow(this.#state, hidden)));
+      const going = sealed.slice(0, Math.max(expired, countBelow(this.#state, hidden)));
+      const until = going.at(-1)?.next ?? 0;
+      const hasHeaders = going.some(({ version }) => version >= EXTENDED_VERSION);
+      const needed = guard === undefined || until === 0 ? until : await guard(until, hasHeaders);
+      this.#state.check();
+      const bytes = await this.#remove(countBelow(this.#state, Math.min(until, needed)));
+      this.isOverfull = needed < until && this.bytes > (policy.maxBytes ?? Infinity);
       counters.retentionBytesReclaimed += bytes;
       if (isDue) await this.roll();
       return bytes;

@@ -8,7 +8,7 @@ import type { LogRecord } from "../format/record.ts";
 import { StorageError } from "../storage_error.ts";
 
 /** Told of a change that is read; `null`: a delete. */
-export type Replayed = (key: string, value: Uint8Array | null) => void;
+export type Replayed = (key: string, value: Uint8Array | null, version: number) => void;
 
 /** The change that a record is; `null`: none. `label` names its log. */
 export function decodeChange(record: LogRecord, label: string): CacheRecord | null {

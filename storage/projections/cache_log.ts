@@ -23,6 +23,9 @@ import type { ValueMemory } from "./value_memory.ts";
 const FLOOR_BYTES = 1024 * 1024;
 /** Copies that one step of a compaction makes. */
 const COPIES_PER_STEP = 64;
+/** Values at most this many records apart share a read, of at most `RUN_BYTES`. */
+const NEAR_RECORDS = 16;
+const RUN_BYTES = 1024 * 1024;
 
 /** What the cache logs of one broker share. */
 export interface CacheEnvironment extends CompactionEnvironment {
@@ -50,7 +53,7 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
   #observer: Replayed | null = null;
-  readonly #reads = new Set<Promise<Uint8Array>>();
+  readonly #reads = new Set<Promise<unknown>>();
   /** Newest write of each key that is in the log and not applied. */
   readonly staged: Map<string, CacheWrite> = new Map();
 
@@ -145,7 +148,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** The value of an entry, at once when memory holds it. Not to be changed. */
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array> {
     const { value } = entry;
-    if (value === null) return this.#read(entry);
+    if (value === null) return this.#reading(this.#readNow(entry));
     this.#environment.values.use(entry);
     return value;
   }
@@ -165,6 +168,16 @@ export class CacheLog implements CacheIndex, Compactable {
         throw error;
       }
     }
+  }
+
+  /**
+   * The values of many keys, expired or not, with one read for those that lie close together in the
+   * log. Not to be changed. @throws {StorageError}
+   */
+  async valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
+    const entries = keys.flatMap((key) => this.#entries.get(key) ?? []);
+    entries.sort((one, other) => one.offset - other.offset);
+    return await this.#reading(this.#readRuns(entries));
   }
 
   /**
@@ -210,7 +223,7 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /** Calls `observer` with every later change, as it is committed and before its write resolves. */
-  observe(observer: (key: string, value: Uint8Array | null) => void): void {
+  observe(observer: Replayed): void {
     this.#observer = observer;
   }
 
@@ -295,7 +308,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Tells the watches; for the writes. */
   notify(change: CacheChange): void {
-    this.#observer?.(change.key, change.value);
+    this.#observer?.(change.key, change.value, change.offset);
     this.#watchers.notify(change);
   }
 
@@ -303,6 +316,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
     for (let from = this.#log.base; from < cut;) {
       const { records, next } = await this.#log.read(from, { until: cut });
+      if (records.length === 0) throw new StorageError("busy", `${this.label} was cut`);
       let bytes = 0;
       for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
         bytes += await this.#copy(records.slice(at, at + COPIES_PER_STEP));
@@ -369,7 +383,12 @@ export class CacheLog implements CacheIndex, Compactable {
     const change = decodeChange(record, this.label);
     this.projection.compactor.logBytes += record.payload.length;
     if (change === null) return;
-    replayed?.(change.key, change.op === "put" ? change.value : null);
+    if (change.op === "delete") replayed?.(change.key, null, record.offset);
+    else if (change.version === null) replayed?.(change.key, change.value, record.offset);
+    // A compaction's copy is no change if its original is still in the log.
+    else if (this.#entries.get(change.key)?.version !== change.version) {
+      replayed?.(change.key, change.value, change.version);
+    }
     this.#forget(change.key);
     if (change.op === "delete") return;
     const { key, version, expiresAtMs } = change;
@@ -391,8 +410,26 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#environment.values.drop(entry);
   }
 
-  #read(entry: CacheEntry): Promise<Uint8Array> {
-    const read = this.#readNow(entry);
+  async #readRuns(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
+    const values = new Map<string, Uint8Array>();
+    for (let at = 0; at < entries.length;) {
+      const { offset: first, bytes } = entries[at]!;
+      let last = first;
+      for (let next = at; (entries[next]?.offset ?? Infinity) <= last + NEAR_RECORDS; next++) {
+        last = entries[next]!.offset;
+      }
+      const maxBytes = Math.min(bytes * (last - first + 1), RUN_BYTES);
+      const { records, next } = await this.#log.read(first, { until: last + 1, maxBytes });
+      do {
+        const entry = entries[at++]!;
+        values.set(entry.key, this.#valueIn(records[entry.offset - first], entry));
+      } while ((entries[at]?.offset ?? Infinity) < next);
+    }
+    return values;
+  }
+
+  /** Makes compaction wait for a read. */
+  #reading<Result>(read: Promise<Result>): Promise<Result> {
     this.#reads.add(read);
     const done = (): void => void this.#reads.delete(read);
     read.then(done, done);
@@ -400,18 +437,21 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   async #readNow(entry: CacheEntry): Promise<Uint8Array> {
-    const { offset, key } = entry;
-    const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: entry.bytes });
-    const record = records[0];
+    const { offset, bytes } = entry;
+    const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: bytes });
+    // A copy: the view would keep the whole page that was read.
+    const value = this.#valueIn(records[0], entry).slice();
+    const isCurrent = this.#entries.get(entry.key) === entry && entry.value === null;
+    if (isCurrent) this.#environment.values.hold(entry, value);
+    return value;
+  }
+
+  #valueIn(record: LogRecord | undefined, { offset, key }: CacheEntry): Uint8Array {
     const put = record === undefined ? null : decodeChange(record, this.label);
     if (put?.op !== "put" || put.key !== key || record!.offset !== offset) {
       throw new StorageError("io", `${this.label}: no value can be read at offset ${offset}`);
     }
-    // A copy: the view would keep the whole page that was read.
-    const value = put.value.slice();
-    const isCurrent = this.#entries.get(key) === entry && entry.value === null;
-    if (isCurrent) this.#environment.values.hold(entry, value);
-    return value;
+    return put.value;
   }
 }
 

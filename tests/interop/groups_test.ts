@@ -93,10 +93,29 @@ async function worksOnAfterAKill(world: World): Promise<void> {
   assertEquals(await poll(world, again, { group: "work" }), "");
 }
 
+async function worksOnJobs(world: World): Promise<void> {
+  await using ours = await world.connectOurs();
+  const client = await world.connectPython();
+  const queue = ours.queue("wide", { group: "jobs" });
+  const take = (more = {}) => world.python.call("group_poll", { ...jobs, wait: 0, ...more });
+  await queue.configure({ keyConcurrency: 1 });
+  const [first] = await queue.addMany([1, 2].map((data) => ({ data, key: "k" })));
+  await queue.add(3, { key: "k", delayMs: 50 });
+  const shard = Number(first!.id.split("@")[0]);
+  const jobs = { client, scope: world.scope("wide"), group: "jobs", shard };
+  for (const data of ["1", "2", "3"]) {
+    const claimed = await take({ wait: 20, max_records: 10 }) as Claimed[];
+    assertEquals([claimed.map(({ payload }) => textOf(payload)), await take()], [[data], []]);
+    await world.python.call("group_ack", { ...jobs, offset: claimed[0]!.offset });
+  }
+  assertEquals((await first!.info())?.state, "completed");
+}
+
 const STEPS: readonly Step[] = [
   ["every call", everyCall],
   ["a member that comes back takes back what it held", membersComeBack],
   ["a poll waits for a record", waits],
+  ["delayed and keyed jobs come in order", worksOnJobs],
   ["workers go on over a kill", worksOnAfterAKill],
 ];
 

@@ -38,7 +38,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
     rooms: ["wire", "transport", "storage", "service"],
-    packages: ["node:", "@std/", "jose", "yaml", "zod"],
+    packages: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
   "broker/replication": { rooms: ["storage"], packages: [], beside: ["broker/core"] },

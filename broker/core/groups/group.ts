@@ -3,28 +3,37 @@
 // answer comes after what it says is kept.
 
 import { TrimmedError } from "@felix/storage";
+import { encodeOutcome, type Outcome, outcomeKey } from "../jobs/job_format.ts";
+import { attemptsIn } from "../jobs/job_stamp.ts";
+import { GroupJobs } from "./group_jobs.ts";
+import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress } from "./group_progress.ts";
 import type { GroupJournal } from "./group_journal.ts";
 import { invalid, notHandedOut, stale } from "./group_refused.ts";
 import type { GroupTracker } from "./group_tracker.ts";
-import type { Claimed } from "./claim.ts";
+import type { Claim, Claimed } from "./claim.ts";
 import type { GroupRecord, GroupShard, GroupStart, GroupView, PollRequest } from "./group_types.ts";
 import type { Position } from "./journal_format.ts";
 import { readClaims } from "./read_claims.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
+import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Most records of one answer (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
+const DEFAULT_RESULT_TTL_MS = 3_600_000;
+const NO_RESULT = new Uint8Array(0);
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
 /** One group on one shard; made by `ShardGroups`. */
 export class Group {
+  readonly policy: GroupPolicy;
   readonly #name: string;
   readonly #on: GroupShard;
   readonly #waiting: WaitingPolls;
   /** Replaced by a seek or a delete. */
   #state: GroupProgress | null = null;
+  #scanning: Promise<void> | null = null;
   #operations = 0;
   /** Where the log began when dead letters were last held against it. */
   #trimmedTo = 0;
@@ -32,9 +41,10 @@ export class Group {
   constructor(name: string, on: GroupShard) {
     this.#name = name;
     this.#on = on;
+    const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
-      hasWork: () => this.#current().tracker.hasWork(on.shard.tail),
-      nextLapseMs: () => this.#state?.tracker.nextLapseMs ?? Infinity,
+      hasWork: () => this.#hasWork(),
+      nextLapseMs: () => Math.min(this.#state?.tracker.nextLapseMs ?? Infinity, policy.opensMs),
       nextSpentMs: () => this.#state?.tracker.nextSpentMs ?? Infinity,
       expire: (nowMs) => this.#expire(nowMs),
     });
@@ -47,6 +57,7 @@ export class Group {
 
   /** Whether it may be forgotten: the journal can restore it. */
   get idle(): boolean {
+    if (this.#on.journal.jobs.settings.has(this.#name)) return false;
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
@@ -65,19 +76,63 @@ export class Group {
   }
 
   /**
-   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise.
-   * @throws {GroupRefused}
+   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise. `attempts`,
+   * unless 0, names the delivery. A result needs `ShardJobs.enable`. @throws {GroupRefused}
    */
-  ack(offset: number): Promise<void> {
+  ack(offset: number, attempts = 0, result?: Uint8Array): Promise<void> {
     const state = this.#current();
-    const { tracker } = state;
-    if (this.#isOpen(tracker, offset)) tracker.finish(offset);
-    this.#waiting.changed();
-    if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
+    const isOpen = this.#isOpen(state.tracker, offset);
+    this.#checkHolder(state.tracker, offset, attempts);
+    // The commit is planned first and submitted later, so both share an append.
+    const finished = this.#finish(state, offset, isOpen);
+    const stored = this.#storeResult(state, offset, isOpen, result);
+    return stored === null ? finished : Promise.all([stored, finished]).then(() => {});
+  }
+
+  /**
+   * Finishes a job that is waiting, retrying or dead; resolves to whether it is cancelled now.
+   * Needs `ShardJobs.enable`. @throws {StorageError}
+   */
+  cancel(offset: number): Promise<boolean> {
     return this.#operate(async () => {
-      await state.commit();
-      if (this.#letters.get(offset)?.state === "redriven") await this.#removeLetter(offset);
+      const state = this.#current();
+      const was = this.jobs.stateOf(offset);
+      if (was === "active") return false;
+      if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
+      await Promise.all([
+        this.#storeOutcome(state, offset, "cancelled"),
+        was === "dead" ? this.#discard(offset) : this.#finish(state, offset, true),
+      ]);
+      await this.#on.journal.sync();
+      return true;
     });
+  }
+
+  /** Applies changed settings; resolves when standing claims are as durable as they ask. */
+  reconfigured(): Promise<void> {
+    const state = this.#current();
+    if (this.policy.isDurable) {
+      const nowMs = this.#on.environment.nowMs();
+      for (const [offset, { untilMs }] of state.tracker.held) {
+        // The poll that is still delivering a claim journals it.
+        if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
+      }
+    }
+    this.#waiting.changed();
+    return state.commit();
+  }
+
+  /** Resolves when every change so far is committed. @throws {StorageError} */
+  committed(): Promise<void> {
+    return this.#current().commit();
+  }
+
+  /** Its jobs by state, as of now. */
+  get jobs(): GroupJobs {
+    const state = this.#current();
+    this.#expire(this.#on.environment.nowMs());
+    this.#waiting.changed();
+    return new GroupJobs(this.#name, this.#on, state);
   }
 
   /**
@@ -103,6 +158,7 @@ export class Group {
   refund(offset: number, attempts: number): Promise<void> | null {
     const state = this.#current();
     if (!state.tracker.refund(offset, attempts)) throw stale(offset, attempts);
+    state.unclaimed(offset);
     this.#waiting.changed();
     return state.commit();
   }
@@ -122,14 +178,20 @@ export class Group {
     const stands = this.#isOpen(tracker, offset) &&
       tracker.extend(offset, attempts, granted, nowMs());
     if (!stands) throw stale(offset, attempts);
+    if (this.policy.isDurable) this.#current().claimed(offset, granted);
     this.#waiting.changed();
     return granted;
   }
 
   /** Sets a record aside. @throws {GroupRefused} @throws {StorageError} */
-  async deadLetter(offset: number, reason = "set aside by a consumer"): Promise<void> {
+  async deadLetter(
+    offset: number,
+    reason = "set aside by a consumer",
+    attempts = 0,
+  ): Promise<void> {
     const state = this.#current();
     if (!this.#isOpen(state.tracker, offset)) throw invalid(`offset ${offset} is finished already`);
+    this.#checkHolder(state.tracker, offset, attempts);
     state.tracker.bury(offset);
     await this.#operate(() => this.#setAside(state, [offset], reason));
   }
@@ -148,12 +210,9 @@ export class Group {
   /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
-    await this.#operate(async () => {
-      // So far the dead letter may be the only evidence that its record is finished.
-      await this.#current().commit();
-      this.#checkDead(offset);
-      await this.#removeLetter(offset);
-    });
+    // Without an outcome, the job would be reported as completed.
+    if (this.policy.isConfigured && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
+    else await this.#operate(() => this.#discard(offset));
   }
 
   /** Puts a dead letter back, with all its attempts. @throws {GroupRefused} */
@@ -246,9 +305,62 @@ export class Group {
     return this.#on.journal.deadLetters(this.#name);
   }
 
+  async #discard(offset: number): Promise<void> {
+    // So far the dead letter may be the only evidence that its record is finished.
+    await this.#current().commit();
+    this.#checkDead(offset);
+    await this.#removeLetter(offset);
+  }
+
   async #removeLetter(offset: number): Promise<void> {
     await this.#on.journal.setLetter(this.#name, offset, null);
+    this.#on.watchers.notify(offset);
     await this.#on.journal.sync();
+  }
+
+  #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
+    if (isOpen) state.tracker.finish(offset);
+    this.#waiting.changed();
+    if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
+    return this.#operate(async () => {
+      await state.commit();
+      if (this.#letters.get(offset)?.state === "redriven") await this.#removeLetter(offset);
+    });
+  }
+
+  /** Journals an ack's result ahead of the ack, in the same append; `null`: nothing to write. */
+  #storeResult(
+    state: GroupProgress,
+    offset: number,
+    isOpen: boolean,
+    result: Uint8Array | undefined,
+  ): Promise<unknown> | null {
+    const { cache, jobs: { outcomes, expiredBelow } } = this.#on.journal;
+    const mayLookExpired = offset < expiredBelow && this.policy.isConfigured;
+    if (result === undefined && outcomes.size === 0 && !mayLookExpired) return null;
+    const key = outcomeKey(this.#name, state.epochs.epoch, offset);
+    const exists = outcomes.has(key) || cache.staged.has(key);
+    // An open job has an outcome if a crash tore the append. A finished one keeps its first.
+    const isNeeded = isOpen ? result || exists || mayLookExpired : result && !exists;
+    return isNeeded ? this.#storeOutcome(state, offset, result ?? NO_RESULT) : null;
+  }
+
+  #storeOutcome({ epochs }: GroupProgress, offset: number, outcome: Outcome): Promise<unknown> {
+    const ttlMs = this.policy.settings.result_ttl_ms ?? DEFAULT_RESULT_TTL_MS;
+    const key = outcomeKey(this.#name, epochs.epoch, offset);
+    return this.#on.journal.writeFor(ttlMs, key, encodeOutcome(outcome));
+  }
+
+  /** A late settle must not free a key or a slot that a newer delivery occupies. */
+  #checkHolder(tracker: GroupTracker, offset: number, attempts: number): void {
+    if (attempts === 0 || !this.policy.isDurable) return;
+    const held = tracker.held.get(offset);
+    if (held?.state === "claimed" && held.attempts !== attempts) throw stale(offset, attempts);
+  }
+
+  #hasWork(): boolean {
+    const { tracker } = this.#current();
+    return this.policy.allowance() > 0 && tracker.hasWork(this.#on.shard.tail);
   }
 
   async #operate<Result>(operation: () => Promise<Result>): Promise<Result> {
@@ -261,7 +373,9 @@ export class Group {
   }
 
   #current(): GroupProgress {
-    return this.#state ??= new GroupProgress(this.#name, this.#on);
+    const state = this.#state ??= new GroupProgress(this.#name, this.#on);
+    this.policy.applyTo(state.tracker);
+    return state;
   }
 
   /** Voids every claim and continues from `start`, while `write` records that in the journal. */
@@ -309,45 +423,59 @@ export class Group {
 
   /** One look: claims what there is and reads it. */
   async #claim(request: PollRequest): Promise<readonly GroupRecord[]> {
-    const { shard, log, environment: { counters, settings, nowMs } } = this.#on;
+    const { shard, log, environment: { counters, nowMs } } = this.#on;
+    const { policy } = this;
     while (!request.gone.aborted) {
       const state = this.#current();
       const { tracker } = state;
       tracker.allowAttempts(request.maxAttempts ?? 0);
       await this.#trim(state);
-      const { maxVisibilityMs } = settings;
+      if (tracker.lanes?.needsScan(shard.tail) && this.#hasWork()) {
+        await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {
+          this.#scanning = null;
+        }));
+        if (state !== this.#current()) continue;
+      }
       const visibilityMs = this.visibilityFor(request.visibilityMs);
       const isShared = shard.log?.isShared ?? false;
       const claimed = tracker.claim({
         nowMs: nowMs(),
         tail: shard.tail,
-        max: Math.min(request.maxRecords, MAX_RECORDS),
+        max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
         // A claim that lapsed before it is handed out would count as a delivery.
-        visibilityMs: isShared ? maxVisibilityMs : visibilityMs,
+        visibilityMs: Infinity,
         holder: request.holder,
         reclaim: request.reclaim,
       });
       if (claimed.capped) counters.capped++;
+      const spent = policy.spend(claimed.claims.length);
       try {
         if (claimed.exhausted.length > 0) await this.#setAside(state, claimed.exhausted);
         const committed = state.commit();
         const records = await this.#read(state, claimed);
+        if (spent !== null) spent.count -= claimed.claims.length - records.length;
         // A redelivery reports earlier attempts, which must not be forgotten afterwards.
         if (records.some(({ attempts }) => attempts > 1)) await committed;
-        if (isShared && records.length > 0) {
-          // Another broker may have begun to hand out the same.
-          await shard.log!.confirm();
-          for (const { offset, attempts } of records) {
-            tracker.extend(offset, attempts, visibilityMs, nowMs());
-          }
+        if (records.length === 0) {
+          // There may be jobs after generation starts and trims, or beyond the scan.
+          const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
+          if (claimed.claims.length > 0 || mayFindMore) continue;
+          return records;
         }
-        // Only generation starts or trims were claimed: there may be jobs after them.
-        if (records.length === 0 && claimed.claims.length > 0) continue;
+        const stored = this.#storeClaims(state, records, visibilityMs);
+        // Another broker may have begun to hand out the same.
+        if (isShared) await shard.log!.confirm(stored);
+        // The settings may have changed meanwhile.
+        await (stored ?? this.#storeClaims(state, records, visibilityMs));
+        const startMs = nowMs();
+        for (const { offset, attempts } of records) {
+          tracker.extend(offset, attempts, visibilityMs, startMs);
+        }
         if (!request.gone.aborted) return records;
-        tracker.takeBack(records);
+        this.#takeBack(state, records);
         return [];
       } catch (error) {
-        tracker.takeBack(claimed.claims);
+        this.#takeBack(state, claimed.claims);
         // Retention was faster: what it removed is settled before the next look.
         if (!(error instanceof TrimmedError) || log.failure !== null) throw error;
       } finally {
@@ -355,6 +483,25 @@ export class Group {
       }
     }
     return [];
+  }
+
+  /** Journals claims and the rate that they used, if the group's claims are durable. */
+  #storeClaims(
+    state: GroupProgress,
+    claims: readonly Claim[],
+    visibilityMs: number,
+  ): Promise<unknown> | undefined {
+    if (!this.policy.isDurable) return undefined;
+    for (const { offset } of claims) state.claimed(offset, visibilityMs);
+    const stored = Promise.all([state.commit(), this.policy.storeRate()]);
+    stored.catch(() => {});
+    return stored;
+  }
+
+  #takeBack(state: GroupProgress, claims: readonly Claim[]): void {
+    state.tracker.takeBack(claims);
+    for (const { offset } of claims) state.unclaimed(offset);
+    void state.commit();
   }
 
   async #read(state: GroupProgress, { claims }: Claimed): Promise<readonly GroupRecord[]> {
@@ -365,12 +512,13 @@ export class Group {
     tracker.takeBack(left);
     for (const offset of empty) tracker.skip(offset);
     if (empty.length > 0) await state.commit();
-    for (const { attempts } of records) if (attempts > 1) counters.redeliveries++;
     counters.claims += records.length;
-    return records.map((record) => ({
-      ...record,
-      skippedBefore: tracker.skippedBefore(record.offset),
-    }));
+    return records.map(({ offset, attempts, payload, block }) => {
+      if (attempts > 1) counters.redeliveries++;
+      const limit = attemptsIn(block);
+      if (limit > 0) tracker.setLimit(offset, limit);
+      return { offset, attempts, payload, block, skippedBefore: tracker.skippedBefore(offset) };
+    });
   }
 
   /** Lets go of what lapsed; what lapsed for the last time becomes a dead letter. */

@@ -1,6 +1,8 @@
 // What the groups of one broker share: settings, counters, and time, which comes from outside so
 // that a test can let hours pass.
 
+import type { JobEnvironment } from "../jobs/job_environment.ts";
+
 /** Bounds of consumer groups (spec/semantics.md §8.12). */
 export interface GroupSettings {
   /** Milliseconds that a claim holds unless the poll says otherwise. */
@@ -33,6 +35,7 @@ export interface GroupCounters {
 export interface GroupEnvironment {
   readonly settings: GroupSettings;
   readonly counters: GroupCounters;
+  readonly jobs: JobEnvironment;
   /** Monotonic milliseconds: a step of the wall clock moves no claim. */
   readonly nowMs: () => number;
   /** Milliseconds since the Unix epoch, for the due times in the journal. */

@@ -13,6 +13,7 @@ import type { GroupCounters, GroupSettings } from "./group_environment.ts";
 import { GroupJournal } from "./group_journal.ts";
 import { GroupRefused } from "./group_refused.ts";
 import { ShardGroups } from "./shard_groups.ts";
+import { type JobEnvironment, jobEnvironment } from "../jobs/job_environment.ts";
 
 const KEY = { tenant: "acme", namespace: "main", name: "jobs", shard: 0 };
 const decoder = new TextDecoder();
@@ -80,6 +81,9 @@ export class GroupWorld {
   readonly time = new SimulatedTime();
   readonly warnings: string[] = [];
   counters: GroupCounters = groupCounters();
+  jobEnvironment: JobEnvironment = jobEnvironment(({ every_ms }, afterMs) =>
+    (Math.floor(afterMs / every_ms!) + 1) * every_ms!
+  );
   shard!: StreamShard;
   log!: SegmentLog;
   groups!: ShardGroups;
@@ -98,6 +102,10 @@ export class GroupWorld {
     this.mayConvert = options.mayConvert ?? true;
   }
 
+  get wallMs(): number {
+    return this.wallOffsetMs + this.time.nowMs;
+  }
+
   get hasDeadLetterLog(): boolean {
     return this.#store.has("dead-letters", KEY);
   }
@@ -107,6 +115,19 @@ export class GroupWorld {
     const world = new GroupWorld(options);
     await world.#open();
     if (records > 0) await world.append(records);
+    return world;
+  }
+
+  /** The shard that `disk` holds, at the monotonic time `nowMs`. */
+  static async openOn(
+    disk: SimulatedDisk,
+    nowMs: number,
+    options: GroupWorldOptions,
+  ): Promise<GroupWorld> {
+    const world = new GroupWorld(options);
+    world.disk = disk;
+    world.time.nowMs = nowMs;
+    await world.#open();
     return world;
   }
 
@@ -191,7 +212,7 @@ export class GroupWorld {
     this.journalLog = await this.#store.openLog("groups", KEY);
     this.openedLogs = [];
     this.journal = await GroupJournal.open({
-      environment: journalEnvironment(compactionFloorBytes),
+      environment: { ...journalEnvironment(compactionFloorBytes), nowMs: () => this.wallMs },
       hasDeadLetterLog: this.hasDeadLetterLog,
       open: async (name) => {
         this.openedLogs.push(name);
@@ -203,8 +224,9 @@ export class GroupWorld {
     this.groups = await ShardGroups.open(this.shard, this.log, this.journal, {
       settings: { ...SETTINGS, ...settings },
       counters: this.counters,
+      jobs: this.jobEnvironment,
       nowMs: () => this.time.nowMs,
-      wallMs: () => this.wallOffsetMs + this.time.nowMs,
+      wallMs: () => this.wallMs,
       after: this.time.after,
       warn: (what) => this.warnings.push(what),
     });

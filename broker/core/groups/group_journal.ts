@@ -4,6 +4,7 @@
 
 import { CacheLog, StorageError, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
+import { StoredJobs } from "../jobs/stored_jobs.ts";
 import {
   encodeLetter,
   encodePage,
@@ -28,6 +29,8 @@ export interface JournalLeader {
   open(name: JournalLogName): Promise<SegmentLog>;
   /** Commit writes at the shard's consistency. */
   readonly keepers: Readonly<Record<JournalLogName, LogKeeper>>;
+  /** Resolves when the stream below `next` is fsynced and on a majority. */
+  secureStream(next: number): Promise<void>;
 }
 
 /** Where a journal is stored. */
@@ -42,6 +45,8 @@ export interface JournalStorage {
   /** Whether every broker that may get this journal reads the unified format. */
   mayConvert(): boolean;
 }
+
+type Replay = (label: string, key: string, value: Uint8Array | null, version: number) => void;
 
 interface OpenLog {
   readonly log: SegmentLog;
@@ -63,6 +68,7 @@ const NONE: ReadonlyMap<number, Letter> = new Map();
 
 /** The journal of one shard of a stream; made by `GroupJournal.open`. */
 export class GroupJournal {
+  readonly jobs: StoredJobs = new StoredJobs();
   readonly #storage: JournalStorage;
   readonly #state = new JournalState();
   #main!: OpenLog;
@@ -83,16 +89,16 @@ export class GroupJournal {
   static async open(storage: JournalStorage): Promise<GroupJournal> {
     const journal = new GroupJournal(storage);
     const state = journal.#state;
-    const replay = (label: string, key: string, value: Uint8Array | null): void => {
-      if (state.apply(key, value)) return;
+    const replay: Replay = (label, key, value, version) => {
+      if (journal.jobs.replay(key, value, version) || state.apply(key, value)) return;
       const what = `${JSON.stringify(key)} is damaged or was written by a newer release`;
       throw new StorageError("corruption", `${label}: ${what}`);
     };
     const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
-    cache.observe((key, value) => state.apply(key, value));
+    cache.observe((key, value) => journal.jobs.apply(key, value) || state.apply(key, value));
     state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
     journal.#isUnified = state.version !== Version.legacy;
-    if (state.version === Version.unified || !storage.hasDeadLetterLog) return journal;
+    if (state.version >= Version.unified || !storage.hasDeadLetterLog) return journal;
     await journal.#openLegacy().catch(async (error) => {
       await cache.close();
       throw error;
@@ -110,6 +116,42 @@ export class GroupJournal {
     return this.#state.groups;
   }
 
+  /** For reading the values that are not held in memory. */
+  get cache(): CacheLog {
+    return this.#main.cache;
+  }
+
+  /** The lowest offset that is unfinished or dead in a group with `keep`, or `Infinity`. */
+  get oldestKept(): number {
+    let oldest = Infinity;
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (!keep) continue;
+      oldest = Math.min(oldest, this.cursor(name) ?? 0);
+      for (const offset of this.deadLetters(name).keys()) oldest = Math.min(oldest, offset);
+    }
+    return oldest;
+  }
+
+  /** Whether a group with `keep` has yet to finish the record at `offset`. */
+  isOpen(offset: number): boolean {
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (keep && !this.groups.get(name)?.isFinished(offset)) return true;
+    }
+    return false;
+  }
+
+  /** Raises the version to the one that has job entries. @throws {StorageError} */
+  async enableJobs(): Promise<void> {
+    this.#isUnified = true;
+    if (this.#state.version === Version.jobs) return;
+    await this.write(VERSION_KEY, Uint8Array.of(Version.jobs));
+  }
+
+  /** Writes an entry that expires. Needs `enableJobs`. @throws {StorageError} */
+  writeFor(ttlMs: number, key: string, value: Uint8Array): Promise<unknown> {
+    return this.#append(key, value, ttlMs);
+  }
+
   /** Everything below is finished; `null`: the cursor never moved. */
   cursor(group: string): number | null {
     return this.groups.get(group)?.position?.cursor ?? null;
@@ -124,7 +166,7 @@ export class GroupJournal {
   epochsOf(group: string): Epochs {
     const stored = this.groups.get(group);
     // Legacy dead letters need no position.
-    const isLegacy = stored !== undefined && this.#state.version !== Version.unified;
+    const isLegacy = stored !== undefined && this.#state.version < Version.unified;
     return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
   }
 
@@ -137,7 +179,7 @@ export class GroupJournal {
 
   /** Writes a position. @throws {StorageError} */
   moveCursor(group: string, position: Position): Promise<unknown> {
-    return this.#write(group, encodePosition(position));
+    return this.write(group, encodePosition(position));
   }
 
   /** Writes page `index` of `finished`, or deletes it. Needs `isUnified`. @throws {StorageError} */
@@ -148,12 +190,12 @@ export class GroupJournal {
     finished: OffsetSet | null,
   ): Promise<unknown> {
     const value = finished && encodePage(epoch, index, finished);
-    return this.#write(entryKey("page", group, index), value);
+    return this.write(entryKey("page", group, index), value);
   }
 
   /** Writes or deletes a retry. Needs `isUnified`. @throws {StorageError} */
   setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
-    return this.#write(entryKey("retry", group, offset), retry && encodeRetry(retry));
+    return this.write(entryKey("retry", group, offset), retry && encodeRetry(retry));
   }
 
   /** Writes or deletes a dead letter. @throws {StorageError} */
@@ -162,7 +204,7 @@ export class GroupJournal {
     const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
     const letter = given && { ...given, reason };
     if (this.isUnified) {
-      return this.#write(entryKey("letter", group, offset), letter && encodeLetter(letter));
+      return this.write(entryKey("letter", group, offset), letter && encodeLetter(letter));
     }
     const written = this.#openLegacy().then(async ({ cache, letters }) => {
       await letters.write(cache, group, offset, letter);
@@ -177,7 +219,7 @@ export class GroupJournal {
     const existed = this.groups.has(group);
     const letters = this.isUnified ? [] : [...this.deadLetters(group).keys()];
     const removed = letters.map((offset) => this.setLetter(group, offset, null));
-    await Promise.all([...removed, this.#write(group, null)]);
+    await Promise.all([...removed, this.write(group, null)]);
     return existed;
   }
 
@@ -189,6 +231,11 @@ export class GroupJournal {
   /** Resolves when all committed writes are fsynced and on a majority. @throws {StorageError} */
   async secure(): Promise<void> {
     for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
+  }
+
+  /** Makes up for `FELIX_GROUP_ACK_FSYNC=periodic`, which is meant for acks only. */
+  async syncLikeStream(): Promise<void> {
+    if (!this.#main.log.isSynced) await this.secure();
   }
 
   /** Stops background work; the logs stay open. */
@@ -206,7 +253,7 @@ export class GroupJournal {
 
   async #openLog(
     name: JournalLogName,
-    replay: (label: string, key: string, value: Uint8Array | null) => void,
+    replay: Replay,
   ): Promise<OpenLog> {
     const { log, keeper } = await this.#storage.open(name);
     // The state holds every value already.
@@ -230,9 +277,9 @@ export class GroupJournal {
   }
 
   /** Writes or deletes a key, after converting the journal if that is due. */
-  #write(key: string, value: Uint8Array | null): Promise<unknown> {
+  write(key: string, value: Uint8Array | null): Promise<unknown> {
     if (this.#queued === null) {
-      if (this.#state.version === Version.unified || !this.isUnified) {
+      if (this.#state.version >= Version.unified || !this.isUnified) {
         return this.#append(key, value);
       }
       const queued: QueuedWrite[] = this.#queued = [];
@@ -249,14 +296,15 @@ export class GroupJournal {
     });
   }
 
-  #append(key: string, value: Uint8Array | null): Promise<unknown> {
+  #append(key: string, value: Uint8Array | null, ttlMs: number | null = null): Promise<unknown> {
     // The log may belong to a follower by now.
     if (this.#isClosed) {
       return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
     }
     const { cache } = this.#main;
     const cleaned = this.#obsolete.size === 0 ? null : this.#deleteObsolete();
-    const written = value === null ? cache.erase(key) : cache.put(key, value, null, 0);
+    const nowMs = ttlMs === null ? 0 : this.#storage.environment.nowMs();
+    const written = value === null ? cache.erase(key) : cache.putIf(key, value, ttlMs, null, nowMs);
     return cleaned === null ? written : Promise.all([cleaned, written]);
   }
 

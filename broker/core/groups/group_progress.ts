@@ -67,6 +67,7 @@ export class GroupProgress implements TrackerObserver {
   }
 
   finished(offset: number, isAhead: boolean): void {
+    this.#on.watchers.notify(offset);
     if (isAhead) {
       this.#finished.add(offset);
       this.#dirtyFinished.add(offset);
@@ -78,7 +79,26 @@ export class GroupProgress implements TrackerObserver {
 
   returned(offset: number, attempts: number, delayMs: number): void {
     const dueMs = delayMs === 0 ? 0 : Math.ceil(this.#on.environment.wallMs() + delayMs);
-    this.#retried.set(offset, { epoch: this.epochs.epoch, attempts, dueMs });
+    this.#setRetry(offset, attempts, dueMs, 0);
+  }
+
+  /** Journals the claim on `offset`, unless it has ended or the journal has it for as long. */
+  claimed(offset: number, claimMs: number): void {
+    const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
+    if (held?.state !== "claimed") return;
+    if (stored?.attempts === held.attempts && (stored.claimMs ?? 0) >= claimMs) return;
+    this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
+  }
+
+  /** Journals that a durable claim on `offset`, if there is one, was undone. */
+  unclaimed(offset: number): void {
+    if (!this.#retried.get(offset)?.claimMs || this.tracker.held.has(offset)) return;
+    this.#setRetry(offset, this.tracker.attemptsOf(offset), 0, 0);
+  }
+
+  #setRetry(offset: number, attempts: number, dueMs: number, claimMs: number): void {
+    const limit = this.#on.journal.jobs.checkpoint === null ? 0 : this.tracker.ownLimit(offset);
+    this.#retried.set(offset, { epoch: this.epochs.epoch, attempts, dueMs, limit, claimMs });
     this.#dirtyRetries.add(offset);
   }
 
@@ -120,6 +140,11 @@ export class GroupProgress implements TrackerObserver {
         continue;
       }
       this.#retried.set(offset, retry);
+      if (retry.limit) this.tracker.setLimit(offset, retry.limit);
+      if (retry.claimMs) {
+        this.tracker.restoreClaim(offset, retry.attempts, retry.claimMs, now);
+        continue;
+      }
       // The clock that set the due time may have been wrong.
       const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), settings.maxVisibilityMs);
       this.tracker.schedule(offset, retry.attempts, delayMs, now);

@@ -7,7 +7,7 @@ export class GroupRefused extends Error {
 
   /** `retry`: whether the same request can succeed later. */
   constructor(
-    readonly code: "invalid_request" | "stale_claim",
+    readonly code: "invalid_request" | "stale_claim" | "limit_exceeded" | "overloaded",
     readonly retry: "fatal" | "retry",
     message: string,
   ) {

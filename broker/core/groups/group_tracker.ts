@@ -4,6 +4,7 @@
 // finished; what is handed out and never settled is owed again.
 
 import type { Claim, Claimed, ClaimRequest, Holder } from "./claim.ts";
+import { Lanes } from "./lanes.ts";
 import { OffsetSet } from "./offset_set.ts";
 
 /** A record that is not to be handed out now. */
@@ -38,6 +39,15 @@ export interface TrackerObserver {
   trimmed(base: number): void;
 }
 
+/** What a group's settings ask of its tracker. */
+export interface TrackerRules {
+  /** Replaces the broker's delivery limit. */
+  readonly attempts: number | undefined;
+  readonly concurrency: number;
+  /** See `Lanes`; `null`: records are delivered in the order of their offsets. */
+  readonly perKey: number | null;
+}
+
 /** The state of one group on one shard. */
 export class GroupTracker {
   /** Everything below is finished. */
@@ -45,6 +55,10 @@ export class GroupTracker {
   #maxAttempts: number;
   readonly #maxInFlight: number;
   readonly #observer: TrackerObserver | undefined;
+  #rules: TrackerRules = { attempts: undefined, concurrency: Infinity, perKey: null };
+  #lanes: Lanes | null = null;
+  /** Delivery limits of unfinished jobs that have their own. */
+  readonly #limits = new Map<number, number>();
   /** Next offset that was never handed out by this tracker. */
   #highWater: number;
   /** Below it a predecessor may have handed records out. */
@@ -144,8 +158,88 @@ export class GroupTracker {
 
   /** Whether a poll might get something. */
   hasWork(tail: number): boolean {
-    if (this.#held.size - this.#delayed >= this.#maxInFlight) return false;
-    return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
+    if (this.#room <= 0) return false;
+    if (this.#lanes === null) {
+      return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
+    }
+    return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
+  }
+
+  /** Records that wait for the end of their back-off. */
+  get delayed(): number {
+    return this.#delayed;
+  }
+
+  /** The caller fills them before `claim`; `null`: there are none. */
+  get lanes(): Lanes | null {
+    return this.#lanes;
+  }
+
+  /** Applies to later deliveries. */
+  setRules(rules: TrackerRules): void {
+    const before = this.#rules;
+    this.#rules = rules;
+    if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
+    if (rules.perKey === before.perKey) return;
+    this.#highWater = this.committed;
+    const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
+    for (const offset of this.#held.keys()) lanes?.held(offset);
+    // The scan finds what is owed from the cursor on.
+    for (const [from, to] of this.#owed.runs(0, this.committed)) {
+      for (let offset = from; offset < to; offset++) lanes?.owed(offset);
+    }
+  }
+
+  /** Gives an unfinished job its own delivery limit. */
+  setLimit(offset: number, attempts: number): void {
+    if (this.stateOf(offset) === "finished") return;
+    this.#limits.set(offset, attempts);
+    const held = this.#held.get(offset);
+    if (held !== undefined) this.#lapsesAt(offset, held);
+  }
+
+  /** A job's own delivery limit; 0: it has none. */
+  ownLimit(offset: number): number {
+    return this.#limits.get(offset) ?? 0;
+  }
+
+  /** What has become of a record. */
+  stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
+    const held = this.#held.get(offset);
+    if (held !== undefined) return held.state === "delayed" ? "retrying" : "active";
+    const isPassed = offset < this.committed || this.#finished.has(offset);
+    return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
+  }
+
+  /** Claimed, delayed and buried records, in no order. */
+  get held(): ReadonlyMap<number, Readonly<Pick<Held, "attempts" | "state" | "untilMs">>> {
+    return this.#held;
+  }
+
+  /** The lowest offset from `from` and the cursor on that is not finished. */
+  unfinishedFrom(from: number): number {
+    return this.#finished.gapFrom(Math.max(from, this.committed));
+  }
+
+  /** Runs of offsets between `from` and `to` that have been finished, redriven ones included. */
+  finishedRuns(from: number, to: number): [from: number, to: number][] {
+    const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
+    return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
+  }
+
+  /** Honours a claim that a predecessor journaled. */
+  restoreClaim(offset: number, attempts: number, claimMs: number, nowMs: number): void {
+    this.#drop(offset);
+    const [untilMs, holder] = [nowMs + claimMs, { connection: -1, member: null }];
+    this.#hold(offset, { attempts, state: "claimed", sinceMs: nowMs, untilMs, holder });
+  }
+
+  get #room(): number {
+    return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.#held.size + this.#delayed;
+  }
+
+  #limitOf(offset: number): number {
+    return this.#limits.get(offset) ?? this.#rules.attempts ?? this.#maxAttempts;
   }
 
   get #takesNew(): boolean {
@@ -164,7 +258,7 @@ export class GroupTracker {
     let nextSpent = Infinity;
     for (const [offset, { attempts, untilMs, state }] of this.#held) {
       // A restored delay may exceed the limit until a poll raises that again.
-      const isLast = state === "claimed" && attempts >= this.#maxAttempts;
+      const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
         if (isLast) nextSpent = Math.min(nextSpent, untilMs);
@@ -198,7 +292,7 @@ export class GroupTracker {
     const exhausted = this.takeSpent();
     const give = (offset: number, attempts: number): void => {
       this.#drop(offset);
-      if (attempts >= this.#maxAttempts) {
+      if (attempts >= this.#limitOf(offset)) {
         this.#hold(offset, buried(attempts));
         exhausted.push(offset);
         return;
@@ -215,21 +309,34 @@ export class GroupTracker {
       give(offset, attempts);
     }
     // What is being set aside takes nobody's place.
-    const hasRoom = (): boolean =>
-      claims.length < max &&
-      this.#held.size - this.#delayed - exhausted.length < this.#maxInFlight;
-    for (let next = this.#owed.first; next !== undefined && hasRoom(); next = this.#owed.first) {
-      give(next, this.#attempts.get(next) ?? 0);
+    const hasRoom = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
+    while (hasRoom()) {
+      const offset = this.#next(tail);
+      if (offset === undefined) break;
+      give(offset, this.#attempts.get(offset) ?? 0);
     }
-    while (this.#highWater < tail && this.#takesNew && hasRoom()) {
-      const offset = this.#finished.gapFrom(this.#highWater);
-      this.#highWater = Math.min(offset + 1, tail);
-      if (offset < tail && !this.#held.has(offset) && !this.#owed.has(offset)) give(offset, 0);
-    }
-    const left = !this.#owed.empty || this.#highWater < tail;
+    const left = this.#lanes?.hasReady ?? (!this.#owed.empty || this.#highWater < tail);
     claims.sort((one, other) => one.offset - other.offset);
     return { claims, exhausted, capped: claims.length < max && left };
   }
+
+  /** The next record to hand out. */
+  #next(tail: number): number | undefined {
+    if (this.#lanes !== null) {
+      const offset = this.#takesNew ? this.#lanes.take(this.#isWaiting) : undefined;
+      this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
+      return offset;
+    }
+    if (!this.#owed.empty) return this.#owed.first;
+    while (this.#highWater < tail && this.#takesNew) {
+      const offset = this.#finished.gapFrom(this.#highWater);
+      this.#highWater = Math.min(offset + 1, tail);
+      if (offset < tail && !this.#held.has(offset)) return offset;
+    }
+    return undefined;
+  }
+
+  readonly #isWaiting = (offset: number): boolean => this.stateOf(offset) === "waiting";
 
   /** Takes back claims that never reached their holder: no attempt is counted. */
   takeBack(claims: readonly Claim[]): void {
@@ -270,6 +377,8 @@ export class GroupTracker {
   /** A record is done with, whoever holds it. */
   finish(offset: number): void {
     this.#drop(offset);
+    this.#lanes?.finished(offset);
+    this.#limits.delete(offset);
     this.#skippedBefore.delete(offset);
     if (offset >= this.committed) {
       this.#finished.add(offset);
@@ -292,11 +401,13 @@ export class GroupTracker {
     for (const offset of this.#held.keys()) {
       if (offset >= base) continue;
       if (offset < this.committed) trimmed++;
+      this.#lanes?.finished(offset);
       this.#drop(offset);
     }
     trimmed += this.#owed.sizeBelow(Math.min(base, this.committed));
     this.#owed.delete(0, base);
     for (const offset of this.#attempts.keys()) if (offset < base) this.#attempts.delete(offset);
+    for (const offset of this.#limits.keys()) if (offset < base) this.#limits.delete(offset);
     if (base <= this.committed) return trimmed;
     const skippedFrom = Math.max(this.committed, this.#finished.lastEnd(base));
     trimmed += base - this.committed - this.#finished.sizeBelow(base);
@@ -321,7 +432,7 @@ export class GroupTracker {
     if (attempts !== 0 && !isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
     const deliveries = attempts || this.attemptsOf(offset);
-    if (deliveries >= this.#maxAttempts) {
+    if (deliveries >= this.#limitOf(offset)) {
       this.bury(offset);
       return "spent";
     }
@@ -344,7 +455,7 @@ export class GroupTracker {
     const held = this.#held.get(offset);
     if (!stands(held, attempts, nowMs)) return false;
     held!.untilMs = nowMs + extendMs;
-    this.#lapsesAt(held!);
+    this.#lapsesAt(offset, held!);
     return true;
   }
 
@@ -382,18 +493,21 @@ export class GroupTracker {
   #owe(offset: number, attempts: number): void {
     this.#drop(offset);
     this.#owed.add(offset);
+    this.#lanes?.owed(offset);
     if (attempts > 0) this.#attempts.set(offset, attempts);
   }
 
   #hold(offset: number, held: Omit<Held, "reservedFor">): void {
-    this.#held.set(offset, { ...held, reservedFor: -1 });
+    const { attempts, state, sinceMs, untilMs, holder } = held;
+    this.#held.set(offset, { attempts, state, sinceMs, untilMs, holder, reservedFor: -1 });
     if (held.state === "delayed") this.#delayed++;
-    this.#lapsesAt(held);
+    this.#lanes?.held(offset);
+    this.#lapsesAt(offset, held);
   }
 
-  #lapsesAt({ attempts, untilMs }: Pick<Held, "attempts" | "untilMs">): void {
+  #lapsesAt(offset: number, { attempts, untilMs }: Pick<Held, "attempts" | "untilMs">): void {
     this.#nextLapseMs = Math.min(this.#nextLapseMs, untilMs);
-    if (attempts >= this.#maxAttempts) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
+    if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
   }
 
   /** Forgets who holds a record and that it is owed. */

@@ -7,6 +7,7 @@ import type { GroupJournal } from "./group_journal.ts";
 import type { Holder } from "./claim.ts";
 import type { ClaimedRecord } from "./read_claims.ts";
 import type { RecordPages } from "./record_pages.ts";
+import type { Watchers } from "./watchers.ts";
 
 /** What a consumer asks for. */
 export interface PollRequest {
@@ -52,6 +53,27 @@ export interface GroupView {
   readonly waiting: number;
 }
 
+/** The state of a job (spec/jobs.md §1). */
+export type JobState =
+  | "delayed"
+  | "waiting"
+  | "active"
+  | "retrying"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "expired";
+
+/** What a group has done with a job. */
+export interface JobStatus {
+  readonly state: JobState;
+  readonly attempts?: number;
+  /** Unix time. */
+  readonly dueMs?: number;
+  readonly result?: Uint8Array;
+  readonly reason?: string;
+}
+
 /** Where to move a group. */
 export type GroupStart = "earliest" | "latest" | { readonly offset: number };
 
@@ -73,4 +95,7 @@ export interface GroupShard {
   readonly environment: GroupEnvironment;
   /** Groups with a poll that waits: an append is told to these. */
   readonly waiting: Set<Appendable>;
+  readonly watchers: Watchers;
+  /** Resolves when all of `log` is fsynced and on a majority. @throws {StorageError} */
+  secureStream(): Promise<unknown>;
 }

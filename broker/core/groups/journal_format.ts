@@ -9,7 +9,7 @@ export const SEPARATOR = "\u001f";
 /** Its value is one byte; a journal without it has the legacy format. */
 export const VERSION_KEY = `${SEPARATOR}version`;
 /** Values of `VERSION_KEY`. */
-export const Version = { legacy: 0, converting: 1, unified: 2 } as const;
+export const Version = { legacy: 0, converting: 1, unified: 2, jobs: 3 } as const;
 /** Offsets per page. */
 export const PAGE_OFFSETS = 1024;
 
@@ -35,12 +35,16 @@ export interface Page {
   readonly bitmap: Uint8Array;
 }
 
-/** A record that was nacked, or whose claim lapsed. */
+/** A record that was nacked, or whose claim lapsed; or a durable claim. */
 export interface Retry {
   readonly epoch: number;
   readonly attempts: number;
   /** Milliseconds since the Unix epoch; 0: due immediately. */
   readonly dueMs: number;
+  /** The job's own delivery limit. Needs version 3. */
+  readonly limit?: number;
+  /** The delivery stands, and a new leader honours it for this long. Needs version 3. */
+  readonly claimMs?: number;
 }
 
 /** Why a record became a dead letter. */
@@ -127,14 +131,16 @@ export function addPage(finished: OffsetSet, index: number, { from, bitmap }: Pa
 }
 
 /** The value of a `retry` key. */
-export function encodeRetry({ epoch, attempts, dueMs }: Retry): Uint8Array {
-  return pack([epoch, attempts, dueMs]);
+export function encodeRetry({ epoch, attempts, dueMs, limit = 0, claimMs = 0 }: Retry): Uint8Array {
+  return pack([epoch, attempts, dueMs, ...limit + claimMs === 0 ? [] : [limit, claimMs]]);
 }
 
 /** `null`: malformed. */
 export function decodeRetry(value: Uint8Array): Retry | null {
-  if (value.length !== 24) return null;
-  return { epoch: field(value, 0), attempts: field(value, 1), dueMs: field(value, 2) };
+  if (value.length !== 24 && value.length !== 40) return null;
+  const retry = { epoch: field(value, 0), attempts: field(value, 1), dueMs: field(value, 2) };
+  if (value.length === 24) return retry;
+  return { ...retry, limit: field(value, 3), claimMs: field(value, 4) };
 }
 
 /** The value of a `letter` key. */

@@ -8,6 +8,7 @@ import {
   decodePosition,
   decodeRetry,
   entryKey,
+  PAGE_OFFSETS,
   pageOf,
   SEPARATOR,
   Version,
@@ -22,6 +23,16 @@ export class StoredGroup {
   readonly pages = new Map<number, Page>();
   readonly retries = new Map<number, Retry>();
   readonly letters = new Map<number, Letter>();
+
+  /** Whether the record at `offset` is finished. */
+  isFinished(offset: number): boolean {
+    if (this.letters.get(offset)?.state === "redriven") return false;
+    if (offset < (this.position?.cursor ?? 0)) return true;
+    const [own, bit] = [pageOf(offset), offset % PAGE_OFFSETS];
+    if ((this.pages.get(own)?.bitmap[bit >> 3] ?? 0) & 1 << (bit & 7)) return true;
+    for (const [index, { from }] of this.pages) if (index > own && from <= offset) return true;
+    return false;
+  }
 
   /** The offsets that the pages mark as finished, as a new set. */
   finished(): OffsetSet {
@@ -45,7 +56,7 @@ export class JournalState {
   apply(key: string, value: Uint8Array | null): boolean {
     if (key === VERSION_KEY) {
       this.version = value?.length === 1 ? value[0]! : Infinity;
-      return this.version <= Version.unified;
+      return this.version <= Version.jobs;
     }
     if (!key.startsWith(SEPARATOR)) return this.#applyPosition(key, value);
     const [, type, name, digits] = key.split(SEPARATOR);
@@ -120,7 +131,7 @@ export class JournalState {
 
   /** Drops what a seek or a delete has voided. */
   #dropVoided(name: string, { position, pages, retries, letters }: StoredGroup): void {
-    if (this.#onObsolete === null || this.version !== Version.unified) return;
+    if (this.#onObsolete === null || this.version < Version.unified) return;
     for (const [index, { epoch }] of pages) {
       if (epoch !== position?.epoch) this.#drop("page", name, pages, index);
     }

@@ -1,7 +1,7 @@
 // The records behind claims, as many as fit one answer (spec/semantics.md §8.2, step 7).
 
 import type { Claim } from "./claim.ts";
-import type { RecordPages } from "./record_pages.ts";
+import { blockAt, type RecordPages } from "./record_pages.ts";
 
 /** Payload bytes after which an answer ends; one record may be larger (spec/semantics.md §8.12). */
 const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
@@ -10,6 +10,8 @@ const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 export interface ClaimedRecord extends Claim {
   /** Not to be changed. */
   readonly payload: Uint8Array;
+  /** Key and headers. */
+  readonly block: Uint8Array;
 }
 
 /** What was behind claims. */
@@ -31,7 +33,8 @@ export async function readClaims(
   let bytes = 0;
   for (let at = 0; at < claims.length;) {
     const found = pages.at(claims[at]!.offset);
-    const { first, payloads } = found instanceof Promise ? await found : found;
+    const page = found instanceof Promise ? await found : found;
+    const { first, payloads } = page;
     for (; at < claims.length; at++) {
       const { offset, attempts } = claims[at]!;
       const payload = payloads[offset - first];
@@ -40,12 +43,13 @@ export async function readClaims(
         empty.push(offset);
         continue;
       }
-      const isLarge = payload.length > MAX_PAYLOAD_BYTES;
+      const block = blockAt(page, offset);
+      const isLarge = payload.length + block.length > MAX_PAYLOAD_BYTES;
       if (bytes >= MAX_PAYLOAD_BYTES || (isLarge && bytes > 0)) {
         return { records, empty, left: claims.slice(at) };
       }
-      bytes += payload.length;
-      records.push({ offset, attempts, payload });
+      bytes += payload.length + block.length;
+      records.push({ offset, attempts, payload, block });
     }
   }
   return { records, empty, left: [] };

@@ -3,8 +3,10 @@
 
 import { StorageError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";
-import { eventOf, originOf } from "../event_of.ts";
+import { blockOf, eventOf, originOf } from "../event_of.ts";
 import type { RecordOrigin } from "../event_of.ts";
+import type { RecentRecords } from "../recent_envelopes.ts";
+import { NO_BLOCK } from "../record_batch.ts";
 import type { StreamShard } from "../stream_shard.ts";
 
 /** Payload bytes that one read brings, or one record. */
@@ -17,11 +19,17 @@ const NEAR_RECORDS = 1024;
 const MAX_KEPT_BYTES = 512 * 1024;
 
 /** Consecutive records: of one append, or as the log has them. */
-export type RecordPage = (RecordOrigin | { readonly stored: readonly LogRecord[] }) & {
+export type RecordPage = (RecentRecords | { readonly stored: readonly LogRecord[] }) & {
   readonly first: number;
   /** Not to be changed; `null`: the offset holds nothing for a group. */
   readonly payloads: readonly (Uint8Array | null)[];
 };
+
+/** The key and headers of a page's record at `offset`. */
+export function blockAt(page: RecordPage, offset: number): Uint8Array {
+  const at = offset - page.first;
+  return "stored" in page ? blockOf(page.stored[at]!) : page.blocks?.[at] ?? NO_BLOCK;
+}
 
 /** Finds records by their offsets. */
 export class RecordPages {

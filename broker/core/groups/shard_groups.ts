@@ -5,6 +5,9 @@
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import type { RecordOrigin } from "../event_of.ts";
+import type { QueueSettings } from "../jobs/job_format.ts";
+import { JobQueries } from "../jobs/job_queries.ts";
+import { ShardJobs } from "../jobs/shard_jobs.ts";
 import type { StreamShard } from "../stream_shard.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
 import { Group } from "./group.ts";
@@ -12,6 +15,7 @@ import type { GroupRecord, GroupShard } from "./group_types.ts";
 import type { GroupJournal } from "./group_journal.ts";
 import { pageOf } from "./journal_format.ts";
 import { RecordPages } from "./record_pages.ts";
+import { Watchers } from "./watchers.ts";
 
 /** A group that was not asked for anything for this long is dropped. */
 const IDLE_MS = 10 * 60_000;
@@ -29,13 +33,19 @@ interface Slot {
 
 /** The groups of one shard; made by `ShardGroups.open`. */
 export class ShardGroups {
+  readonly jobs: ShardJobs;
+  readonly queries: JobQueries;
   readonly #on: GroupShard;
   /** Least recently used first. */
   readonly #slots = new Map<string, Slot>();
   #sweptMs: number;
+  /** The oldest job that waits in a configured group that is not paused, and its Unix time. */
+  #oldest = { offset: Infinity, timeMs: Infinity };
 
   private constructor(on: GroupShard) {
     this.#on = on;
+    this.jobs = new ShardJobs(on, () => this.#findOldest());
+    this.queries = new JobQueries(on, this.jobs.ledger);
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {
       for (const group of on.waiting) group.appended();
@@ -51,10 +61,31 @@ export class ShardGroups {
     log: SegmentLog,
     journal: GroupJournal,
     environment: GroupEnvironment,
+    secureStream: () => Promise<unknown> = () => log.flush(),
   ): Promise<ShardGroups> {
     await clamp(log, journal, environment);
     const pages = new RecordPages(shard, log);
-    return new ShardGroups({ shard, log, pages, journal, environment, waiting: new Set() });
+    const watchers = new Watchers(environment.after);
+    const on = { shard, log, pages, journal, environment, watchers, secureStream };
+    const groups = new ShardGroups({ ...on, waiting: new Set() });
+    const { jobs } = groups;
+    await jobs.ledger.recover().catch((error) => {
+      jobs.close();
+      throw error;
+    });
+    if (shard.active) jobs.start();
+    else jobs.close();
+    return groups;
+  }
+
+  /** The lowest offset that retention and trims must spare, or `Infinity`. */
+  get oldestKept(): number {
+    return this.#on.journal.oldestKept;
+  }
+
+  /** Age of the oldest waiting job, as of the last second; 0: none waits. */
+  get oldestWaitingMs(): number {
+    return Math.max(0, this.#on.environment.wallMs() - this.#oldest.timeMs);
   }
 
   /** Groups held in memory. */
@@ -89,6 +120,19 @@ export class ShardGroups {
     return slot.group;
   }
 
+  /** Changes a group's settings; see `ShardJobs.configure`. */
+  async configure(name: string, change: QueueSettings): Promise<void> {
+    await this.jobs.configure(name, change);
+    await this.group(name).reconfigured();
+  }
+
+  /** Deletes a group with its settings; resolves to whether it existed. */
+  async delete(name: string): Promise<boolean> {
+    // The group first: without its limits, it could hand out jobs that it should not.
+    const existed = await this.group(name).delete();
+    return await this.jobs.forget(name) || existed;
+  }
+
   /**
    * Where records that were handed out came from; `null` where retention has removed one since.
    * @throws {StorageError}
@@ -109,13 +153,27 @@ export class ShardGroups {
   /** Answers every waiting poll with nothing. */
   endWaits(): void {
     for (const group of this.#on.waiting) group.endWaits();
+    this.#on.watchers.end();
   }
 
   /** Ends waiting polls and what runs in the background; the logs stay open. */
   async close(): Promise<void> {
     this.#on.shard.onPublished = null;
+    this.jobs.close();
+    this.#on.watchers.end();
     for (const { group } of this.#slots.values()) group.close();
     await this.#on.journal.close();
+  }
+
+  async #findOldest(): Promise<void> {
+    let offset = Infinity;
+    for (const [name, { paused }] of this.#on.journal.jobs.settings) {
+      const [first = Infinity] = paused ? [] : this.group(name).jobs.candidates("waiting", 0);
+      offset = Math.min(offset, first);
+    }
+    if (offset === this.#oldest.offset) return;
+    const origin = offset === Infinity ? null : await this.#on.pages.originOf(offset);
+    this.#oldest = { offset, timeMs: (origin?.timestampMicros ?? Infinity) / 1000 };
   }
 
   #makeRoom(): void {

@@ -2,12 +2,7 @@
 // at once, before the next frame is looked at, those to a cache on logs when the log has done its
 // part.
 
-import type {
-  CacheDeleteIfMessage,
-  CachePutIfMessage,
-  CachePutMessage,
-  Message,
-} from "@felix/wire";
+import type { CacheDeleteIfMessage, CachePutIfMessage, CachePutMessage } from "@felix/wire";
 import { CacheLimitError } from "../../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
 import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
@@ -27,31 +22,10 @@ import { MAX_RECORD_BYTES } from "../record_forms.ts";
 import { QuickCache } from "./quick_cache.ts";
 import { cacheNotFound, errorMessage, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import type { KeyRow } from "../request_types.ts";
 
 /** A cache request; counters need a cache on logs. */
 export type CacheRequest = LogCacheRequest;
-
-/** Whether a message is a request to a cache, watches apart. */
-export function isCacheRequest(message: Message): message is CacheRequest {
-  switch (message.type) {
-    case "cache_get":
-    case "cache_put":
-    case "cache_delete":
-    case "cache_put_if":
-    case "cache_delete_if":
-    case "counter_add":
-    case "counter_get":
-      return true;
-    default:
-      return false;
-  }
-}
-
-/** Whether it is one that is served where nothing is kept, too: conditions to who is told so. */
-export function needsNoLog({ type }: CacheRequest, { hasBaseline }: Peer): boolean {
-  if (type === "cache_put_if" || type === "cache_delete_if") return hasBaseline;
-  return type !== "counter_add" && type !== "counter_get";
-}
 
 /** The caches that one client stream talks to. */
 export class CacheRequests {
@@ -111,11 +85,10 @@ export class CacheRequests {
   }
 
   /** Serves one request. Answers whether the stream goes on. */
-  serve(request: CacheRequest): boolean {
+  serve(request: CacheRequest, { permission }: KeyRow): boolean {
     if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
-    const reads = request.type === "cache_get" || request.type === "counter_get";
-    const rights = reads ? this.#readable : this.#writable;
+    const rights = permission === "cache.read" ? this.#readable : this.#writable;
     if (!coversKey(rights, request.key)) return this.#end(REFUSAL.forbidden);
     const cache = this.#cache;
     if (cache === undefined) {

@@ -2,6 +2,7 @@
 
 import { FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } from "@felix/wire";
 import type { GroupRecordsMessage } from "@felix/wire";
+import { kindIn, stampIn, StampKind, withoutStamp } from "../../core/mod.ts";
 import type { GroupRecord, RecordOrigin } from "../../core/mod.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
@@ -34,4 +35,17 @@ export function recordMessage(record: GroupRecord, tellsSkipped: boolean): Group
     attempts,
     skipped_before: tellsSkipped ? BigInt(skippedBefore) : 0n,
   };
+}
+
+/** One record of `group_records`, with its key, headers and id. */
+export function jobMessage(record: GroupRecord, tellsSkipped: boolean): GroupRecordMessage {
+  const message = recordMessage(record, tellsSkipped);
+  const block = withoutStamp(record.block);
+  if (block.length > 0) Object.assign(message, { block });
+  if (kindIn(record.block) === StampKind.producer) return message;
+  const { kind, name, timeMs } = stampIn(record.block)!;
+  const origin = kind === StampKind.id
+    ? { job_id: name }
+    : { schedule: name, tick_ms: BigInt(timeMs) };
+  return Object.assign(message, origin);
 }

@@ -1,82 +1,36 @@
-// Requests to consumer groups of one client stream (spec/wire.md §4.7), answered in the order in
+// Requests to groups and jobs of one client stream (spec/wire.md §4.7), answered in the order in
 // which they came. Rules: who may not see a group learns nothing of it; a poll whose client has
 // gone claims nothing more.
 
-import { StorageError } from "@felix/storage";
-import {
-  encodeMessage,
-  FEATURE_GROUP_PUBLISHER,
-  FEATURE_GROUP_SKIPPED,
-  FEATURE_RECORD_TIMESTAMPS,
-  GROUP_LIST,
-  readGroupListRequest,
-  WireError,
-} from "@felix/wire";
-import type {
-  ExtensionMessage,
-  GroupAckMessage,
-  GroupDeadLetterMessage,
-  GroupExtendMessage,
-  GroupListRequest,
-  GroupNackMessage,
-  GroupPollMessage,
-  Message,
-} from "@felix/wire";
+import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@felix/wire";
+import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
-import { GroupRefused, isGroupName, UnkeptError } from "../../core/mod.ts";
-import type { Group, ShardGroups, StreamShard } from "../../core/mod.ts";
-import type { BrokerContext } from "../context.ts";
+import { isGroupName } from "../../core/mod.ts";
+import type { StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
+import type { BrokerContext } from "../context.ts";
 import { encodeRedirect, namesOf, notServed } from "../elsewhere.ts";
-import { recordMessage, withOrigins } from "./group_records.ts";
-import { listGroups } from "./list_groups.ts";
 import { LogIdentity } from "../log_identity.ts";
-import { manageGroup } from "./manage_group.ts";
-import type { ManageRequest } from "./manage_group.ts";
-import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
 import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
+import { featureRefusal } from "../record_forms.ts";
 import { errorMessage, REFUSAL, streamNotFound } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
-import { storageRefusal } from "../storage_refusal.ts";
+import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
+import { repeatableRefusal } from "../storage_refusal.ts";
+import { listGroups } from "./list_groups.ts";
 
-/** A request to a consumer group. */
+/** A request to the groups or jobs of one shard. */
 export type GroupRequest =
-  | GroupPollMessage
-  | GroupAckMessage
-  | GroupNackMessage
-  | GroupExtendMessage
-  | GroupDeadLetterMessage
-  | ManageRequest;
+  & Extract<Message, { tenant_id: string; stream: string; shard: number }>
+  & { readonly group?: string };
 
-/** What each request is called in errors, and the permission that it needs. */
-const REQUESTS: Readonly<
-  Record<GroupRequest["type"], readonly [name: string, action: "group.consume" | "group.manage"]>
-> = {
-  group_poll: ["group poll", "group.consume"],
-  group_ack: ["group ack", "group.consume"],
-  group_nack: ["group nack", "group.consume"],
-  group_extend: ["group extend", "group.consume"],
-  group_dead_letter: ["group dead letter", "group.consume"],
-  group_dead_letters: ["dead letters", "group.consume"],
-  group_discard: ["group discard", "group.manage"],
-  group_redrive: ["group redrive", "group.manage"],
-  group_seek: ["group seek", "group.manage"],
-  group_describe: ["group describe", "group.consume"],
-  group_delete: ["group delete", "group.manage"],
-};
+type Row = JournalRow<Message>;
 
 /** What an owed answer counts. */
 const ANSWER_BYTES = 256;
-const MAX_CONSUMER_BYTES = 128;
-
 const DONE = Promise.resolve();
-const MOVING: Refusal = {
-  code: "shard_unavailable",
-  reason: "moving",
-  message: "the shard is on its way to another broker",
-};
 
 type Refuse = (error: unknown) => void;
 
@@ -85,18 +39,14 @@ interface Target {
   readonly namespace: string;
   readonly stream: string;
   readonly index: number;
-  readonly group: string;
+  readonly group: string | undefined;
   /** What the client may do. */
   readonly "group.consume": boolean;
   readonly "group.manage": boolean;
+  readonly "stream.publish": boolean;
   readonly shard: StreamShard | Refusal;
-  /** Once they are open. */
-  groups: ShardGroups | null;
-}
-
-/** Whether a message is a request to a consumer group. */
-export function isGroupRequest(message: Message): message is GroupRequest {
-  return message.type in REQUESTS;
+  /** Once the journal is open. */
+  call: JournalCall | null;
 }
 
 /** Serves one client stream. */
@@ -151,29 +101,32 @@ export class GroupRequests {
       ANSWER_BYTES,
       listGroups(this.#context, this.#peer, request),
       (groups) => this.#send({ type: "extension", name: GROUP_LIST, ...id, body: groups }),
-      (error) => this.#error(this.#refusalOf("group list", error)),
+      (error) => this.#error(repeatableRefusal(this.#context, "group list", error)),
     );
     return true;
   }
 
   /** Serves one request. Answers whether the stream goes on. */
-  serve(request: GroupRequest): boolean {
-    const [operation, action] = REQUESTS[request.type];
+  serve(request: GroupRequest, row: Row): boolean {
     if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
     const target = this.#targetOf(request);
-    if (!target[action]) return this.#end(REFUSAL.forbidden);
-    const refuse = (error: unknown) => this.#refuse(request, this.#refusalOf(operation, error));
-    const { groups } = target;
-    const isLate = request.type === "group_poll" && this.#context.draining();
-    const shard = isLate ? REFUSAL.draining : inSameLog(request, target.shard);
+    for (const action of row.permissions) if (!target[action]) return this.#end(REFUSAL.forbidden);
+    const refuse: Refuse = (error) =>
+      this.#refuse(request, repeatableRefusal(this.#context, operationOf(request), error));
+    const { call } = target;
+    const shard = row.waits && this.#context.draining()
+      ? REFUSAL.draining
+      : featureRefusal(this.#context, row.feature) ?? inSameLog(request, target.shard);
+    const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
+    const isPlainAck = request.type === "group_ack" && request.result === undefined;
     if ("code" in shard) {
-      this.#answers.add(ANSWER_BYTES, DONE, () => this.#refuse(request, shard), refuse);
-    } else if (groups === null || request.type !== "group_ack" || this.#holdOf(shard) !== null) {
+      this.#answers.add(bytes, DONE, () => this.#refuse(request, shard), refuse);
+    } else if (call === null || !isPlainAck || this.#holdOf(shard) !== null) {
       const answer = (outcome: Message | Refusal): void =>
         "type" in outcome ? this.#send(outcome) : this.#refuse(request, outcome);
-      const begin = () => this.#begin(request, target, shard);
-      this.#answers.add(ANSWER_BYTES, this.#holdOf(shard)?.then(begin) ?? begin(), answer, refuse);
-    } else this.#ack(request, shard, groups.group(request.group), refuse);
+      const begin = () => this.#begin(request, row, target, shard);
+      this.#answers.add(bytes, this.#holdOf(shard)?.then(begin) ?? begin(), answer, refuse);
+    } else this.#ack(request, call, refuse);
     return true;
   }
 
@@ -181,19 +134,17 @@ export class GroupRequests {
     return this.#context.catalog.groups!.holdOf(shard);
   }
 
-  #begin(request: GroupRequest, target: Target, shard: StreamShard): Promise<Message | Refusal> {
+  #begin(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
     if (!shard.active) return Promise.resolve(notServed(this.#context, namesOf(shard)));
-    if (this.#holdOf(shard) !== null) return Promise.resolve(MOVING);
-    const work = this.#run(request, target, shard);
-    // A poll has asked for itself, before it gave anything out.
-    return request.type === "group_poll" ? work : confirmed(shard, work);
+    if (this.#holdOf(shard) !== null) return Promise.resolve(REFUSAL.moving);
+    const work = this.#run(request, row, target, shard);
+    return row.waits ? work : confirmed(shard, work);
   }
 
   /** Most requests are acks, many in a turn: each costs one promise. */
   #ack(
-    { offset, request_id }: GroupAckMessage,
-    shard: StreamShard,
-    group: Group,
+    { group, offset, attempts, request_id }: GroupAckMessage,
+    { shard, groups }: JournalCall,
     refuse: Refuse,
   ): void {
     const answer = (): void => {
@@ -201,7 +152,7 @@ export class GroupRequests {
       this.#send({ type: "cache_ok", request_id });
     };
     try {
-      const done = confirmed(shard, group.ack(Number(offset)));
+      const done = confirmed(shard, groups.group(group).ack(Number(offset), attempts));
       this.#answers.add(ANSWER_BYTES, done, answer, refuse);
     } catch (error) {
       this.#answers.add(ANSWER_BYTES, DONE, () => refuse(error), refuse);
@@ -212,7 +163,8 @@ export class GroupRequests {
   #targetOf(request: GroupRequest): Target {
     const { tenant_id, namespace, stream, shard: index, group } = request;
     const last = this.#last;
-    const isSame = last?.group === group && last.stream === stream && last.index === index &&
+    const isSame = last !== null && last.group === group && last.stream === stream &&
+      last.index === index &&
       last.namespace === namespace && !("code" in last.shard) && last.shard.active;
     if (isSame) return last;
     const { grants } = this.#peer;
@@ -222,133 +174,44 @@ export class GroupRequests {
       stream,
       index,
       group,
-      "group.consume": grants.allowsGroup("group.consume", scope, group),
-      "group.manage": grants.allowsGroup("group.manage", scope, group),
+      "group.consume": group !== undefined && grants.allowsGroup("group.consume", scope, group),
+      "group.manage": group !== undefined && grants.allowsGroup("group.manage", scope, group),
+      "stream.publish": grants.allows("stream.publish", `stream:${scope}`),
       shard: this.#shardOf(request),
-      groups: null,
+      call: null,
     };
   }
 
   #shardOf(request: GroupRequest): StreamShard | Refusal {
-    const { tenant_id, namespace, stream: name, shard: index, group, type } = request;
+    const { tenant_id, namespace, stream: name, shard: index, group } = request;
     const stream = this.#context.catalog.streams.find(tenant_id, namespace, name);
     if (stream === undefined) return streamNotFound(tenant_id, namespace, name);
     const shard = stream.shards[index];
     if (shard === undefined) return REFUSAL.shardRange;
-    const [operation] = REQUESTS[type];
+    const operation = operationOf(request);
     if (!stream.definition.durable) {
       const message =
         `${operation} not served: ${name} is in memory, and groups need a durable stream`;
       return { code: "internal", message, retry: "fatal" };
     }
-    if (!isGroupName(group)) {
+    if (group !== undefined && !isGroupName(group)) {
       const message = `${operation} not served: a group's name is not empty and has no U+001F`;
       return { code: "invalid_request", message };
     }
     return shard.active ? shard : notServed(this.#context, namesOf(shard));
   }
 
-  async #run(request: GroupRequest, target: Target, shard: StreamShard): Promise<Message> {
-    target.groups ??= await this.#context.catalog.groups!.of(shard);
-    const group = target.groups.group(request.group);
-    switch (request.type) {
-      case "group_poll":
-        return await this.#poll(request, shard, target.groups, group);
-      case "group_ack":
-      case "group_nack":
-      case "group_extend":
-      case "group_dead_letter":
-        return await this.#settle(request, group);
-      default:
-        return await manageGroup(request, group);
-    }
-  }
-
-  async #poll(
-    request: GroupPollMessage,
-    shard: StreamShard,
-    groups: ShardGroups,
-    group: Group,
-  ): Promise<Message> {
-    const { consumer, request_id } = request;
-    if (consumer !== undefined && !isConsumerName(consumer)) {
-      const message = `a consumer's name has 1 to ${MAX_CONSUMER_BYTES} bytes`;
-      throw new GroupRefused("invalid_request", "fatal", message);
-    }
-    const { subject } = this.#peer.grants;
-    const startedMs = this.#context.nowMs();
-    const records = await group.poll({
-      maxRecords: request.max_records,
-      waitMs: Number(request.wait_ms),
-      visibilityMs: Number(request.visibility_ms),
-      holder: {
-        connection: this.#connection,
-        member: consumer === undefined ? null : JSON.stringify([subject, consumer]),
-      },
-      reclaim: request.reclaim,
-      maxAttempts: request.max_attempts,
+  async #run(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
+    target.call ??= {
+      context: this.#context,
+      peer: this.#peer,
+      shard,
+      groups: await this.#context.catalog.groups!.of(shard),
+      connection: this.#connection,
       hurry: this.#hurry.signal,
       gone: this.#gone.signal,
-    });
-    this.#context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
-    const waitedMs = Math.floor(this.#context.nowMs() - startedMs);
-    const claim = request.tell_claim && {
-      log_id: LogIdentity.of(shard).id,
-      visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
     };
-    const tellsSkipped = offers(this.#peer, FEATURE_GROUP_SKIPPED);
-    const messages = records.map((record) => recordMessage(record, tellsSkipped));
-    const tellsOrigins = offers(this.#peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
-    return {
-      type: "group_records",
-      records: tellsOrigins
-        ? withOrigins(messages, await groups.originsOf(records), this.#peer)
-        : messages,
-      ...claim,
-      request_id,
-    };
-  }
-
-  async #settle(
-    request: GroupAckMessage | GroupNackMessage | GroupExtendMessage | GroupDeadLetterMessage,
-    group: Group,
-  ): Promise<Message> {
-    const { settled } = this.#context.metrics.groups;
-    const { request_id } = request;
-    const offset = Number(request.offset);
-    switch (request.type) {
-      case "group_ack":
-        await group.ack(offset);
-        settled.ack++;
-        break;
-      case "group_nack":
-        if (request.unstarted) await group.refund(offset, request.attempts);
-        else await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
-        settled.nack++;
-        break;
-      case "group_dead_letter":
-        await group.deadLetter(offset, request.reason);
-        settled.dead_letter++;
-        break;
-      case "group_extend": {
-        const granted = group.extend(offset, request.attempts, Number(request.extend_ms));
-        settled.extend++;
-        return { type: "group_extended", visible_ms: BigInt(granted), request_id };
-      }
-    }
-    return { type: "cache_ok", request_id };
-  }
-
-  #refusalOf(operation: string, error: unknown): Refusal {
-    const isDeposed = error instanceof StorageError && error.code === "stale_generation";
-    if (isDeposed || error instanceof UnkeptError) {
-      // All of it can be asked again: whoever leads now takes it, or has had it.
-      const message = `${operation} not served: another broker may lead the shard by now`;
-      return { code: "leadership_lost", retry: "retry", message };
-    }
-    if (!(error instanceof GroupRefused)) return storageRefusal(this.#context, operation, error);
-    const { code, retry } = error;
-    return { code, retry, message: `${operation} not served: ${error.message}` };
+    return await row.handle(request, target.call);
   }
 
   #refuse(request: GroupRequest, refusal: Refusal): void {
@@ -378,6 +241,8 @@ function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamS
   return { code: "stale_claim", retry: "fatal", message };
 }
 
-function isConsumerName(name: string): boolean {
-  return name !== "" && new TextEncoder().encode(name).length <= MAX_CONSUMER_BYTES;
+/** What a request is called in errors. */
+function operationOf({ type }: GroupRequest): string {
+  if (type === "group_dead_letters") return "dead letters";
+  return type.replace("deno.", "").replaceAll("_", " ");
 }

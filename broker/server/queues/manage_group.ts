@@ -2,15 +2,21 @@
 // (spec/wire.md §4.7).
 
 import type {
+  GroupConfigureMessage,
   GroupDeadLettersMessage,
   GroupDeleteMessage,
   GroupDescribeMessage,
   GroupDiscardMessage,
   GroupRedriveMessage,
   GroupSeekMessage,
-  Message,
 } from "@felix/wire";
-import type { Group } from "../../core/mod.ts";
+import { objectPath } from "../../auth/object_path.ts";
+import { isGroupName } from "../../core/mod.ts";
+import { confirmed } from "../confirmed.ts";
+import { namesOf, notServed } from "../elsewhere.ts";
+import { REFUSAL, streamNotFound } from "../refusal.ts";
+import type { Call, JournalCall, Reply } from "../request_types.ts";
+import { keptGroup } from "./job_requests.ts";
 
 /** A request that neither claims nor settles. */
 export type ManageRequest =
@@ -22,10 +28,8 @@ export type ManageRequest =
   | GroupDeleteMessage;
 
 /** Serves one request. @throws {GroupRefused} @throws {StorageError} */
-export async function manageGroup(
-  request: ManageRequest,
-  group: Group,
-): Promise<Message> {
+export async function manageGroup(request: ManageRequest, { groups }: JournalCall): Reply {
+  const group = groups.group(request.group);
   const { request_id } = request;
   switch (request.type) {
     case "group_dead_letters":
@@ -49,6 +53,7 @@ export async function manageGroup(
       const { start } = request;
       const to = typeof start === "string" ? start : { offset: Number(start.offset) };
       const { offset, moved } = await group.seek(to, request.if_new);
+      await groups.jobs.protect();
       return { type: "group_position", offset: BigInt(offset), moved, request_id };
     }
     case "group_describe": {
@@ -61,10 +66,38 @@ export async function manageGroup(
         owed: BigInt(owed),
         dead_letters: BigInt(deadLetters),
         ...(request.with_finished ? { finished: BigInt(finishedAhead) } : {}),
+        ...group.policy.isDurable && { claims: "durable" },
         request_id,
       };
     }
     case "group_delete":
-      return { type: "group_deleted", existed: await group.delete(), request_id };
+      return { type: "group_deleted", existed: await groups.delete(request.group), request_id };
   }
+}
+
+/** Answers `group_configure`. Without a shard, this broker has to lead all of them. */
+export async function configureGroup(request: GroupConfigureMessage, call: Call): Reply {
+  const { tenant_id, namespace, stream: name, shard: index, group, claims, request_id } = request;
+  const { context, context: { catalog }, peer: { grants } } = call;
+  const scope = objectPath(tenant_id, namespace, name);
+  if (!grants.allowsGroup("group.manage", scope, group)) return REFUSAL.forbidden;
+  const stream = catalog.streams.find(tenant_id, namespace, name);
+  if (stream === undefined) return streamNotFound(tenant_id, namespace, name);
+  if (!stream.definition.durable || !isGroupName(keptGroup(request)!)) {
+    return { code: "invalid_request", message: "a group needs a durable stream and a valid name" };
+  }
+  const shards = index === undefined ? stream.shards : stream.shards.slice(index, index + 1);
+  if (shards.length === 0) return REFUSAL.shardRange;
+  if (shards.every(({ active }) => !active)) return notServed(context, namesOf(shards[0]!));
+  if (shards.some(({ active }) => !active)) {
+    return { code: "invalid_request", message: "the stream has several leaders: name each shard" };
+  }
+  if (shards.some((shard) => catalog.groups!.holdOf(shard) !== null)) return REFUSAL.moving;
+  const durable = await Promise.all(shards.map(async (shard) => {
+    const groups = await catalog.groups!.of(shard);
+    await confirmed(shard, groups.configure(group, { claims }));
+    return groups.group(group).policy.isDurable;
+  }));
+  const inForce = durable.includes(true) ? "durable" : "leader";
+  return { type: "group_configured", claims: inForce, request_id };
 }

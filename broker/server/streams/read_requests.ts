@@ -14,15 +14,10 @@ import type { PageResult, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
+import type { LogCall, Reply } from "../request_types.ts";
 
 /** A request for what a stream holds. */
 export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMessage;
-
-/** Whether a message is such a request. */
-export function isReadRequest(message: Message): message is ReadRequest {
-  return message.type === "stream_read" || message.type === "offset_for_time" ||
-    message.type === "state_get";
-}
 
 /** Payload bytes that its answer may have. */
 export function readBytes(request: ReadRequest): number {
@@ -34,7 +29,7 @@ export function readBytes(request: ReadRequest): number {
  * Answers a request to a durable shard that is served here.
  * @throws {StorageError} @throws {UnkeptError} another broker may lead the shard by now
  */
-export function answerRead(shard: StreamShard, request: ReadRequest, peer: Peer): Promise<Message> {
+export function answerRead(request: ReadRequest, { shard, peer }: LogCall): Reply {
   return confirmed(shard, read(shard, request, peer));
 }
 

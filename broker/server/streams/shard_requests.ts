@@ -4,29 +4,23 @@
 
 import { encodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { UnkeptError } from "../../core/mod.ts";
-import type { ConnectionBudget, StreamShard } from "../../core/mod.ts";
+import type { ConnectionBudget } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect } from "../elsewhere.ts";
 import { findShard } from "./find_shard.ts";
 import type { Peer } from "../negotiation.ts";
 import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
-import { answerRead, isReadRequest, readBytes } from "./read_requests.ts";
 import type { ReadRequest } from "./read_requests.ts";
 import { errorMessage, publishErrorMessage, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
-import { storageRefusal } from "../storage_refusal.ts";
-import { answerWrite, isWriteRequest, writeBytes } from "./write_requests.ts";
+import { repeatableRefusal } from "../storage_refusal.ts";
 import type { WriteRequest } from "./write_requests.ts";
+import { featureRefusal } from "../record_forms.ts";
+import type { HandlerRow, LogRow, Reply } from "../request_types.ts";
 
 /** A request to the log of a shard. */
 export type ShardRequest = ReadRequest | WriteRequest;
-
-/** Whether a message is such a request. */
-export function isShardRequest(message: Message): message is ShardRequest {
-  return isWriteRequest(message) || isReadRequest(message);
-}
 
 /** What an owed answer counts beside payloads. */
 const ANSWER_BYTES = 256;
@@ -54,25 +48,22 @@ export class ShardRequests {
   }
 
   /** Serves one request. Answers whether the stream goes on. */
-  serve(request: ShardRequest): boolean {
+  serve(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): boolean {
+    const reply = this.#start(request, row);
     const isTrim = request.type === "trim_before";
-    const isWrite = isWriteRequest(request);
-    const action = isTrim ? "stream.trim" : isWrite ? "stream.publish" : "stream.subscribe";
-    const names = "entity_key" in request ? { ...request, key: request.entity_key } : request;
-    const shard = findShard(this.#context, this.#peer, action, names);
-    if (shard === REFUSAL.tenantMismatch || shard === REFUSAL.forbidden && !isTrim) {
-      this.#answers.say(errorMessage(shard, this.#peer.readsCodes));
+    if (reply === REFUSAL.tenantMismatch || reply === REFUSAL.forbidden && !isTrim) {
+      this.#answers.say(errorMessage(reply, this.#peer.readsCodes));
       return false;
     }
     const refused = (refusal: Refusal) => this.#refuse(request, refusal);
     this.#answers.add(
-      ANSWER_BYTES + (isWrite ? writeBytes(request) : readBytes(request)),
-      "code" in shard ? Promise.resolve(shard) : this.#answer(shard, request),
+      ANSWER_BYTES + (row.bytes?.(request) ?? 0),
+      Promise.resolve(reply),
       (answer) => {
         if ("type" in answer) encodeMessage(answer, this.#outbox.writer);
         else refused(answer);
       },
-      (error) => refused(this.#refusalOf(request, error)),
+      (error) => refused(repeatableRefusal(this.#context, request.type, error)),
     );
     return true;
   }
@@ -83,20 +74,19 @@ export class ShardRequests {
     else encodeMessage(publishErrorMessage(request_id, refusal, this.#peer.readsCodes), writer);
   }
 
-  async #answer(shard: StreamShard, request: ShardRequest): Promise<Message | Refusal> {
-    if (shard.log === null) {
-      const message = `${request.type} not served: ${request.stream} is in memory and has no log`;
-      const reason = request.type === "trim_before" ? { reason: "not_durable" } : {};
-      return { code: "invalid_request", message, ...reason };
+  #start(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): Reply | Refusal {
+    const [context, peer, budget] = [this.#context, this.#peer, this.#budget];
+    if (request.tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+    const disabled = featureRefusal(context, row.feature);
+    if (row.owner === "handler") return disabled ?? row.handle(request, { context, peer });
+    const names = "entity_key" in request ? { ...request, key: request.entity_key } : request;
+    const shard = findShard(context, peer, row.permission, names);
+    if ("code" in shard) return shard;
+    if (shard.log !== null) {
+      return disabled ?? row.handle(request, { context, peer, shard, budget });
     }
-    if (isReadRequest(request)) return await answerRead(shard, request, this.#peer);
-    return await answerWrite(this.#context, this.#peer, this.#budget, shard, request);
-  }
-
-  /** Whatever went wrong, nothing has been written. */
-  #refusalOf({ type }: ShardRequest, error: unknown): Refusal {
-    if (!(error instanceof UnkeptError)) return storageRefusal(this.#context, type, error);
-    const message = `${type} not served: another broker may lead the shard by now`;
-    return { code: error.code, message, retry: "retry" };
+    const message = `${request.type} not served: ${request.stream} is in memory and has no log`;
+    const reason = request.type === "trim_before" ? { reason: "not_durable" } : {};
+    return { code: "invalid_request", message, ...reason };
   }
 }

@@ -5,33 +5,22 @@
 import { encodeCommitBody, encodeTrimBody } from "@felix/storage";
 import type { CommitMessage, Message, PublishIfMessage, TrimBeforeMessage } from "@felix/wire";
 import { recordBatchOf } from "../../core/mod.ts";
-import type {
-  ConnectionBudget,
-  LogCondition,
-  PublishOutcome,
-  StreamShard,
-} from "../../core/mod.ts";
+import type { LogCondition, PublishOutcome, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { isSentAway } from "../elsewhere.ts";
 import { keyRefusal } from "../key_limit.ts";
-import type { Peer } from "../negotiation.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
-import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
+import { batchRefusal, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
+import type { LogCall, Reply } from "../request_types.ts";
 
 /** Most bytes of a trim's headers: every shard keeps its newest in memory. */
 const MAX_TRIM_HEADER_BYTES = 64 * 1024;
 
 /** A request for such a write. */
 export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
-
-/** Whether a message is one. */
-export function isWriteRequest(message: Message): message is WriteRequest {
-  const { type } = message;
-  return type === "publish_if" || type === "commit" || type === "trim_before";
-}
 
 /** Bytes that it holds. */
 export function writeBytes(request: WriteRequest): number {
@@ -46,16 +35,17 @@ export function writeBytes(request: WriteRequest): number {
 }
 
 /** Writes to a durable shard that is served here. @throws {UnkeptError} see `confirmed` */
-export async function answerWrite(
-  context: BrokerContext,
-  peer: Peer,
-  budget: ConnectionBudget,
-  shard: StreamShard,
-  request: WriteRequest,
-): Promise<Message | Refusal> {
+export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
+  const { context, peer, budget, shard } = call;
   const write = writeOf(context, request);
   if ("code" in write) return write;
   const { payloads, condition } = write;
+  if (condition.kind === "trim") {
+    const opening = context.catalog.groups?.existing(shard);
+    const kept = (opening instanceof Promise ? await opening : opening)?.oldestKept ?? Infinity;
+    const message = `a trim would remove the unfinished or dead job at offset ${kept}`;
+    if (condition.before > kept) return { code: "invalid_request", message, reason: "has_jobs" };
+  }
   const publisher = publisherOn(context, shard, peer.principal);
   const batch = { ...recordBatchOf(payloads), publisher };
   const refusal = isSentAway(context, peer) ? REFUSAL.draining : batchRefusal(shard, batch);
@@ -81,7 +71,6 @@ function writeOf(
   request: WriteRequest,
 ): { readonly payloads: readonly Uint8Array[]; readonly condition: LogCondition } | Refusal {
   if (request.type === "commit") {
-    if (!writes(context, "atomic_commit")) return notEnabled(context, "atomic_commit");
     const { event, changes: operations, expected_offset: at } = request;
     for (const { op, key } of operations) {
       const tooLong = op === "put" ? keyRefusal(context, key) : null;
@@ -96,7 +85,6 @@ function writeOf(
     if (payloads.length === 0) return REFUSAL.emptyBatch;
     return { payloads, condition: { kind: "batch", expected } };
   }
-  if (!writes(context, "head_trim")) return notEnabled(context, "head_trim");
   if (request.before > request.expected_offset) {
     const message = "a trim hides nothing behind its own offset";
     return { code: "invalid_request", message, reason: "trim_past_tail" };

@@ -1,0 +1,73 @@
+// When schedules tick, across both daylight-saving changes.
+
+import { assertEquals, assertThrows } from "@std/assert";
+import { GroupRefused, NEVER_MS, type TickRule } from "../core/mod.ts";
+import { nextTick } from "./cron.ts";
+
+/** The next ticks in UTC, as `MM-DDTHH:MM`. */
+function ticks(cron: string, from: string, count: number, time_zone = "Europe/Berlin"): string[] {
+  let ms = Date.parse(from);
+  return Array.from({ length: count }, () => {
+    ms = nextTick({ cron, time_zone }, ms);
+    return new Date(ms).toISOString().slice(5, 16);
+  });
+}
+
+Deno.test("a local time that spring skips fires once, at the end of the gap", () => {
+  // 02:00 becomes 03:00 at 01:00 UTC.
+  const expected = ["03-28T01:30", "03-29T01:00", "03-30T00:30"];
+  assertEquals(ticks("30 2 * * *", "2026-03-28T00:00Z", 3), expected);
+  assertEquals(ticks("30 2 * * *", "2026-03-29T01:10Z", 1), ["03-30T00:30"]);
+});
+
+Deno.test("a local time that autumn repeats fires once", () => {
+  // 03:00 becomes 02:00 at 01:00 UTC.
+  const expected = ["10-24T00:30", "10-25T00:30", "10-26T01:30"];
+  assertEquals(ticks("30 2 * * *", "2026-10-24T00:00Z", 3), expected);
+  // Asked during the repeated hour, as a new leader may.
+  assertEquals(ticks("30 2 * * *", "2026-10-25T01:10Z", 1), ["10-26T01:30"]);
+});
+
+Deno.test("a pattern for every hour follows elapsed time through both changes", () => {
+  for (const day of ["03-29", "10-25"]) {
+    const expected = ["00:30", "01:00", "01:30", "02:00", "02:30"].map((at) => `${day}T${at}`);
+    assertEquals(ticks("*/30 * * * *", `2026-${day}T00:00Z`, 5), expected);
+  }
+});
+
+Deno.test("the next tick is always later, whenever around a change it is asked for", () => {
+  const changes = [
+    ["Europe/Berlin", "2026-03-29T01:00Z"],
+    ["Europe/Berlin", "2026-10-25T01:00Z"],
+    ["America/New_York", "2026-11-01T06:00Z"],
+    ["Australia/Lord_Howe", "2026-04-04T15:00Z"],
+  ] as const;
+  for (const [time_zone, change] of changes) {
+    for (const cron of ["30 2 * * *", "45 1 * * *", "*/20 1-3 * * *", "15 * * * *"]) {
+      for (let minutes = -90; minutes <= 90; minutes += 10) {
+        const afterMs = Date.parse(change) + minutes * 60_000;
+        const waitMs = nextTick({ cron, time_zone }, afterMs) - afterMs;
+        assertEquals(waitMs > 0 && waitMs <= 90_000_000, true, `${cron} ${change} ${minutes}`);
+      }
+    }
+  }
+});
+
+Deno.test("an interval ticks at its multiples, and a pattern may never match", () => {
+  assertEquals([999, 1000].map((ms) => nextTick({ every_ms: 1000 }, ms)), [1000, 2000]);
+  assertEquals(nextTick({ cron: "0 0 30 2 *" }, Date.UTC(2026, 0)), NEVER_MS);
+});
+
+Deno.test("an invalid rule is refused with the reason", () => {
+  const rules: [TickRule, string][] = [
+    [{}, "pattern or an interval"],
+    [{ cron: "* * * * *", every_ms: 1000 }, "pattern or an interval"],
+    [{ cron: "61 * * * *" }, "invalid cron pattern"],
+    [{ cron: "" }, "invalid cron pattern"],
+    [{ cron: "2030-01-01T00:00:00" }, "not a cron pattern"],
+    [{ cron: "* * * * *", time_zone: "Europe/Atlantis" }, "unknown time zone"],
+    [{ every_ms: 1 }, "the interval must be"],
+    [{ every_ms: 1000, time_zone: "UTC" }, "needs a cron pattern"],
+  ];
+  for (const [rule, reason] of rules) assertThrows(() => nextTick(rule, 0), GroupRefused, reason);
+});

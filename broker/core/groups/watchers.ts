@@ -1,0 +1,39 @@
+// Requests that wait for one job: by offset for it to finish, or by key for its timer to end.
+
+import type { GroupEnvironment } from "./group_environment.ts";
+
+/** The waiting requests of one shard. */
+export class Watchers {
+  readonly #after: GroupEnvironment["after"];
+  readonly #wakes = new Map<string | number, Set<(isChanged: boolean) => void>>();
+
+  constructor(after: GroupEnvironment["after"]) {
+    this.#after = after;
+  }
+
+  /** Resolves to true at `notify`; to false after `waitMs`, at `hurry` or at `end`. */
+  async wait(job: string | number, waitMs: number, hurry: AbortSignal): Promise<boolean> {
+    if (hurry.aborted || waitMs <= 0) return false;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const stop = (): void => resolve(false);
+    const cancel = this.#after(waitMs, stop);
+    const wakes = this.#wakes.get(job) ?? new Set();
+    this.#wakes.set(job, wakes.add(resolve));
+    hurry.addEventListener("abort", stop);
+    const isChanged = await promise;
+    cancel();
+    hurry.removeEventListener("abort", stop);
+    wakes.delete(resolve);
+    if (wakes.size === 0) this.#wakes.delete(job);
+    return isChanged;
+  }
+
+  notify(job: string | number): void {
+    if (this.#wakes.size > 0) this.#wakes.get(job)?.forEach((wake) => wake(true));
+  }
+
+  /** Ends every wait. */
+  end(): void {
+    for (const wakes of this.#wakes.values()) for (const wake of wakes) wake(false);
+  }
+}

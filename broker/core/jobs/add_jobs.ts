@@ -1,0 +1,115 @@
+// Decides what one `add` request writes (spec/jobs.md §3). Rules: a refused request writes nothing;
+// a repeated one writes only what is missing, and gets the same answer.
+
+import { crc32 } from "@felix/storage";
+import { invalid } from "../groups/group_refused.ts";
+import type { GroupShard } from "../groups/group_types.ts";
+import type { StampedJob } from "./job_appender.ts";
+import { decodeTimer, type JobBody, PREFIX, type Timer } from "./job_format.ts";
+import { chargeOf, type JobLedger } from "./job_ledger.ts";
+import { StampKind } from "./job_stamp.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** A job to add. */
+export interface NewJob extends JobBody {
+  readonly id: string | null;
+  readonly dedupeMs: number;
+  /** Unix time; `null`: at once. Needs an id. */
+  readonly dueMs: number | null;
+  /** Adds the job although its id is taken, in place of a delayed one. Needs a due time. */
+  readonly replace: boolean;
+}
+
+/** The jobs of one request. */
+export interface AddRequest {
+  readonly producer: string;
+  readonly sequence: number;
+  readonly jobs: readonly NewJob[];
+}
+
+/** What became of a job. */
+export interface AddedJob {
+  /** `null`: it is not in the stream. */
+  readonly offset: number | null;
+  readonly isDuplicate: boolean;
+}
+
+/** Producers may use more of the budget, so that plain jobs are accepted when timers are not. */
+const PRODUCER_SHARE = 0.9;
+const encoder = new TextEncoder();
+
+/** Resolves when the jobs are committed. @throws {GroupRefused | StorageError | UnkeptError} */
+export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
+  const { producer, sequence, jobs } = add;
+  const { journal, environment: { wallMs, jobs: { counters } } } = on;
+  const { entries } = journal.jobs;
+  const producerKey = PREFIX.producer + producer;
+  // `join` makes a flat string; a concatenation would keep both its parts in memory.
+  const keys = jobs.map(({ id }) => id === null ? producerKey : [PREFIX.id, id].join(""));
+  const identity = encoder.encode(`${producer} ${sequence}`);
+  const request = crc32(identity, 0, identity.length);
+
+  /** The offsets of this request's jobs without an id, as far as they are in the stream. */
+  const plainOffsets = (): number[] => {
+    const entry = entries.get(producerKey);
+    if (entry?.type !== "producer" || entry.sequence < sequence) return [];
+    if (entry.sequence > sequence) throw invalid("the producer has sent a newer request");
+    const offsets: number[] = [];
+    for (const [from, to] of entry.runs) for (let at = from; at < to; at++) offsets.push(at);
+    return offsets;
+  };
+
+  return ledger.locks.run([producerKey, ...keys], async () => {
+    if (ledger.appender.failure !== null) throw ledger.appender.failure;
+    const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
+    const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
+    const nowMs = wallMs();
+    const appends: StampedJob[] = [];
+    const timers = new Map<string, Timer>();
+    const seen = new Set<string>();
+    let present = plainOffsets().length;
+    let newBytes = 0;
+
+    const duplicates = jobs.map((body, at): boolean => {
+      const { id, dueMs, dedupeMs, priority, attempts } = body;
+      const key = keys[at]!;
+      const append = (kind: number, name: string, request: number, timeMs: number): void => {
+        const stamp = { kind, name, priority, attempts, request, timeMs, link: 0 };
+        appends.push({ key, body, stamp });
+      };
+      if (id === null) {
+        if (present-- <= 0) append(StampKind.producer, producer, sequence, 0);
+        return false;
+      }
+      if (seen.has(key) && !(body.replace && timers.has(key))) return true;
+      const [entry, value] = [entries.get(key), values?.get(key)];
+      const owner = value === undefined ? entry : decodeTimer(value);
+      const isRepeated = owner !== undefined && "request" in owner && owner.request === request;
+      const isTaken = value !== undefined ||
+        entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset));
+      if (!isRepeated && isTaken && !body.replace) return true;
+      seen.add(key);
+      if (isRepeated) return false;
+      if (owner === undefined) newBytes += chargeOf(key);
+      if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
+      else timers.set(key, { dueMs, request, dedupeMs, body });
+      return false;
+    });
+
+    ledger.admit(newBytes);
+    if (!entries.has(producerKey)) ledger.admit(chargeOf(producerKey), PRODUCER_SHARE);
+    const writes = [...timers].map(([key, timer]) => ledger.putTimer(key, timer));
+    if (appends.length > 0) writes.push(ledger.appender.append(appends));
+    await allEnded(writes);
+    if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();
+    counters.added += appends.length + timers.size;
+
+    const offsets = plainOffsets().reverse();
+    return duplicates.map((isDuplicate, at) => {
+      if (isDuplicate) counters.duplicates++;
+      if (keys[at] === producerKey) return { offset: offsets.pop()!, isDuplicate };
+      const entry = entries.get(keys[at]!);
+      return { offset: entry?.type === "placed" ? entry.offset : null, isDuplicate };
+    });
+  });
+}

@@ -1,0 +1,41 @@
+// Serializes operations that share a key, first come first served. An operation queues for all its
+// keys at once, so there is no deadlock.
+
+/** Locks by name. */
+export class KeyLocks {
+  /** Resolves when the last operation that queued for the key has ended. */
+  readonly #last = new Map<string, Promise<void>>();
+
+  /** Whether an operation holds the key or waits for it. */
+  has(key: string): boolean {
+    return this.#last.has(key);
+  }
+
+  /** Runs `work` with the keys held; synchronously if they are free. */
+  async run<Result>(keys: readonly string[], work: () => Promise<Result>): Promise<Result> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const earlier = new Set<Promise<void>>();
+    for (const key of keys) {
+      const last = this.#last.get(key);
+      if (last !== undefined && last !== promise) earlier.add(last);
+      this.#last.set(key, promise);
+    }
+    try {
+      if (earlier.size > 0) await Promise.all(earlier);
+      return await work();
+    } finally {
+      for (const key of keys) if (this.#last.get(key) === promise) this.#last.delete(key);
+      resolve();
+    }
+  }
+}
+
+/** Like `Promise.all`, but waits for all even if one fails, so that no write outlives its lock. */
+export async function allEnded(writes: readonly unknown[]): Promise<void> {
+  try {
+    await Promise.all(writes);
+  } catch (error) {
+    await Promise.allSettled(writes);
+    throw error;
+  }
+}

@@ -1,0 +1,84 @@
+// Timers by due time, then in the order they were added: a binary heap in parallel arrays, so that
+// a timer costs 24 bytes here. Replaced and cancelled timers stay until they are met or pruned.
+
+/** Where a timer is in the journal, and when it is due. */
+export interface TimerSlot {
+  readonly dueMs: number;
+  readonly version: number;
+  readonly key: string;
+}
+
+/** Negative if `one` fires before `other`. */
+export function compareTimers(one: Omit<TimerSlot, "key">, other: Omit<TimerSlot, "key">): number {
+  return one.dueMs - other.dueMs || one.version - other.version;
+}
+
+/** The timers of one shard. */
+export class TimerHeap {
+  readonly #due: number[] = [];
+  readonly #versions: number[] = [];
+  readonly #keys: string[] = [];
+
+  get size(): number {
+    return this.#keys.length;
+  }
+
+  /** The earliest due time; `Infinity` if empty. */
+  get nextMs(): number {
+    return this.#due[0] ?? Infinity;
+  }
+
+  /** The timer at `index`, in no order. */
+  at(index: number): TimerSlot {
+    return { dueMs: this.#due[index]!, version: this.#versions[index]!, key: this.#keys[index]! };
+  }
+
+  push(timer: TimerSlot): void {
+    let at = this.size;
+    while (at > 0 && compareTimers(timer, this.at((at - 1) >> 1)) < 0) {
+      this.#set(at, this.at(at = (at - 1) >> 1));
+    }
+    this.#set(at, timer);
+  }
+
+  /** Removes the earliest timer; the heap must not be empty. */
+  pop(): TimerSlot {
+    const first = this.at(0);
+    const last = this.at(this.size - 1);
+    this.#truncate(this.size - 1);
+    if (this.size > 0) this.#sink(0, last);
+    return first;
+  }
+
+  /** Removes the timers that are not current. */
+  prune(isCurrent: (timer: TimerSlot) => boolean): void {
+    let size = 0;
+    for (let at = 0; at < this.size; at++) {
+      const timer = this.at(at);
+      if (isCurrent(timer)) this.#set(size++, timer);
+    }
+    if (size === this.size) return;
+    this.#truncate(size);
+    for (let at = (size >> 1) - 1; at >= 0; at--) this.#sink(at, this.at(at));
+  }
+
+  #sink(at: number, timer: TimerSlot): void {
+    for (let child = 2 * at + 1; child < this.size; child = 2 * at + 1) {
+      if (child + 1 < this.size && compareTimers(this.at(child + 1), this.at(child)) < 0) child++;
+      if (compareTimers(timer, this.at(child)) <= 0) break;
+      this.#set(at, this.at(child));
+      at = child;
+    }
+    this.#set(at, timer);
+  }
+
+  #set(at: number, { dueMs, version, key }: TimerSlot): void {
+    this.#due[at] = dueMs;
+    this.#versions[at] = version;
+    this.#keys[at] = key;
+  }
+
+  #truncate(size: number): void {
+    this.#due.length = this.#versions.length = this.#keys.length = size;
+  }
+}

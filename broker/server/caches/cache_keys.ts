@@ -1,0 +1,43 @@
+// One sorted page of the keys of a cache's shard. The index is unordered, so a page costs one pass
+// over the shard's keys, and no state between pages.
+
+import type { CacheKeysMessage } from "@felix/wire";
+import { CopiedCache, Smallest } from "../../core/mod.ts";
+import { notServed } from "../elsewhere.ts";
+import { cacheNotFound, REFUSAL } from "../refusal.ts";
+import type { Call, Reply } from "../request_types.ts";
+import { coversPrefix, keyRights } from "./cache_rights.ts";
+
+const MAX_KEYS = 10_000;
+/** UTF-16 units of keys after which a page ends. */
+const MAX_UNITS = 512 * 1024;
+
+/** Answers `deno.cache_keys`. */
+export async function listKeys(request: CacheKeysMessage, { context, peer }: Call): Reply {
+  const { tenant_id: tenant, namespace, cache: name, shard, prefix, after, request_id } = request;
+  const named = { kind: "cache", tenant, namespace, name, shard } as const;
+  const readable = keyRights(context, peer.grants, "cache.read", named);
+  if (!coversPrefix(readable, prefix)) return REFUSAL.forbidden;
+  const cache = context.catalog.caches.find(tenant, namespace, name);
+  if (cache === undefined) return cacheNotFound(tenant, namespace, name);
+  if (shard >= cache.definition.shards) return REFUSAL.shardRange;
+  const served = cache.logs === null ? cache.shards[shard]! : cache.logs[shard]!.served;
+  if (served === null || cache.elsewhere.has(shard)) return notServed(context, named);
+
+  const limit = Math.min(request.limit || MAX_KEYS, MAX_KEYS);
+  const first = new Smallest<string>(limit + 1, (one, other) => one < other ? -1 : 1);
+  const nowMs = context.wallMs();
+  const isReplicated = served instanceof CopiedCache;
+  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries()) {
+    if (!key.startsWith(prefix) || (after !== undefined && key <= after)) continue;
+    if (expiresAtMs === 0 || expiresAtMs > nowMs) first.offer(key);
+  }
+  const found = first.sorted();
+  let count = 0;
+  for (let units = 0; count < Math.min(found.length, limit) && units < MAX_UNITS;) {
+    units += found[count++]!.length;
+  }
+  if (isReplicated) await served.lead.confirm();
+  const keys = found.slice(0, count);
+  return { type: "deno.cache_key_page", request_id, keys, more: count < found.length };
+}

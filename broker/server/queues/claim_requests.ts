@@ -1,0 +1,110 @@
+// Claiming and settling records (spec/wire.md §4.7).
+
+import {
+  FEATURE_GROUP_PUBLISHER,
+  FEATURE_GROUP_SKIPPED,
+  FEATURE_RECORD_TIMESTAMPS,
+  JOB_LIMITS,
+} from "@felix/wire";
+import type {
+  GroupAckMessage,
+  GroupDeadLetterMessage,
+  GroupExtendMessage,
+  GroupNackMessage,
+  GroupPollMessage,
+} from "@felix/wire";
+import { GroupRefused } from "../../core/mod.ts";
+import { LogIdentity } from "../log_identity.ts";
+import { offers } from "../negotiation.ts";
+import { featureRefusal } from "../record_forms.ts";
+import type { JournalCall, Reply } from "../request_types.ts";
+import { jobMessage, recordMessage, withOrigins } from "./group_records.ts";
+
+const MAX_CONSUMER_BYTES = 128;
+
+/** Answers `group_poll`. */
+export async function poll(request: GroupPollMessage, call: JournalCall): Reply {
+  const { context, peer, shard, groups, connection, hurry, gone } = call;
+  const { consumer, request_id } = request;
+  if (consumer !== undefined && !isConsumerName(consumer)) {
+    const message = `a consumer's name has 1 to ${MAX_CONSUMER_BYTES} bytes`;
+    throw new GroupRefused("invalid_request", "fatal", message);
+  }
+  const group = groups.group(request.group);
+  const member = consumer === undefined ? null : JSON.stringify([peer.grants.subject, consumer]);
+  const startedMs = context.nowMs();
+  const records = await group.poll({
+    maxRecords: request.max_records,
+    waitMs: Number(request.wait_ms),
+    visibilityMs: Number(request.visibility_ms),
+    holder: { connection, member },
+    reclaim: request.reclaim,
+    maxAttempts: request.max_attempts,
+    hurry,
+    gone,
+  });
+  context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
+  const waitedMs = Math.floor(context.nowMs() - startedMs);
+  const claim = request.tell_claim && {
+    log_id: LogIdentity.of(shard).id,
+    visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
+  };
+  const tellsSkipped = offers(peer, FEATURE_GROUP_SKIPPED);
+  const messageOf = request.tell_jobs ? jobMessage : recordMessage;
+  const messages = records.map((record) => messageOf(record, tellsSkipped));
+  const tellsOrigins = offers(peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
+  return {
+    type: "group_records",
+    records: tellsOrigins ? withOrigins(messages, await groups.originsOf(records), peer) : messages,
+    request_id,
+    ...claim,
+    ...request.tell_jobs && group.policy.isLimited && { limited: true },
+  };
+}
+
+/** Answers `group_ack`. */
+export async function ack(request: GroupAckMessage, { context, groups }: JournalCall): Reply {
+  const { result, request_id } = request;
+  if (result !== undefined) {
+    const refusal = featureRefusal(context, "deno_jobs");
+    if (refusal !== null) return refusal;
+    if (result.length > JOB_LIMITS.resultBytes) {
+      throw new GroupRefused("limit_exceeded", "fatal", "a result is larger than 64 KiB");
+    }
+    if (!groups.jobs.isEnabled) await groups.jobs.enable();
+  }
+  await groups.group(request.group).ack(Number(request.offset), request.attempts, result);
+  context.metrics.groups.settled.ack++;
+  return { type: "cache_ok", request_id };
+}
+
+/** Answers `group_nack`. */
+export async function nack(request: GroupNackMessage, { context, groups }: JournalCall): Reply {
+  const [group, offset] = [groups.group(request.group), Number(request.offset)];
+  if (request.unstarted) await group.refund(offset, request.attempts);
+  else await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
+  context.metrics.groups.settled.nack++;
+  return { type: "cache_ok", request_id: request.request_id };
+}
+
+/** Answers `group_extend`. */
+export async function extend(request: GroupExtendMessage, { context, groups }: JournalCall): Reply {
+  const { offset, attempts, extend_ms, request_id } = request;
+  const group = groups.group(request.group);
+  const granted = group.extend(Number(offset), attempts, Number(extend_ms));
+  if (group.policy.isDurable) await group.committed();
+  context.metrics.groups.settled.extend++;
+  return { type: "group_extended", visible_ms: BigInt(granted), request_id };
+}
+
+/** Answers `group_dead_letter`. */
+export async function deadLetter(request: GroupDeadLetterMessage, call: JournalCall): Reply {
+  const { group, offset, reason, attempts, request_id } = request;
+  await call.groups.group(group).deadLetter(Number(offset), reason, attempts);
+  call.context.metrics.groups.settled.dead_letter++;
+  return { type: "cache_ok", request_id };
+}
+
+function isConsumerName(name: string): boolean {
+  return name !== "" && new TextEncoder().encode(name).length <= MAX_CONSUMER_BYTES;
+}

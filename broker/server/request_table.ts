@@ -1,0 +1,89 @@
+// Every request that a session answers in order: who serves it, what it needs, and its handler.
+// Publishes, subscriptions and topology queries are part of the session itself (`session.ts`).
+
+import type { Message } from "@felix/wire";
+import { listKeys } from "./caches/cache_keys.ts";
+import * as claims from "./queues/claim_requests.ts";
+import * as jobs from "./queues/job_requests.ts";
+import { configureGroup, manageGroup } from "./queues/manage_group.ts";
+import type { RequestRow, RequestTable } from "./request_types.ts";
+import { answerRead, readBytes } from "./streams/read_requests.ts";
+import { answerWrite, writeBytes } from "./streams/write_requests.ts";
+
+const READ_KEY = { owner: "key", permission: "cache.read" } as const;
+const WRITE_KEY = { owner: "key", permission: "cache.write" } as const;
+const LOG = { owner: "log", inMemory: "baseline" } as const;
+const READ = {
+  ...LOG,
+  permission: "stream.subscribe",
+  bytes: readBytes,
+  handle: answerRead,
+} as const;
+const WRITE = {
+  ...LOG,
+  permission: "stream.publish",
+  bytes: writeBytes,
+  handle: answerWrite,
+} as const;
+const CONSUME = { owner: "journal", permissions: ["group.consume"] } as const;
+const MANAGE = { owner: "journal", permissions: ["group.manage"] } as const;
+const PRODUCE = {
+  owner: "journal",
+  permissions: ["stream.publish"],
+  feature: "deno_jobs",
+} as const;
+const LIST = { ...CONSUME, bytes: () => 1024 * 1024 } as const;
+
+const REQUESTS: RequestTable = {
+  cache_get: { ...READ_KEY, inMemory: "always" },
+  cache_put: { ...WRITE_KEY, inMemory: "always" },
+  cache_delete: { ...WRITE_KEY, inMemory: "always" },
+  cache_put_if: { ...WRITE_KEY, inMemory: "baseline" },
+  cache_delete_if: { ...WRITE_KEY, inMemory: "baseline" },
+  counter_get: READ_KEY,
+  counter_add: WRITE_KEY,
+  "deno.cache_keys": { owner: "handler", inMemory: "always", bytes: LIST.bytes, handle: listKeys },
+
+  stream_read: READ,
+  offset_for_time: READ,
+  state_get: READ,
+  publish_if: WRITE,
+  commit: { ...WRITE, feature: "atomic_commit" },
+  trim_before: { ...WRITE, permission: "stream.trim", feature: "head_trim" },
+
+  group_poll: { ...CONSUME, waits: true, handle: claims.poll },
+  group_ack: { ...CONSUME, bytes: ({ result }) => result?.length ?? 0, handle: claims.ack },
+  group_nack: { ...CONSUME, handle: claims.nack },
+  group_extend: { ...CONSUME, handle: claims.extend },
+  group_dead_letter: { ...CONSUME, handle: claims.deadLetter },
+  group_dead_letters: { ...CONSUME, handle: manageGroup },
+  group_describe: { ...CONSUME, handle: manageGroup },
+  group_discard: { ...MANAGE, handle: manageGroup },
+  group_redrive: { ...MANAGE, handle: manageGroup },
+  group_seek: { ...MANAGE, handle: manageGroup },
+  group_delete: { ...MANAGE, handle: manageGroup },
+  group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
+
+  "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
+  "deno.job_cancel": {
+    ...PRODUCE,
+    permissions: ["stream.publish", "group.consume"],
+    handle: jobs.cancel,
+  },
+  "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
+  "deno.job_list": { ...LIST, handle: jobs.list },
+  "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
+  "deno.queue_describe": { ...CONSUME, handle: jobs.describe },
+  "deno.schedule_put": {
+    ...PRODUCE,
+    bytes: ({ job }) => jobs.bytesOf([job]),
+    handle: jobs.putSchedule,
+  },
+  "deno.schedule_delete": { ...PRODUCE, handle: jobs.deleteSchedule },
+  "deno.schedule_list": { ...LIST, handle: jobs.listSchedules },
+};
+
+/** The row of a message; `undefined` if it is not such a request. */
+export function rowOf({ type }: Message): RequestRow<Message> | undefined {
+  return REQUESTS[type] as RequestRow<Message> | undefined;
+}

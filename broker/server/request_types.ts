@@ -1,0 +1,84 @@
+// The rows of the request table, and what their handlers are given.
+
+import type { Message } from "@felix/wire";
+import type { ConnectionBudget, ShardGroups, StreamShard } from "../core/mod.ts";
+import type { BrokerContext } from "./context.ts";
+import type { Peer } from "./negotiation.ts";
+import type { RecordForm } from "./record_forms.ts";
+import type { Refusal } from "./refusal.ts";
+
+/** What a handler answers. What it throws becomes a refusal, too. */
+export type Reply = Promise<Message | Refusal>;
+
+/** A request from a client of the right tenant. */
+export interface Call {
+  readonly context: BrokerContext;
+  readonly peer: Peer;
+}
+
+/** A permitted request to a durable shard that this broker leads. */
+export interface LogCall extends Call {
+  readonly shard: StreamShard;
+  readonly budget: ConnectionBudget;
+}
+
+/** A permitted request to the groups and jobs of a shard that this broker leads. */
+export interface JournalCall extends Call {
+  readonly shard: StreamShard;
+  readonly groups: ShardGroups;
+  /** Number of the client's connection; newer ones have higher numbers. */
+  readonly connection: number;
+  /** Fires when the client waits no longer. */
+  readonly hurry: AbortSignal;
+  /** Fires when the client will read no answer. */
+  readonly gone: AbortSignal;
+}
+
+interface Row {
+  /** Whether a broker without storage takes it: from every client, or from those of 0.8 on. */
+  readonly inMemory?: "always" | "baseline";
+}
+
+interface HandledRow<Request, Given> extends Row {
+  /** The fleet feature that must be enabled. */
+  readonly feature?: RecordForm;
+  /** Payload bytes that the request or its answer holds while the answer is owed. */
+  bytes?(request: Request): number;
+  handle(request: Request, call: Given): Reply;
+}
+
+/** Served by `CacheRequests`, which forwards it to the leader of its key's shard. */
+export interface KeyRow extends Row {
+  readonly owner: "key";
+  readonly permission: "cache.read" | "cache.write";
+}
+
+/** Served by the leader of a stream's shard; other brokers redirect. */
+export interface LogRow<Request> extends HandledRow<Request, LogCall> {
+  readonly owner: "log";
+  readonly permission: "stream.subscribe" | "stream.publish" | "stream.trim";
+}
+
+/** Served by the leader of a stream's shard, once a majority has confirmed that it still leads. */
+export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
+  readonly owner: "journal";
+  /** All are needed. */
+  readonly permissions: readonly ("group.consume" | "group.manage" | "stream.publish")[];
+  /** The handler may wait for long, and confirms the leadership itself afterwards. */
+  readonly waits?: true;
+}
+
+/** The handler checks permission and ownership. */
+export interface HandlerRow<Request> extends HandledRow<Request, Call> {
+  readonly owner: "handler";
+}
+
+/** How one type of request is served. */
+export type RequestRow<Request> =
+  | KeyRow
+  | LogRow<Request>
+  | JournalRow<Request>
+  | HandlerRow<Request>;
+
+/** Rows by message type. */
+export type RequestTable = { readonly [Each in Message as Each["type"]]?: RequestRow<Each> };

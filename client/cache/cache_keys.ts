@@ -1,0 +1,62 @@
+// One page of a cache's keys: the first keys of every shard, merged.
+
+import { requireText } from "../bytes.ts";
+import { checkNumber } from "../groups/worker_options.ts";
+import type { LeaderContext } from "../routing/ask_leader.ts";
+import { askShard } from "../routing/ask_shard.ts";
+import type { Route } from "../routing/route.ts";
+import type { CallOptions } from "../types.ts";
+
+/** Options of `cache.keys`. */
+export interface KeysOptions extends CallOptions {
+  /** Only keys that start with this; default all. */
+  readonly prefix?: string | undefined;
+  /** Only keys after this one: `next` of the previous page. */
+  readonly after?: string | undefined;
+  /** 1 to 10,000; default 1,000. */
+  readonly limit?: number | undefined;
+}
+
+/** Keys without their values. */
+export interface KeyPage {
+  /** Ascending. */
+  readonly keys: string[];
+  /** `after` of the next page; `undefined` on the last one. */
+  readonly next: string | undefined;
+}
+
+/** Asks all `width` shards. */
+export async function listKeys(
+  context: LeaderContext,
+  route: Route,
+  width: number,
+  options: KeysOptions,
+): Promise<KeyPage> {
+  const operation = "cache.keys";
+  const range = { least: 1, most: 10_000, whole: true };
+  const wanted = {
+    prefix: requireText(options.prefix ?? "", "prefix", operation),
+    ...options.after !== undefined && { after: requireText(options.after, "after", operation) },
+    limit: checkNumber(options.limit, "limit", 1000, range, operation),
+  };
+  const pages = await Promise.all(Array.from({ length: width }, async (_, shard) => {
+    const { answer } = await askShard(context, route, shard, {
+      operation,
+      feature: "unsupported",
+      answers: ["deno.cache_key_page"],
+      idempotent: true,
+      message: ({ stream: cache, ...fields }) => ({
+        type: "deno.cache_keys",
+        cache,
+        ...fields,
+        ...wanted,
+      }),
+    }, options);
+    return answer;
+  }));
+  // Beyond the last key of a shard that has more, the merged list could have gaps.
+  const [end] = pages.flatMap(({ keys, more }) => more ? keys.slice(-1) : []).sort();
+  const all = pages.flatMap(({ keys }) => keys).filter((key) => end === undefined || key <= end);
+  const keys = all.sort().slice(0, wanted.limit);
+  return { keys, next: end !== undefined || keys.length < all.length ? keys.at(-1) : undefined };
+}

@@ -1,0 +1,103 @@
+// Turns an application's data and options into jobs, and back. Rule: whatever a broker would refuse
+// about one job is refused here, because the jobs of several calls share a request.
+
+import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
+import { fromUtf8, requireText, toBytes } from "../bytes.ts";
+import { InvalidArgumentError } from "../failure/classes.ts";
+import { checkNumber } from "../groups/worker_options.ts";
+import type { JobCodec, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
+
+/** The default codec; `undefined` is the empty payload. */
+export const JSON_CODEC: JobCodec = {
+  encode: (value) => JSON.stringify(value) ?? "",
+  decode: (bytes) => bytes.length === 0 ? undefined : JSON.parse(fromUtf8(bytes)),
+};
+
+/** @throws {InvalidArgumentError} unless `problem` is `null` */
+export function refuse(problem: string | null, operation: string): void {
+  if (problem !== null) throw new InvalidArgumentError({ message: problem, operation });
+}
+
+/** A whole number in a range. @throws {InvalidArgumentError} */
+export function whole(
+  value: number,
+  name: string,
+  least: number,
+  most: number,
+  operation: string,
+): number {
+  return checkNumber(value ?? NaN, name, 0, { least, most, whole: true }, operation);
+}
+
+/** Milliseconds, rounded up. @throws {InvalidArgumentError} */
+export function milliseconds(value: number, name: string, operation: string): bigint {
+  const rounded = typeof value === "number" ? Math.ceil(value) : NaN;
+  return BigInt(whole(rounded, name, 0, JOB_LIMITS.timeMs, operation));
+}
+
+/** @throws {InvalidArgumentError} */
+export function encode(codec: JobCodec, value: unknown, operation: string): Uint8Array {
+  try {
+    return toBytes(codec.encode(value), operation);
+  } catch (cause) {
+    throw new InvalidArgumentError({ message: `cannot be encoded: ${cause}`, operation, cause });
+  }
+}
+
+/** `{ [name]: value }`, or nothing if there are no bytes or they cannot be decoded. */
+export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undefined): object {
+  try {
+    return bytes?.length ? { [name]: codec.decode(bytes) } : {};
+  } catch {
+    return {};
+  }
+}
+
+/** The schema's output; a promise only if the schema is asynchronous. */
+export function validate<Data>(
+  schema: JobSchema<Data>,
+  data: unknown,
+  operation: string,
+): Data | Promise<Data> {
+  const outputOf = (result: SchemaResult<Data>): Data => {
+    if (!result.issues) return result.value;
+    const problems = result.issues.map(({ path = [], message }) => {
+      const names = path.map((part) => String(typeof part === "object" ? part.key : part));
+      return `${["data", ...names].join(".")}: ${message}`;
+    });
+    throw new InvalidArgumentError({
+      message: problems.join("; "),
+      operation,
+      cause: result.issues,
+    });
+  };
+  const result = schema["~standard"].validate(data);
+  return result instanceof Promise ? result.then(outputOf) : outputOf(result);
+}
+
+/** A job as it is sent. A delayed one without an id gets one from `newId`. */
+export function contentOf(
+  payload: Uint8Array,
+  block: Uint8Array | undefined,
+  { id, delayMs, at, dedupeMs, priority, attempts, replace }: JobOptions,
+  newId: () => string,
+  operation: string,
+): JobContent {
+  const job: { -readonly [Name in keyof JobContent]: JobContent[Name] } = { payload };
+  if (block?.length) job.block = block;
+  if (priority !== undefined) {
+    job.priority = whole(priority, "priority", 0, JOB_LIMITS.priority, operation);
+  }
+  if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
+  if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);
+  if (at !== undefined) job.at_ms = milliseconds(at?.valueOf(), "at", operation);
+  if (delayMs !== undefined && (delayMs !== 0 || replace)) {
+    job.delay_ms = milliseconds(delayMs, "delayMs", operation);
+  }
+  if (replace) job.replace = true;
+  if (id !== undefined) job.id = requireText(id, "id", operation);
+  else if (replace || dedupeMs !== undefined) refuse("replace and dedupeMs need an id", operation);
+  else if ((job.at_ms ?? job.delay_ms) !== undefined) [job.id, job.dedupe_ms] = [newId(), 0n];
+  refuse(jobProblem(job, JOB_LIMITS.jobBytes), operation);
+  return job;
+}

@@ -1,0 +1,126 @@
+// Sends the jobs of one client to one shard. Rule: one request is in flight, and a retry repeats
+// its sequence, so jobs arrive once and in order. What is added meanwhile shares the next request.
+
+import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
+import { Deque } from "../deque.ts";
+import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../failure/classes.ts";
+import { FelixError } from "../failure/felix_error.ts";
+import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
+import type { Groups } from "../groups/groups.ts";
+
+/** A request is closed at this size; one job may be larger. */
+const REQUEST_BYTES = 512 * 1024;
+/** A broker remembers a request for a minute, so no retry may come later. */
+const MAX_RETRY_MS = 45_000;
+
+/** Receives what becomes of the jobs of one call. */
+export interface AddCall {
+  readonly operation: string;
+  /** Once it is over, its remaining jobs are not sent. */
+  readonly isOver: boolean;
+  /** Whether any of its jobs has gone into a request. */
+  isSent: boolean;
+  added(index: number, receipt: JobReceipt): void;
+  fail(error: unknown): void;
+}
+
+interface Queued {
+  readonly job: JobContent;
+  readonly call: AddCall;
+  readonly index: number;
+}
+
+/** Bytes that a job counts towards limits. */
+export function sizeOf({ payload, block }: JobContent): number {
+  return 128 + payload.length + (block?.length ?? 0);
+}
+
+/** 96 random bits as 16 characters that are safe in a URL and on a command line. */
+export function randomName(): string {
+  const text = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(12))));
+  return text.replaceAll("+", ".").replaceAll("/", "_");
+}
+
+/** The producer of one shard. */
+export class JobProducer {
+  readonly #groups: Groups;
+  readonly #scope: GroupScope;
+  readonly #shard: number;
+  readonly #queue = new Deque<Queued>();
+  #name = "";
+  #sequence = 0;
+  #isRunning = false;
+
+  /** An empty `scope.group` asks retention to wait for no group. */
+  constructor(groups: Groups, scope: GroupScope, shard: number) {
+    this.#groups = groups;
+    this.#scope = scope;
+    this.#shard = shard;
+  }
+
+  /** Queues job number `index` of a call. */
+  push(job: JobContent, call: AddCall, index: number): void {
+    this.#queue.push({ job, call, index });
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    queueMicrotask(() => void this.#run());
+  }
+
+  async #run(): Promise<void> {
+    for (let batch = this.#take(); batch.length > 0; batch = this.#take()) {
+      try {
+        const receipts = await this.#send(batch.map(({ job }) => job), batch[0]!.call.operation);
+        batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!));
+      } catch (error) {
+        for (const { call } of batch) call.fail(error);
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  #take(): Queued[] {
+    const batch: Queued[] = [];
+    for (let bytes = 0; this.#queue.size > 0 && batch.length < JOB_LIMITS.batch;) {
+      const next = this.#queue.peek()!;
+      bytes += sizeOf(next.job);
+      if (bytes > REQUEST_BYTES && batch.length > 0) break;
+      this.#queue.shift();
+      if (next.call.isOver) continue;
+      next.call.isSent = true;
+      batch.push(next);
+    }
+    return batch;
+  }
+
+  async #send(jobs: readonly JobContent[], operation: string): Promise<readonly JobReceipt[]> {
+    const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
+    const producer = this.#name = sequence === 0 ? randomName() : this.#name;
+    const { group, ...fields } = groupFields(scope, shard);
+    const { settles, context: { core: { settings } } } = this.#groups;
+    const about = { operation, resource: groupResource(scope, shard) };
+    let sends = 0;
+    try {
+      const answer = await settles.settle({
+        operation,
+        scope,
+        shard,
+        feature: "consumerGroup",
+        answer: "deno.job_added",
+        message: (request_id) => {
+          sends++;
+          const body = { request_id, producer, sequence, jobs };
+          return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
+        },
+      }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
+      const { jobs: receipts } = answer as JobAddedMessage;
+      if (receipts.length === jobs.length) return receipts;
+      throw new ProtocolError({ message: "the answer is about other jobs", ...about });
+    } catch (cause) {
+      const isRefusal = !(cause instanceof FelixError) || cause instanceof NotFoundError ||
+        !cause.retryable;
+      if (sends === 0 || isRefusal) throw cause;
+      const message = `the jobs may have been added: ${cause.message}`;
+      throw new OutcomeUnknownError({ message, ...about, cause });
+    }
+  }
+}

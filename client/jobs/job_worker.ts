@@ -1,0 +1,85 @@
+// Runs a job handler on a group's worker. Rule: a job whose data or result is unusable becomes a
+// dead letter at once, because another attempt would end the same way.
+
+import { JOB_LIMITS } from "@felix/wire";
+import { fromUtf8 } from "../bytes.ts";
+import type { FelixClaim } from "../groups/claim.ts";
+import type { Claim } from "../groups/claim_types.ts";
+import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker_types.ts";
+import { AckWith, isVerdict } from "../groups/worker_verdict.ts";
+import { encode, refuse, validate } from "./job_content.ts";
+import { positionId } from "./job_handle.ts";
+import type { QueueLink } from "./queue_link.ts";
+import type { Job, JobSchema, WorkOptions } from "./queue_types.ts";
+
+const OPERATION = "queue.work";
+
+class RunningJob<Data> implements Job<Data> {
+  readonly id: string;
+  data!: Data;
+  readonly key: string | undefined;
+  readonly attempts: number;
+  readonly schedule: Job["schedule"];
+  readonly #claim: FelixClaim;
+  readonly #context: HandlerContext;
+
+  constructor(claim: FelixClaim, context: HandlerContext) {
+    const { recordKey, record: { job_id, schedule: name, tick_ms } } = claim;
+    this.id = job_id ?? positionId(claim.shard, claim.offset);
+    this.key = recordKey && fromUtf8(recordKey);
+    this.attempts = claim.attempts;
+    this.schedule = name === undefined ? undefined : { name, at: new Date(Number(tick_ms)) };
+    this.#claim = claim;
+    this.#context = context;
+  }
+
+  get signal(): AbortSignal {
+    return this.#context.signal;
+  }
+
+  header(name: string): string | undefined {
+    return this.#claim.header(name);
+  }
+}
+
+/** Starts a worker. */
+export function work<Data>(
+  { group, codec, jobs }: QueueLink,
+  schema: JobSchema<Data> | undefined,
+  handler: (job: Job<Data>) => unknown,
+  options: WorkOptions<Data>,
+): GroupWorker {
+  if (typeof handler !== "function") refuse("the handler must be a function", OPERATION);
+  const { settings: { tracing }, hooks } = jobs.groups.context.core;
+  const failures = new WeakMap<Claim, { job: Job<Data>; isPermanent: boolean }>();
+
+  const run = async (claim: Claim, context: HandlerContext): Promise<AckWith | undefined> => {
+    const job = new RunningJob<Data>(claim as FelixClaim, context);
+    let isPermanent = true;
+    try {
+      const data = codec.decode(claim.payload) as Data;
+      job.data = schema === undefined ? data : await validate(schema, data, OPERATION);
+      isPermanent = false;
+      const value = await (tracing ? claim.traced(() => handler(job)) : handler(job));
+      if (value === undefined) return undefined;
+      isPermanent = true;
+      const result = encode(codec, value, OPERATION);
+      if (result.length > JOB_LIMITS.resultBytes) {
+        refuse("the result is larger than 64 KiB", OPERATION);
+      }
+      return new AckWith(result);
+    } catch (error) {
+      failures.set(claim, { job, isPermanent });
+      throw error;
+    }
+  };
+
+  const onError = (error: unknown, claim: Claim): Verdict | undefined => {
+    const { job, job: { id, attempts }, isPermanent } = failures.get(claim)!;
+    hooks.log("warn", "job failed", { queue: group.stream, id, attempts, reason: String(error) });
+    const verdict = options.onError?.(error, job);
+    return isPermanent && !isVerdict(verdict) ? "deadLetter" : verdict as Verdict | undefined;
+  };
+
+  return group.startWorker(OPERATION, run, { ...options, onError }, true);
+}

@@ -1,0 +1,150 @@
+// What all queues of one client share: producers, the memory of unanswered adds, and the streams
+// that wait for results.
+
+import type { JobContent, JobReceipt } from "@felix/wire";
+import { checkTimeout, watchCall } from "../call_guard.ts";
+import { Deque } from "../deque.ts";
+import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../failure/classes.ts";
+import type { GroupScope } from "../groups/group_scope.ts";
+import type { Groups } from "../groups/groups.ts";
+import type { Route } from "../routing/route.ts";
+import { askRouting } from "../routing/stream_routing.ts";
+import type { CallOptions } from "../types.ts";
+import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
+
+/** With more bytes of unanswered jobs, further calls are refused. */
+const MAX_PENDING_BYTES = 256 * 1024 * 1024;
+/** Each wait for a result takes one of a connection's streams; further ones take turns. */
+const MAX_WAITS = 256;
+const WAIT_MS = { alone: 5000, crowded: 200 };
+
+/** A job, and its shard: by number, by routing key, or any (`null`). */
+export interface RoutedJob {
+  readonly job: JobContent;
+  readonly to: number | Uint8Array | null;
+}
+
+/** Where a job went. */
+export interface PlacedJob {
+  readonly shard: number;
+  readonly receipt: JobReceipt;
+}
+
+/** The job machinery of one client. */
+export class Jobs {
+  readonly groups: Groups;
+  readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
+  readonly #widths = new Map<Route, Promise<number>>();
+  readonly #calls = new Set<Promise<unknown>>();
+  readonly #waiting = new Deque<() => void>();
+  #waits = 0;
+  #pendingBytes = 0;
+  #idPrefix: string | undefined;
+  #ids = 0;
+  #turn: number | undefined;
+
+  constructor(groups: Groups) {
+    this.groups = groups;
+  }
+
+  /** An id that no other job has. */
+  readonly newId = (): string => (this.#idPrefix ??= randomName()) + (this.#ids++).toString(36);
+
+  /** The number of shards. Callers continue in the order in which they asked. */
+  width(route: Route): Promise<number> {
+    let asked = this.#widths.get(route);
+    if (asked !== undefined || route.width !== null) return asked ?? Promise.resolve(route.width!);
+    const { context: { core }, queries } = this.groups;
+    asked = askRouting({ core, queries }, route).then(({ shards }) => shards);
+    this.#widths.set(route, asked);
+    const forget = (): boolean => this.#widths.delete(route);
+    asked.then(forget, forget);
+    return asked;
+  }
+
+  /** Adds jobs; resolves when all are committed. */
+  async add(
+    scope: GroupScope,
+    jobs: readonly RoutedJob[],
+    operation: string,
+    options: CallOptions,
+  ): Promise<PlacedJob[]> {
+    const about = { operation, resource: scope.route.resource };
+    this.groups.checkOpen(operation);
+    checkTimeout(options.timeoutMs, operation);
+    options.signal?.throwIfAborted();
+    if (jobs.length === 0) return [];
+    if (this.#pendingBytes > MAX_PENDING_BYTES) {
+      throw new OverloadedError({
+        message: "too many unanswered jobs; await some first",
+        ...about,
+      });
+    }
+    const shards: number[] = [];
+    const placed = new Array<PlacedJob>(jobs.length);
+    let left = jobs.length;
+    let call!: AddCall & { isOver: boolean };
+    const done = new Promise<PlacedJob[]>((resolve, reject) => {
+      const added = (index: number, receipt: JobReceipt): void => {
+        placed[index] = { shard: shards[index]!, receipt };
+        if (--left === 0) resolve(placed);
+      };
+      const fail = (error: unknown): void => {
+        call.isOver = true;
+        reject(error);
+      };
+      call = { operation, isOver: false, isSent: false, added, fail };
+    });
+    const message = "given up before the answer came";
+    const giveUp = (cause: unknown): void =>
+      call.fail(call.isSent ? new OutcomeUnknownError({ message, ...about, cause }) : cause);
+    const expire = (): void => giveUp(new TimeoutError(options.timeoutMs!, { message, ...about }));
+    const stopWatching = watchCall(options, giveUp, expire);
+    const bytes = jobs.reduce((sum, { job }) => sum + sizeOf(job), 0);
+    this.#pendingBytes += bytes;
+    this.#calls.add(done);
+    this.width(scope.route).then((width) => {
+      const producers = this.#producersOf(scope);
+      jobs.forEach(({ job, to }, index) => {
+        const shard = shards[index] = this.#shardOf(scope.route, width, to);
+        (producers[shard] ??= new JobProducer(this.groups, scope, shard)).push(job, call, index);
+      });
+    }, call.fail);
+    try {
+      return await done;
+    } finally {
+      stopWatching?.();
+      this.#pendingBytes -= bytes;
+      this.#calls.delete(done);
+    }
+  }
+
+  /** Runs `ask`, which waits for at most `waitMs`, once a stream is free for it. */
+  async longPoll<Answer>(ask: (waitMs: number) => Promise<Answer>): Promise<Answer> {
+    if (this.#waits < MAX_WAITS) this.#waits++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await ask(this.#waits > MAX_WAITS / 2 ? WAIT_MS.crowded : WAIT_MS.alone);
+    } finally {
+      if (this.#waiting.size > 0) this.#waiting.shift()!();
+      else this.#waits--;
+    }
+  }
+
+  /** Resolves when every add so far has its outcome. */
+  drained(): Promise<unknown> {
+    return Promise.allSettled(this.#calls);
+  }
+
+  #shardOf(route: Route, width: number, to: RoutedJob["to"]): number {
+    if (to !== null) return typeof to === "number" ? to : route.shardOf(to) ?? 0;
+    this.#turn ??= Math.floor(this.groups.context.core.random() * width);
+    return width === 1 ? 0 : this.#turn++ % width;
+  }
+
+  #producersOf({ route, group }: GroupScope): JobProducer[] {
+    const byGroup = this.#producers.get(route) ?? new Map<string, JobProducer[]>();
+    if (!byGroup.has(group)) this.#producers.set(route, byGroup.set(group, []));
+    return byGroup.get(group)!;
+  }
+}

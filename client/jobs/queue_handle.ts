@@ -1,0 +1,244 @@
+// A job queue as the application holds it. Handles are cheap: they hold no connection, and a stream
+// that does not exist shows at the first call.
+
+import { JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
+import { requireKey, requireText, routingKey } from "../bytes.ts";
+import type { GroupScope } from "../groups/group_scope.ts";
+import type { GroupWorker } from "../groups/worker_types.ts";
+import * as known from "../known_options.ts";
+import type { ClientCore } from "../link/client_core.ts";
+import { blocksOf } from "../publish/record_blocks.ts";
+import type { CallOptions } from "../types.ts";
+import {
+  contentOf,
+  decoded,
+  encode,
+  JSON_CODEC,
+  milliseconds,
+  refuse,
+  validate,
+} from "./job_content.ts";
+import { FelixJob, infoOf } from "./job_handle.ts";
+import { work } from "./job_worker.ts";
+import type { Jobs, RoutedJob } from "./jobs.ts";
+import { QueueLink } from "./queue_link.ts";
+import { limitsOf, settingsOf } from "./queue_settings.ts";
+import type * as types from "./queue_types.ts";
+
+/** Every state of a job. */
+export const JOB_STATES: readonly types.JobState[] = [
+  "delayed",
+  "waiting",
+  "active",
+  "retrying",
+  "completed",
+  "dead",
+  "cancelled",
+  "expired",
+];
+/** Dead jobs that are retried at a time. */
+const RETRY_BATCH = 64;
+
+type NewJob<Data> = types.JobOptions & { readonly data: Data };
+
+/** The handle behind the interface. */
+export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result> {
+  readonly name: string;
+  readonly #link: QueueLink;
+  readonly #core: ClientCore;
+  readonly #schema: types.JobSchema<Data> | undefined;
+
+  constructor(jobs: Jobs, scope: GroupScope, { schema, codec }: types.QueueOptions<Data>) {
+    const isSchema = schema === undefined || typeof schema?.["~standard"]?.validate === "function";
+    refuse(isSchema ? null : "schema must implement Standard Schema", "queue");
+    this.name = scope.route.name;
+    this.#link = new QueueLink(jobs, scope, codec ?? JSON_CODEC);
+    this.#core = jobs.groups.context.core;
+    this.#schema = schema;
+  }
+
+  async add(
+    data: Data,
+    options: types.JobOptions & CallOptions = {},
+  ): Promise<types.AddedJob<Data, Result>> {
+    this.#core.hooks.optionNames.check("queue.add", options, known.ADD);
+    return (await this.#add("queue.add", [{ ...options, data }], options))[0]!;
+  }
+
+  async addMany(
+    jobs: readonly NewJob<Data>[],
+    options: CallOptions = {},
+  ): Promise<types.AddedJob<Data, Result>[]> {
+    const [operation, { optionNames }] = ["queue.addMany", this.#core.hooks];
+    optionNames.check(operation, options, known.CALL);
+    const isList = Array.isArray(jobs) && jobs.every((job) => "data" in Object(job));
+    refuse(isList ? null : "jobs must be an array of { data, ...options }", operation);
+    for (const job of jobs) optionNames.check<NewJob<Data>>(operation, job, known.NEW_JOB);
+    return await this.#add(operation, jobs, options);
+  }
+
+  work(
+    handler: (job: types.Job<Data>) => Result | Promise<Result>,
+    options: types.WorkOptions<Data> = {},
+  ): GroupWorker {
+    return work(this.#link, this.#schema, handler, options);
+  }
+
+  job(id: string): types.JobHandle<Data, Result> {
+    return new FelixJob(this.#link, requireKey(id, "id", "queue.job"));
+  }
+
+  async *jobs(
+    state: types.JobState,
+    options: CallOptions = {},
+  ): AsyncGenerator<types.JobInfo<Data, Result>> {
+    if (!JOB_STATES.includes(state)) {
+      refuse(`a state is one of ${JOB_STATES.join(", ")}`, "job.list");
+    }
+    for (const shard of await this.#link.shards(options)) {
+      for (let from: { after?: string } | null = {}; from !== null;) {
+        const body: { state: types.JobState } = { state, ...from };
+        const { jobs, next } = await this.#link.ask(shard, "deno.job_list", body, options);
+        for (const job of jobs) yield infoOf(this.#link.codec, shard, job);
+        from = next === undefined ? null : { after: next };
+      }
+    }
+  }
+
+  async counts(options: CallOptions = {}): Promise<types.JobCounts> {
+    const counts = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
+    for (const shard of await this.#link.askAll("deno.queue_describe", {}, options)) {
+      for (const state of Object.keys(counts) as (keyof typeof counts)[]) {
+        counts[state] += Number(shard[state]);
+      }
+    }
+    return counts;
+  }
+
+  async retryDead(options: CallOptions = {}): Promise<number> {
+    const { group } = this.#link;
+    const dead = await group.deadLetters(options);
+    for (let at = 0; at < dead.length; at += RETRY_BATCH) {
+      await Promise.all(dead.slice(at, at + RETRY_BATCH).map((job) => group.redrive(job, options)));
+    }
+    return dead.length;
+  }
+
+  async schedule(
+    name: string,
+    when: types.ScheduleRule,
+    data: Data,
+    options: types.JobFields & CallOptions = {},
+  ): Promise<void> {
+    const [operation, link] = ["queue.schedule", this.#link];
+    this.#core.hooks.optionNames.check(operation, options, known.SCHEDULE);
+    refuse(nameProblem("a schedule's name", name), operation);
+    refuse(when && typeof when === "object" ? null : "give { cron } or { everyMs }", operation);
+    const { cron, timeZone, everyMs, missed, ...rest } = when;
+    // A misspelled time zone would run the job at the wrong hour.
+    for (const other in rest) {
+      refuse(`a rule has cron, timeZone, everyMs and missed, not ${other}`, operation);
+    }
+    if (![undefined, "one", "none", "all"].includes(missed)) {
+      refuse("missed is one, none or all", operation);
+    }
+    const rule = {
+      ...cron !== undefined && { cron: requireText(cron, "cron", operation) },
+      ...timeZone !== undefined && { time_zone: requireText(timeZone, "timeZone", operation) },
+      ...everyMs !== undefined && { every_ms: milliseconds(everyMs, "everyMs", operation) },
+      ...missed !== undefined && { missed },
+    };
+    if (this.#schema !== undefined) await validate(this.#schema, data, operation);
+    const { key, priority, attempts, headers } = options;
+    const { job } = this.#routed({ data, key, priority, attempts, headers }, false, operation);
+    refuse(jobProblem(job, JOB_LIMITS.scheduledBytes), operation);
+    const shards = await link.shards(options);
+    const own = link.scope.route.shardOf(routingKey(key ?? name, operation)!) ?? 0;
+    await link.ask(own, "deno.schedule_put", { name, rule, job }, options);
+    // With another key it may have been on another shard.
+    const others = shards.filter((shard) => shard !== own);
+    await Promise.all(others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options)));
+  }
+
+  async unschedule(name: string, options: CallOptions = {}): Promise<boolean> {
+    refuse(nameProblem("a schedule's name", name), "queue.unschedule");
+    const answers = await this.#link.askAll("deno.schedule_delete", { name }, options);
+    return answers.some(({ found }) => found);
+  }
+
+  async schedules(options: CallOptions = {}): Promise<types.ScheduleInfo<Data>[]> {
+    const all: types.ScheduleInfo<Data>[] = [];
+    for (const shard of await this.#link.shards(options)) {
+      for (let after: string | undefined = ""; after !== undefined;) {
+        const body: { after: string } = { after };
+        const page = await this.#link.ask(shard, "deno.schedule_list", body, options);
+        for (
+          const { name, rule: { time_zone, every_ms, ...rule }, payload, next_ms } of page.schedules
+        ) {
+          all.push({
+            name,
+            ...rule,
+            ...time_zone !== undefined && { timeZone: time_zone },
+            ...every_ms !== undefined && { everyMs: Number(every_ms) },
+            ...decoded(this.#link.codec, "data", payload),
+            nextAt: next_ms === undefined ? null : new Date(Number(next_ms)),
+          });
+        }
+        after = page.next;
+      }
+    }
+    return all.sort((one, other) => one.name < other.name ? -1 : 1);
+  }
+
+  async configure(
+    change: Partial<types.QueueSettings>,
+    options: CallOptions = {},
+  ): Promise<types.QueueSettings> {
+    const shards = await this.#link.shards(options);
+    const answers = await Promise.all(shards.map((shard) => {
+      const settings = limitsOf(change, shard, shards.length);
+      return this.#link.ask(shard, "deno.queue_configure", { settings }, options);
+    }));
+    return settingsOf(answers.map(({ settings }) => settings));
+  }
+
+  async settings(options: CallOptions = {}): Promise<types.QueueSettings> {
+    const answers = await this.#link.askAll("deno.queue_describe", {}, options);
+    return settingsOf(answers.map(({ settings }) => settings));
+  }
+
+  async pause(options: CallOptions = {}): Promise<void> {
+    await this.configure({ paused: true }, options);
+  }
+
+  async resume(options: CallOptions = {}): Promise<void> {
+    await this.configure({ paused: false }, options);
+  }
+
+  async #add(
+    operation: string,
+    jobs: readonly NewJob<Data>[],
+    options: CallOptions,
+  ): Promise<types.AddedJob<Data, Result>[]> {
+    const [link, schema] = [this.#link, this.#schema];
+    const routed = jobs.map((job) => this.#routed(job, this.#core.settings.tracing, operation));
+    for (const { data } of schema === undefined ? [] : jobs) {
+      // Not awaited unless necessary: calls keep their order.
+      const checked = validate(schema!, data, operation);
+      if (checked instanceof Promise) await checked;
+    }
+    const placed = await link.jobs.add(link.scope, routed, operation, options);
+    return placed.map((place, at) => new FelixJob(link, routed[at]!.job.id, place));
+  }
+
+  #routed(job: NewJob<Data>, tracing: boolean, operation: string): RoutedJob {
+    const { data, key, id, headers } = job;
+    const payload = encode(this.#link.codec, data, operation);
+    if (key !== undefined) requireText(key, "key", operation);
+    const block = blocksOf([payload], { recordKey: key, headers }, tracing, operation)?.each[0];
+    return {
+      job: contentOf(payload, block, job, this.#link.jobs.newId, operation),
+      to: routingKey(key ?? id, operation),
+    };
+  }
+}

@@ -1,0 +1,76 @@
+// Sends the rare requests of one queue to the leaders of its shards. All are safe to repeat.
+
+import type { Message } from "@felix/wire";
+import { CallGuard } from "../call_guard.ts";
+import { FelixGroup } from "../groups/group_handle.ts";
+import type { GroupScope } from "../groups/group_scope.ts";
+import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";
+import type { CallOptions } from "../types.ts";
+import type { Jobs } from "./jobs.ts";
+import type { JobCodec } from "./queue_types.ts";
+
+const ANSWERS = {
+  "deno.job_cancel": "deno.job_changed",
+  "deno.job_get": "deno.job_page",
+  "deno.job_list": "deno.job_page",
+  "deno.queue_configure": "deno.queue_info",
+  "deno.queue_describe": "deno.queue_info",
+  "deno.schedule_put": "deno.job_changed",
+  "deno.schedule_delete": "deno.job_changed",
+  "deno.schedule_list": "deno.schedule_page",
+} as const;
+
+type Type = keyof typeof ANSWERS;
+type Body<T extends Type> = Omit<
+  Extract<Message, { type: T }>,
+  keyof ShardFields | "type" | "group"
+>;
+
+/** What a queue and its jobs share. */
+export class QueueLink {
+  readonly group: FelixGroup;
+
+  constructor(readonly jobs: Jobs, readonly scope: GroupScope, readonly codec: JobCodec) {
+    this.group = new FelixGroup(jobs.groups, scope, {});
+  }
+
+  /** The numbers of all shards. */
+  async shards(options: CallOptions): Promise<number[]> {
+    this.jobs.groups.checkOpen("routing");
+    const guard = new CallGuard("routing", options, Infinity);
+    const length = await guard.wait(this.jobs.width(this.scope.route)).finally(() =>
+      guard.dispose()
+    );
+    return Array.from({ length }, (_, shard) => shard);
+  }
+
+  /** Asks one shard. */
+  async ask<T extends Type>(
+    shard: number,
+    type: T,
+    body: Body<T>,
+    options: CallOptions,
+  ): Promise<ShardAnswer<typeof ANSWERS[T]>> {
+    const { jobs: { groups }, scope: { route, group } } = this;
+    const operation = type.slice("deno.".length).replace("_", ".");
+    groups.checkOpen(operation);
+    const { answer } = await askShard(groups.context, route, shard, {
+      operation,
+      feature: "consumerGroup",
+      answers: [ANSWERS[type]],
+      idempotent: true,
+      message: (fields) => ({ type, ...fields, group, ...body }) as Message,
+    }, options);
+    return answer;
+  }
+
+  /** Asks every shard; the answers are in the order of the shards. */
+  async askAll<T extends Type>(
+    type: T,
+    body: Body<T>,
+    options: CallOptions,
+  ): Promise<ShardAnswer<typeof ANSWERS[T]>[]> {
+    const shards = await this.shards(options);
+    return await Promise.all(shards.map((shard) => this.ask(shard, type, body, options)));
+  }
+}

@@ -1,0 +1,243 @@
+// A job queue as the application sees it (spec/jobs.md §7).
+
+import type { GroupWorker, GroupWorkerOptions, Verdict } from "../groups/worker_types.ts";
+import type { HeadersLike } from "../publish/record_blocks.ts";
+import type { BytesLike, CallOptions } from "../types.ts";
+
+/** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
+export type JobState =
+  | "delayed"
+  | "waiting"
+  | "active"
+  | "retrying"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "expired";
+
+/** What a Standard Schema says about a value. */
+export type SchemaResult<Data> =
+  | { readonly value: Data; readonly issues?: undefined }
+  | {
+    readonly issues: readonly {
+      readonly message: string;
+      readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+    }[];
+  };
+
+/** A schema of Zod, Valibot, ArkType or any other library that implements Standard Schema. */
+export interface JobSchema<Data> {
+  /** The standard's entry point. */
+  readonly "~standard": {
+    readonly validate: (value: unknown) => SchemaResult<Data> | Promise<SchemaResult<Data>>;
+  };
+}
+
+/** Converts job data and results to bytes and back. */
+export interface JobCodec {
+  /** A string is stored as UTF-8. */
+  encode(value: unknown): BytesLike;
+  /** May throw; the job then becomes a dead letter. */
+  decode(bytes: Uint8Array): unknown;
+}
+
+/** Options of `client.queue`. */
+export interface QueueOptions<Data = unknown> {
+  /** Default: the client's. */
+  readonly namespace?: string;
+  /** The consumer group; default `workers`. */
+  readonly group?: string;
+  /** Checks data before it is added, and again before a handler gets the schema's output. */
+  readonly schema?: JobSchema<Data>;
+  /** Default: JSON. */
+  readonly codec?: JobCodec;
+}
+
+/** What a job carries besides its data. */
+export interface JobFields {
+  /** Jobs with one key go to one shard, and share `keyConcurrency`. */
+  readonly key?: string | undefined;
+  /** 0 (the default) to 7; higher runs first. */
+  readonly priority?: number | undefined;
+  /** Deliveries before it becomes a dead letter; default: the queue's. */
+  readonly attempts?: number | undefined;
+  /** Passed to the handler. */
+  readonly headers?: HeadersLike | undefined;
+}
+
+/** Options of one job. */
+export interface JobOptions extends JobFields {
+  /** While it is taken, adding it again adds nothing. At most 128 characters. */
+  readonly id?: string | undefined;
+  /** An id is taken until its job has finished and was due this long ago; default five minutes. */
+  readonly dedupeMs?: number | undefined;
+  /** Runs no earlier than this many milliseconds from now. */
+  readonly delayMs?: number | undefined;
+  /** Runs no earlier than this time, by the broker's clock. */
+  readonly at?: Date | number | undefined;
+  /** Debounces: adds this delayed job although its id is taken, in place of one still delayed. */
+  readonly replace?: boolean | undefined;
+}
+
+/** A job as it is stored. */
+export interface JobInfo<Data = unknown, Result = unknown> {
+  /** For `queue.job`. */
+  readonly id: string;
+  /** Its state. */
+  readonly state: JobState;
+  /** Absent if it is no longer stored or cannot be decoded. */
+  readonly data?: Data;
+  /** Its key. */
+  readonly key?: string;
+  /** 0 to 7. */
+  readonly priority: number;
+  /** Deliveries so far; 0 once it is completed. */
+  readonly attempts: number;
+  /** When a delayed or retrying job is due. */
+  readonly dueAt?: Date;
+  /** What the handler of a completed job returned. */
+  readonly result?: Result;
+  /** Why a dead job failed. */
+  readonly error?: string;
+}
+
+/** A reference to one job. */
+export interface JobHandle<Data = unknown, Result = unknown> {
+  /** The id that it was given, or a generated one. */
+  readonly id: string;
+  /** Fetches it; `null` if it is unknown. */
+  info(options?: CallOptions): Promise<JobInfo<Data, Result> | null>;
+  /**
+   * Waits for what its handler returns, by default without a time limit.
+   * @throws {JobError} it is dead, cancelled, expired or unknown
+   */
+  result(options?: CallOptions): Promise<Result>;
+  /** Cancels it unless it is active or completed; resolves to whether it is cancelled. */
+  cancel(options?: CallOptions): Promise<boolean>;
+  /** Gives a dead job all its attempts again; resolves to whether it was dead. */
+  retry(options?: CallOptions): Promise<boolean>;
+}
+
+/** A job that `add` has stored or found. */
+export interface AddedJob<Data = unknown, Result = unknown> extends JobHandle<Data, Result> {
+  /** The id was taken: nothing was added, and this is the original job. */
+  readonly duplicate: boolean;
+}
+
+/** A job as its handler gets it. */
+export interface Job<Data = unknown> {
+  /** The id that `add` returned. */
+  readonly id: string;
+  /** Its data. */
+  readonly data: Data;
+  /** Its key. */
+  readonly key: string | undefined;
+  /** Deliveries so far, this one included. */
+  readonly attempts: number;
+  /** The schedule that added it, and the time of the tick. */
+  readonly schedule: { readonly name: string; readonly at: Date } | undefined;
+  /** Fires when the claim is lost, or a stopping worker gives up waiting. */
+  readonly signal: AbortSignal;
+  /** The value of a header as text. */
+  header(name: string): string | undefined;
+}
+
+/** Options of `queue.work`. */
+export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "onError"> {
+  /** Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. */
+  readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
+}
+
+/** When a schedule adds its job: exactly one of `cron` and `everyMs`. */
+export interface ScheduleRule {
+  /** Five fields, or six with seconds first. */
+  readonly cron?: string | undefined;
+  /** IANA zone of `cron`; default UTC. */
+  readonly timeZone?: string | undefined;
+  /** At each multiple of this interval since the Unix epoch; at least 100. */
+  readonly everyMs?: number | undefined;
+  /** Ticks that are made up after an outage; default `one`. `all` is at most 1,000. */
+  readonly missed?: "one" | "none" | "all" | undefined;
+}
+
+/** A stored schedule. */
+export interface ScheduleInfo<Data = unknown> extends ScheduleRule {
+  /** Its name. */
+  readonly name: string;
+  /** Absent if it cannot be decoded. */
+  readonly data?: Data;
+  /** `null`: the pattern matches no later time. */
+  readonly nextAt: Date | null;
+}
+
+/** Settings that the broker enforces for all workers; `null` is the default. */
+export interface QueueSettings {
+  /** Jobs that are active at once. Divided among the shards. */
+  readonly concurrency: number | null;
+  /** Started, unfinished jobs per key. With 1, the jobs of a key run in order. */
+  readonly keyConcurrency: number | null;
+  /** Deliveries within any `perMs` milliseconds. Divided among the shards. */
+  readonly rate: { readonly max: number; readonly perMs: number } | null;
+  /** Deliveries before a job becomes a dead letter; default: the broker's, 5. */
+  readonly attempts: number | null;
+  /** How long results are stored; default one hour. */
+  readonly resultTtlMs: number | null;
+  /** `durable` claims survive a failover. Every limit implies them. */
+  readonly claims: "leader" | "durable";
+  /** Retention spares unfinished and dead jobs. Set for the first group that adds a job. */
+  readonly keep: boolean;
+  /** No job is delivered; jobs are still added, and active ones finish. */
+  readonly paused: boolean;
+}
+
+/** Unfinished and dead jobs by state. */
+export type JobCounts = Record<"delayed" | "waiting" | "active" | "retrying" | "dead", number>;
+
+/** A durable stream and one of its consumer groups, used as a job queue. */
+export interface QueueHandle<Data = unknown, Result = unknown> {
+  /** The name of its stream. */
+  readonly name: string;
+  /**
+   * Adds a job exactly once, retrying through failovers.
+   * @throws {InvalidArgumentError} the data or an option is invalid; nothing was added
+   * @throws {OutcomeUnknownError} it may have been added; with an `id`, add it again
+   */
+  add(data: Data, options?: JobOptions & CallOptions): Promise<AddedJob<Data, Result>>;
+  /** Validates all jobs, then adds them in order. If it fails later, some may have been added. */
+  addMany(
+    jobs: readonly (JobOptions & { readonly data: Data })[],
+    options?: CallOptions,
+  ): Promise<AddedJob<Data, Result>[]>;
+  /** Runs `handler` for each job, at least once. It returns the result, or throws to retry. */
+  work(
+    handler: (job: Job<Data>) => Result | Promise<Result>,
+    options?: WorkOptions<Data>,
+  ): GroupWorker;
+  /** A job by its id; nothing is asked of a broker yet. */
+  job(id: string): JobHandle<Data, Result>;
+  /** The jobs in one state, shard by shard, oldest first. */
+  jobs(state: JobState, options?: CallOptions): AsyncGenerator<JobInfo<Data, Result>>;
+  /** Counts unfinished and dead jobs. */
+  counts(options?: CallOptions): Promise<JobCounts>;
+  /** Retries every dead job; resolves to their number. */
+  retryDead(options?: CallOptions): Promise<number>;
+  /** Creates or updates a schedule. Safe to call at every start. */
+  schedule(
+    name: string,
+    rule: ScheduleRule,
+    data: Data,
+    options?: JobFields & CallOptions,
+  ): Promise<void>;
+  /** Deletes a schedule; resolves to whether it existed. */
+  unschedule(name: string, options?: CallOptions): Promise<boolean>;
+  /** All schedules, by name. */
+  schedules(options?: CallOptions): Promise<ScheduleInfo<Data>[]>;
+  /** Changes the given settings on every shard. If it fails, some may have changed: repeat it. */
+  configure(settings: Partial<QueueSettings>, options?: CallOptions): Promise<QueueSettings>;
+  /** Fetches the settings. */
+  settings(options?: CallOptions): Promise<QueueSettings>;
+  /** Stops deliveries to all workers. */
+  pause(options?: CallOptions): Promise<void>;
+  /** Ends a pause. */
+  resume(options?: CallOptions): Promise<void>;
+}

@@ -1,0 +1,25 @@
+// A mail queue with retries, a delayed job, a nightly job, de-duplication and a result.
+// With `felix dev` running in this folder and @felix/client installed: node jobs.mjs
+// deno-lint-ignore-file no-console -- a program that prints what it does
+import { readFileSync } from "node:fs";
+import { connect } from "@felix/client";
+
+const { broker, tenant, tokenFile, caFile } = JSON.parse(readFileSync(".felix/dev.json", "utf8"));
+const token = readFileSync(tokenFile, "utf8").trim();
+const client = await connect({ addresses: broker, tenant, token, tls: { caFile } });
+const mail = client.queue("events", { group: "mail" });
+
+mail.work(({ data, attempts }) => {
+  if (attempts === 1) throw new Error("the mail server is busy"); // retried with a back-off
+  return `sent ${data.kind} to ${data.to} at attempt ${attempts}`;
+}, { concurrency: 8 });
+
+const nightly = { cron: "0 3 * * *", timeZone: "Europe/Berlin" };
+await mail.schedule("digest", nightly, { kind: "digest", to: "all" });
+const reminder = await mail.add({ kind: "reminder", to: "ada" }, { delayMs: 500 });
+const welcome = await mail.add({ kind: "welcome", to: "ada" }, { id: "welcome-ada", attempts: 3 });
+const again = await mail.add({ kind: "welcome", to: "ada" }, { id: "welcome-ada" });
+
+console.log("duplicate:", again.duplicate);
+for (const job of [welcome, reminder]) console.log(await job.result({ timeoutMs: 30_000 }));
+await client.close();

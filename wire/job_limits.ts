@@ -1,0 +1,49 @@
+// What a job may hold (spec/jobs.md §6). Clients check it before they send, and brokers again.
+
+import type { JobContent } from "./messages_job.ts";
+
+/** Upper bounds, all inclusive. */
+export const JOB_LIMITS = {
+  /** Jobs in one request. */
+  batch: 1024,
+  /** UTF-16 units of an id, or of the name of a schedule, producer or configured group. */
+  nameLength: 128,
+  priority: 7,
+  /** Payload, key and headers of a job. */
+  jobBytes: 8_000_000,
+  /** Payload, key and headers of a schedule's job, which the broker holds in memory. */
+  scheduledBytes: 65_536,
+  resultBytes: 65_536,
+  /** A delay, a de-duplication window or a Unix time: about 1,100 years. */
+  timeMs: 35_000_000_000_000,
+} as const;
+
+/** The id of a job that was added without one is its shard and offset, as in `0@17`. */
+export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
+
+/** The first header of a job's record, which the broker adds. */
+export const JOB_STAMP_HEADER = "felix.deno.job";
+
+/** What is wrong with an id or a name; `null`: nothing. */
+export function nameProblem(what: string, name: string): string | null {
+  const { nameLength } = JOB_LIMITS;
+  const isValid = typeof name === "string" && name !== "" && name.length <= nameLength;
+  return isValid ? null : `${what} must be a string of 1 to ${nameLength} characters`;
+}
+
+/** What is wrong with a job of at most `maxBytes`; `null`: nothing. */
+export function jobProblem(job: JobContent, maxBytes: number): string | null {
+  const { payload, block, priority = 0, id, dedupe_ms = 0n, delay_ms, at_ms } = job;
+  const due = delay_ms ?? at_ms;
+  if (payload.length + (block?.length ?? 0) > maxBytes) {
+    return `a job has at most ${maxBytes} bytes`;
+  }
+  if (priority > JOB_LIMITS.priority) return `priority must be 0 to ${JOB_LIMITS.priority}`;
+  if (delay_ms !== undefined && at_ms !== undefined) return "give a delay or a time, not both";
+  if (job.replace && due === undefined) return "replace needs a delay or a time";
+  if (id === undefined) return due === undefined ? null : "a delayed job needs an id";
+  if ((due ?? 0n) > JOB_LIMITS.timeMs || dedupe_ms > JOB_LIMITS.timeMs) {
+    return "a time is too large";
+  }
+  return POSITION_ID.test(id) ? "ids like 0@17 are reserved" : nameProblem("an id", id);
+}

@@ -1,0 +1,399 @@
+// Jobs, schedules and group settings (spec/jobs.md §6). Types that start with `deno.` belong to
+// this implementation; other brokers answer them with `unsupported`.
+
+/** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
+export type JobState =
+  | "delayed"
+  | "waiting"
+  | "active"
+  | "retrying"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "expired";
+
+/** A job to add, or the job that a schedule repeats. */
+export interface JobContent {
+  /** The record's bytes. */
+  readonly payload: Uint8Array;
+  /** Key and headers, as in an extended frame. */
+  readonly block?: Uint8Array;
+  /** 0 (the default) to 7; higher runs first. */
+  readonly priority?: number;
+  /** Deliveries before it becomes a dead letter; absent: the group's limit. */
+  readonly attempts?: number;
+  /** De-duplicates the job. Required with a due time. */
+  readonly id?: string;
+  /** How long the id stays taken after the job entered the stream. */
+  readonly dedupe_ms?: bigint;
+  /** Due this long after the leader received it. */
+  readonly delay_ms?: bigint;
+  /** Due at this Unix time. */
+  readonly at_ms?: bigint;
+  /** Replaces a delayed job with the same id. */
+  readonly replace?: boolean;
+}
+
+/** What became of one added job. */
+export interface JobReceipt {
+  /** Its record; absent while it is delayed. */
+  readonly offset?: bigint;
+  /** The id was taken, and nothing was written. */
+  readonly duplicate?: boolean;
+}
+
+/** A job as one group sees it. */
+export interface JobEntry {
+  /** Its state. */
+  readonly state: JobState;
+  /** The id that it was added with. */
+  readonly id?: string;
+  /** Its record; absent while it is delayed. */
+  readonly offset?: bigint;
+  /** Absent once retention has removed the record, or if it was not asked for. */
+  readonly payload?: Uint8Array;
+  /** Key and headers. */
+  readonly block?: Uint8Array;
+  /** 0 to 7. */
+  readonly priority: number;
+  /** Deliveries of an unfinished or dead job. */
+  readonly attempts: number;
+  /** Unix time at which a delayed or retrying job is due. */
+  readonly due_ms?: bigint;
+  /** What its ack carried. */
+  readonly result?: Uint8Array;
+  /** Why it is dead. */
+  readonly reason?: string;
+}
+
+/** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
+export interface ScheduleRule {
+  /** Five fields, or six with seconds first. */
+  readonly cron?: string;
+  /** IANA zone of `cron`; default UTC. */
+  readonly time_zone?: string;
+  /** At each multiple of this interval since the Unix epoch. */
+  readonly every_ms?: bigint;
+  /** Which ticks are made up after an outage; default one. */
+  readonly missed?: "one" | "none" | "all";
+}
+
+/** A stored schedule. */
+export interface ScheduleEntry {
+  /** Its name. */
+  readonly name: string;
+  /** When it ticks. */
+  readonly rule: ScheduleRule;
+  /** Payload of its jobs. */
+  readonly payload: Uint8Array;
+  /** Unix time of its next tick, if it has one. */
+  readonly next_ms?: bigint;
+}
+
+/** Settings of a group on one shard. In a request, absent = unchanged and 0 = the default. */
+export interface GroupLimits {
+  /** No job is delivered. */
+  readonly paused?: boolean;
+  /** Retention spares unfinished and dead jobs. */
+  readonly keep?: boolean;
+  /** Whether claims are journaled, and so survive a failover. */
+  readonly claims?: "leader" | "durable";
+  /** Deliveries before a job becomes a dead letter. */
+  readonly attempts?: number;
+  /** Maximum of standing claims. */
+  readonly concurrency?: number;
+  /** Maximum of started, unfinished jobs per key. */
+  readonly key_concurrency?: number;
+  /** Maximum of deliveries within `rate_per_ms`. */
+  readonly rate_max?: number;
+  /** The window of `rate_max`. */
+  readonly rate_per_ms?: number;
+  /** How long results are stored. */
+  readonly result_ttl_ms?: number;
+}
+
+/** Adds jobs to one shard; answered by `deno.job_added`. */
+export interface JobAddMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_add";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The group that retention waits for, unless the shard has one already. */
+  readonly group?: string;
+  /** Random name of the sender, which has one request in flight. */
+  readonly producer: string;
+  /** Rises with each new request of the producer; a retry repeats it. */
+  readonly sequence: number;
+  /** 1 to 1,024 jobs. */
+  readonly jobs: readonly JobContent[];
+}
+
+/** The jobs are committed. */
+export interface JobAddedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_added";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** In the order of the request. */
+  readonly jobs: readonly JobReceipt[];
+}
+
+/** Cancels a job that is not running; answered by `deno.job_changed`. */
+export interface JobCancelMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_cancel";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+}
+
+/** Answers a cancel, or a change of a schedule. */
+export interface JobChangedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_changed";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The job is cancelled now, or the schedule existed before. */
+  readonly found: boolean;
+}
+
+/** Asks for one job; answered by `deno.job_page`. */
+export interface JobGetMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_get";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+  /** Waits this long for the job to finish, and leaves out its payload. */
+  readonly wait_ms?: number;
+}
+
+/** Asks for the jobs in one state; answered by `deno.job_page`. */
+export interface JobListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** Their state. */
+  readonly state: JobState;
+  /** `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** Jobs, by offset or due time. */
+export interface JobPageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** May be empty although there is a next page. */
+  readonly jobs: readonly JobEntry[];
+  /** Absent on the last page. */
+  readonly next?: string;
+}
+
+/** Changes the settings of a group; answered by `deno.queue_info`. */
+export interface QueueConfigureMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_configure";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** What to change. */
+  readonly settings: GroupLimits;
+}
+
+/** Asks for `deno.queue_info`. */
+export interface QueueDescribeMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_describe";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+}
+
+/** Settings of a group, and its jobs by state. */
+export interface QueueInfoMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_info";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Settings that are not at their default. */
+  readonly settings: GroupLimits;
+  /** Not due yet. */
+  readonly delayed: bigint;
+  /** Due, and not claimed. */
+  readonly waiting: bigint;
+  /** Claimed. */
+  readonly active: bigint;
+  /** Failed, and due again later. */
+  readonly retrying: bigint;
+  /** Dead letters. */
+  readonly dead: bigint;
+}
+
+/** Creates or updates a schedule; answered by `deno.job_changed`. */
+export interface SchedulePutMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_put";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** As in `deno.job_add`. */
+  readonly group?: string;
+  /** Its name. */
+  readonly name: string;
+  /** When it ticks. */
+  readonly rule: ScheduleRule;
+  /** Without id and due time. */
+  readonly job: JobContent;
+}
+
+/** Deletes a schedule; answered by `deno.job_changed`. */
+export interface ScheduleDeleteMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_delete";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Its name. */
+  readonly name: string;
+}
+
+/** Asks for `deno.schedule_page`. */
+export interface ScheduleListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** Schedules, by name. */
+export interface SchedulePageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** One page. */
+  readonly schedules: readonly ScheduleEntry[];
+  /** Absent on the last page. */
+  readonly next?: string;
+}
+
+/** Sets how a group holds its claims; answered by `group_configured`. */
+export interface GroupConfigureMessage {
+  /** Tells the messages apart. */
+  readonly type: "group_configure";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index; absent: every shard. */
+  readonly shard?: number;
+  /** Consumer group. */
+  readonly group: string;
+  /** Whether claims survive a failover. */
+  readonly claims: "leader" | "durable";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+}
+
+/** The setting in force. */
+export interface GroupConfiguredMessage {
+  /** Tells the messages apart. */
+  readonly type: "group_configured";
+  /** Whether claims survive a failover. */
+  readonly claims: "leader" | "durable";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+}
