@@ -22,6 +22,9 @@ export const SCRATCH = "scratch";
 /** The stream with several shards, retention and trims. */
 export const SHARDED = "sharded";
 export const SHARDS = 2;
+/** The queue with timers, ids and schedules, and the one with limits and retention. */
+export const TIMED = "timed";
+export const LIMITED = "limited";
 /** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
 
@@ -63,9 +66,10 @@ export class SimulatedCluster {
 
   /** Creates the streams and the cache of the random workload. */
   async createResources(): Promise<void> {
-    for (const stream of [...STREAMS, SCRATCH]) await this.createStream(stream);
+    for (const stream of [...STREAMS, SCRATCH, TIMED]) await this.createStream(stream);
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
+    await this.createStream(LIMITED, { retention });
     await this.createCache(CACHE);
   }
 

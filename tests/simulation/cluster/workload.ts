@@ -13,8 +13,10 @@ import { Recorder } from "../../history/recorder.ts";
 import { poll, sleep, within } from "../../support/poll.ts";
 import * as calls from "./calls.ts";
 import { SCRATCH, SHARDED, SHARDS, type SimulatedCluster, STREAMS } from "./cluster.ts";
+import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
 import { ROUTINES } from "./routines.ts";
+import { TimedJobs } from "./timed_jobs.ts";
 
 const WRITERS = 3;
 const timeoutMs = CALL_MS;
@@ -34,6 +36,7 @@ export class Workload {
   readonly #replacedVersions = new Set<bigint | string>();
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
+  #jobs: readonly (TimedJobs | LimitedJobs)[] = [];
   #values = 0;
   #isRunning = true;
 
@@ -86,6 +89,7 @@ export class Workload {
         });
       });
     }
+    await this.#startJobs();
   }
 
   /** Waits until a new client is served by every stream, the group and the cache. */
@@ -120,6 +124,8 @@ export class Workload {
       await noteFinalLog(last.client, this.recorder, { object, shard: 0 }, end - 1);
     }
     await eventually("the queue does not drain", () => this.#drain(last));
+    await Promise.all(this.#jobs.map((jobs) => jobs.finish()));
+    this.signsOfLoss.push(...this.#jobs.flatMap(({ problems }) => problems.slice(0, 3)));
   }
 
   /** Checks that subscribers and the watcher have caught up; call it after `finish`. */
@@ -142,7 +148,19 @@ export class Workload {
     }
   }
 
-  async #connect(name: string): Promise<Caller> {
+  async #startJobs(): Promise<void> {
+    const { client } = await this.#connect("jobs", { times: true });
+    const timed = new TimedJobs(this.#cluster, client);
+    const limited = new LimitedJobs(this.#cluster, client);
+    this.#jobs = [timed, limited];
+    await Promise.all([timed.start(this.#consumers[0]!.client), limited.start()]);
+    this.#repeat(400, () => timed.step());
+    this.#repeat(400, () => timed.step());
+    this.#repeat(250, () => limited.add());
+    for (const { client } of this.#consumers) this.#repeat(100, () => limited.work(client));
+  }
+
+  async #connect(name: string, options: { times?: boolean } = {}): Promise<Caller> {
     const { scheduler } = this.#cluster;
     const lostPolls = { count: 0 };
     const onRetry = ({ operation }: { readonly operation: string }) => {
@@ -150,7 +168,7 @@ export class Workload {
     };
     let client!: Caller["client"];
     await eventually("a client cannot connect", async () => {
-      client = await this.#cluster.connect({ hooks: { onRetry } });
+      client = await this.#cluster.connect({ ...options, hooks: { onRetry } });
       return null;
     });
     return { name, client, recorder: this.recorder, random: scheduler.random, lostPolls };
