@@ -11,6 +11,11 @@ export function formatAddress(hostname: string, port: number): string {
   return plain.includes(":") ? `[${plain}]:${port}` : `${plain}:${port}`;
 }
 
+/** Whether a socket's peer address is on the loopback interface. */
+export function isLoopback(address: string): boolean {
+  return address === "::1" || /^(?:::ffff:)?127\./i.test(address);
+}
+
 /** Whether `hostname` is an IP literal (no brackets). */
 export function isIpLiteral(hostname: string): boolean {
   return isIP(hostname) !== 0;

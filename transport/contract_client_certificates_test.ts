@@ -4,7 +4,7 @@
 import { X509Certificate } from "node:crypto";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
-import { quicheTransport, tcpTransport } from "./mod.ts";
+import { quicheTransport, tcpTransport, webSocketTransport } from "./mod.ts";
 import type { ConnectOptions, Transport } from "./mod.ts";
 import { certificates } from "./test_support/certificates.ts";
 import {
@@ -19,7 +19,11 @@ import {
 } from "./test_support/pair.ts";
 
 function mutual(name: string, fn: (transport: Transport) => Promise<void>): void {
-  eachEngine(`client certificates: ${name}`, fn, [quicheTransport, tcpTransport]);
+  eachEngine(`client certificates: ${name}`, fn, [
+    quicheTransport,
+    tcpTransport,
+    webSocketTransport,
+  ]);
 }
 
 const clientCa = certificates.authority.cert;

@@ -22,8 +22,12 @@ import {
 import { udpRelay } from "./test_support/udp_relay.ts";
 import { tcpRelay } from "./test_support/tcp_relay.ts";
 
+function isOverTcp({ name }: Transport): boolean {
+  return name === "tcp" || name === "websocket";
+}
+
 function relayTo(transport: Transport, port: number): ReturnType<typeof tcpRelay> {
-  return transport.name === "tcp" ? tcpRelay(port) : udpRelay(port);
+  return isOverTcp(transport) ? tcpRelay(port) : udpRelay(port);
 }
 
 /** A port of loopback on which nothing answers, held so that nobody else takes it. */
@@ -136,7 +140,7 @@ eachTransport(
       const refused = await failureOf(
         connect(transport, listener.port, { handshakeTimeoutMs: 400 }),
       );
-      if (transport.name === "tcp") assertEquals(refused.code, "dial_failed");
+      if (isOverTcp(transport)) assertEquals(refused.code, "dial_failed");
       else assertMatch(refused.code, /^(timeout|handshake_failed)$/);
       const near = await client.openBidirectional();
       await near.write(bytesOf("still here"));

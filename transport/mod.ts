@@ -1,5 +1,5 @@
 /**
- * Streams for Felix, over QUIC or TLS and TCP: one small interface, three engines.
+ * Streams for Felix, over QUIC, TLS and TCP, or WebSocket: one small interface, four engines.
  * @module
  */
 export * from "./transport.ts";
@@ -13,4 +13,5 @@ export type { CertificateRequest, KeyedCertificate } from "./certificates/issue.
 export type { DevelopmentCertificates } from "./certificates/development.ts";
 export type { CertificateMaker } from "./certificates/maker.ts";
 export { tcpTransport } from "./tcp/tcp_transport.ts";
+export { webSocketTransport } from "./websocket/websocket_transport.ts";
 export { quicheTransport } from "./quiche/quiche_transport.ts";

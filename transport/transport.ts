@@ -55,7 +55,7 @@ export interface CloseInfo {
 
 /** One connection. */
 export interface Connection {
-  /** `true` over TCP; absent over QUIC. */
+  /** `true` over TCP, WebSocket included; absent over QUIC. */
   readonly isTcp?: boolean;
   /** Peer address as `host:port`. */
   readonly remoteAddress: string;
@@ -138,6 +138,15 @@ export interface ListenOptions extends CommonOptions {
   readonly key: string;
   /** CA in PEM: clients must present a certificate issued by it. Not in the native engine. */
   readonly clientCa?: string;
+  /** Makes a TCP listener accept WebSocket too. QUIC engines ignore it. */
+  readonly webSocket?: {
+    /** Origins of the pages that may connect; `http://localhost:*` stands for any port. */
+    readonly origins: readonly string[];
+    /** Also accepts `ws://` from loopback addresses. Has no effect with `clientCa`. */
+    readonly plaintext?: boolean;
+    /** Called with the origin of each request that is refused for it. */
+    readonly onRefusedOrigin?: (origin: string) => void;
+  };
 }
 
 /** Settings of `connect`. */
@@ -154,6 +163,8 @@ export interface ConnectOptions extends CommonOptions {
   readonly caCerts?: readonly string[];
   /** Client certificate to present. */
   readonly clientCertificate?: { readonly cert: string; readonly key: string };
+  /** WebSocket only: the URL's path (default `/`), and whether to use `ws://`, without TLS. */
+  readonly webSocket?: { readonly path?: string; readonly plaintext?: boolean };
   /** Milliseconds for the handshake; default 5000. */
   readonly handshakeTimeoutMs?: number;
   /** Gives up the handshake. */
@@ -163,7 +174,7 @@ export interface ConnectOptions extends CommonOptions {
 /** An engine: QUIC, or its streams over TCP. */
 export interface Transport {
   /** Which engine this is. */
-  readonly name: "native" | "quiche" | "tcp";
+  readonly name: "native" | "quiche" | "tcp" | "websocket";
   /** Whether `SendStream.reset` reaches the peer as a reset. */
   readonly canReset: boolean;
   /** Whether `ListenOptions.clientCa` and window sizes are honoured. */

@@ -3,6 +3,7 @@
 // event loop, and one in flight.
 
 import { clearImmediate, setImmediate } from "node:timers";
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { formatAddress } from "../address.ts";
 import { QmuxSession } from "../qmux/session.ts";
@@ -14,6 +15,7 @@ import type {
   ReceiveStream,
   SendStream,
 } from "../transport.ts";
+import type { WebSocketFraming } from "../websocket/framing.ts";
 
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
@@ -30,7 +32,8 @@ export class TcpConnection implements Connection {
   readonly remoteAddress: string;
   readonly peerCertificate: Uint8Array | null;
   readonly closed: Promise<CloseInfo>;
-  readonly #socket: TLSSocket;
+  readonly #socket: Socket;
+  readonly #framing: WebSocketFraming | undefined;
   readonly #session: QmuxSession;
   #resolveClosed!: (info: CloseInfo) => void;
   #ticker: ReturnType<typeof setInterval> | undefined;
@@ -38,18 +41,20 @@ export class TcpConnection implements Connection {
   #state: "idle" | "scheduled" | "writing" | "ended" = "idle";
   #hasOutput = false;
 
-  /** `socket` has completed its TLS handshake. */
+  /** `socket` has completed its TLS handshake and, with `framing`, its WebSocket upgrade. */
   constructor(
-    socket: TLSSocket,
+    socket: Socket,
     role: "client" | "server",
     options: CommonOptions,
     handshake: Handshake,
+    framing?: WebSocketFraming,
   ) {
-    const certificate: Uint8Array | undefined = socket.getPeerCertificate()?.raw;
+    const certificate = (socket as Partial<TLSSocket>).getPeerCertificate?.()?.raw;
     this.peerCertificate = certificate === undefined ? null : new Uint8Array(certificate);
     this.remoteAddress = formatAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0);
     this.closed = new Promise((resolve) => this.#resolveClosed = resolve);
     this.#socket = socket;
+    this.#framing = framing;
     const session: QmuxSession = this.#session = new QmuxSession(role, options, {
       onEstablished: () => {
         this.#ticker = setInterval(() => session.tick(), session.tickMs);
@@ -62,15 +67,21 @@ export class TcpConnection implements Connection {
       },
     });
     socket.setNoDelay(true);
-    // Views of a plain array are much cheaper to make than views of a Buffer.
-    socket.on("data", ({ buffer, byteOffset, length }: Uint8Array) => {
-      session.receive(new Uint8Array(buffer, byteOffset, length));
-    });
+    socket.on("data", (chunk: Uint8Array) => this.receive(chunk));
     socket.on("error", (error) => session.lose(error.message));
     for (const event of ["end", "close"]) {
       socket.on(event, () => session.lose("the peer closed the TCP connection"));
     }
     this.#flush();
+  }
+
+  /** Takes input; public for the bytes that arrived together with a WebSocket upgrade. */
+  receive({ buffer, byteOffset, length }: Uint8Array): void {
+    // Views of a plain array are much cheaper to make than views of a Buffer.
+    const bytes = new Uint8Array(buffer, byteOffset, length);
+    if (this.#framing === undefined) return this.#session.receive(bytes);
+    this.#framing.decode(bytes, this.#session);
+    if (this.#framing.owesPong) this.#schedule();
   }
 
   openBidirectional(): Promise<ByteStream> {
@@ -103,10 +114,15 @@ export class TcpConnection implements Connection {
   readonly #flush = (): void => {
     this.#state = "writing";
     this.#hasOutput = false;
-    const records = this.#session.takeOutput();
+    const records = this.#takeOutput();
     if (records.length === 0) this.#onWritten();
     else this.#socket.write(records, this.#onWritten);
   };
+
+  #takeOutput(): Uint8Array {
+    const records = this.#session.takeOutput();
+    return this.#framing?.encode(records, this.#state === "ended") ?? records;
+  }
 
   readonly #onWritten = (): void => {
     if (this.#state === "ended") return;
@@ -119,7 +135,9 @@ export class TcpConnection implements Connection {
     this.#state = "ended";
     clearInterval(this.#ticker);
     const socket = this.#socket;
-    if (!hasCloseFrame || socket.destroyed) {
+    const owesClose = this.#framing !== undefined &&
+      (this.#framing.owesClose || info.by === "peer");
+    if (!(hasCloseFrame || owesClose) || socket.destroyed) {
       socket.destroy();
       return this.#resolveClosed(info);
     }
@@ -129,6 +147,6 @@ export class TcpConnection implements Connection {
       clearTimeout(linger);
       this.#resolveClosed(info);
     });
-    socket.end(this.#session.takeOutput());
+    socket.end(this.#takeOutput());
   }
 }

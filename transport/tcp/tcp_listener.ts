@@ -7,7 +7,7 @@ import {
   type Server as TlsServer,
   type TLSSocket,
 } from "node:tls";
-import { formatAddress } from "../address.ts";
+import { formatAddress, isLoopback } from "../address.ts";
 import { DEFAULT_HANDSHAKE_TIMEOUT_MS } from "../defaults.ts";
 import { messageOf } from "../ended.ts";
 import { TransportError } from "../transport.ts";
@@ -17,10 +17,15 @@ import type {
   ListenOptions,
   RenewableListener,
 } from "../transport.ts";
+import { WebSocketFraming } from "../websocket/framing.ts";
+import { subprotocolsOf } from "../websocket/target.ts";
+import { answerUpgrade, HTTP_ALPN, readHead } from "../websocket/upgrade.ts";
 import { TcpConnection } from "./tcp_connection.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
 const MAX_WAITING = 256;
+/** First byte of every TLS connection (RFC 8446 §5.1). */
+const TLS_HANDSHAKE = 22;
 
 /** A socket between its arrival and the end of its handshake. */
 interface Arrival {
@@ -82,12 +87,12 @@ export class TcpListener implements RenewableListener {
 
   renewCertificate(cert: string, key: string): void {
     checkCertificate(cert, key);
-    const { clientCa: ca } = this.#options;
+    const { clientCa: ca, webSocket } = this.#options;
     this.#tls = createTlsServer({
       cert,
       key,
       minVersion: MIN_TLS_VERSION,
-      ALPNProtocols: protocolsOf(this.#options),
+      ALPNProtocols: [...protocolsOf(this.#options), ...(webSocket ? [HTTP_ALPN] : [])],
       ...(ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: true }),
     }, (socket) => this.#onSecure(socket));
     this.#tls.on("tlsClientError", (error, socket) => {
@@ -136,9 +141,24 @@ export class TcpListener implements RenewableListener {
             return reject(new TransportError("handshake_failed", "the connection is closed"));
           }
           arrival.outcome = { resolve, reject };
-          this.#tls.emit("connection", arrival.socket);
+          this.#startHandshake(arrival);
         }),
     };
+  }
+
+  #startHandshake(arrival: Arrival): void {
+    const { socket } = arrival;
+    const { webSocket, clientCa } = this.#options;
+    if (
+      !webSocket?.plaintext || clientCa !== undefined || !isLoopback(socket.remoteAddress ?? "")
+    ) {
+      return void this.#tls.emit("connection", socket);
+    }
+    socket.once("data", (first: Uint8Array) => {
+      socket.pause().unshift(first);
+      if (first[0] === TLS_HANDSHAKE) this.#tls.emit("connection", socket);
+      else this.#upgrade(arrival);
+    }).resume();
   }
 
   #onSecure(socket: TLSSocket): void {
@@ -146,12 +166,35 @@ export class TcpListener implements RenewableListener {
     const arrival = this.#arrivals.get(keyOf(socket));
     if (arrival === undefined) return void socket.destroy();
     arrival.socket = socket;
-    if (!socket.alpnProtocol) return this.#fail(arrival, "the client offered no ALPN id");
     // Deno reports every resumed session as authorized, whichever listener issued its ticket (T7).
     if (this.#options.clientCa !== undefined && (!socket.authorized || socket.isSessionReused())) {
       return this.#fail(arrival, "the client certificate was not verified");
     }
-    new TcpConnection(socket, "server", this.#options, {
+    // Proxies such as nginx offer no ALPN id.
+    if (socket.alpnProtocol && socket.alpnProtocol !== HTTP_ALPN) this.#establish(arrival);
+    else if (this.#options.webSocket !== undefined) this.#upgrade(arrival);
+    else this.#fail(arrival, "the client offered no ALPN id");
+  }
+
+  #upgrade(arrival: Arrival): void {
+    const { socket } = arrival;
+    const { origins, onRefusedOrigin } = this.#options.webSocket!;
+    socket.on("end", () => this.#fail(arrival, "the connection closed during the handshake"));
+    readHead(socket, (head, rest) => {
+      const { response, refusal, refusedOrigin } = answerUpgrade(
+        head,
+        subprotocolsOf(this.#options),
+        origins,
+      );
+      if (refusedOrigin !== undefined) onRefusedOrigin?.(refusedOrigin);
+      if (refusal !== undefined) return socket.end(response, () => this.#fail(arrival, refusal));
+      socket.write(response);
+      this.#establish(arrival, new WebSocketFraming("server")).receive(rest);
+    });
+  }
+
+  #establish(arrival: Arrival, framing?: WebSocketFraming): TcpConnection {
+    return new TcpConnection(arrival.socket, "server", this.#options, {
       onFailed: (reason) => this.#fail(arrival, reason),
       onEstablished: (connection) => {
         this.#forget(arrival);
@@ -159,7 +202,7 @@ export class TcpListener implements RenewableListener {
         void connection.closed.then(() => this.#connections.delete(connection));
         arrival.outcome?.resolve(connection);
       },
-    });
+    }, framing);
   }
 
   #fail(arrival: Arrival, reason: string): void {

@@ -2,6 +2,7 @@
 // counts as established when the server's parameters arrive, because TLS 1.3 reports success to a
 // client before the server has checked its certificate (T7).
 
+import { connect as connectTcp, type Socket } from "node:net";
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -20,6 +21,7 @@ import type {
   RenewableTransport,
   TransportErrorCode,
 } from "../transport.ts";
+import type { WebSocketFraming } from "../websocket/framing.ts";
 import { TcpConnection } from "./tcp_connection.ts";
 import { TcpListener } from "./tcp_listener.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
@@ -30,14 +32,40 @@ export const tcpTransport: RenewableTransport = {
   canReset: true,
   canVerifyClients: true,
   listen: (options) => TcpListener.listen(options),
-  connect: (options) => dialHost(options, connect),
+  connect: (options) => dialHost(options, (resolved) => connectOver(bareTls(options), resolved)),
 };
 
-function connect(options: ConnectOptions): Promise<Connection> {
+/** What lies between a TCP connection and its QMux records. */
+export interface Carrier {
+  /** For error messages. */
+  readonly name: string;
+  /** ALPN ids to offer; `null` for a connection without TLS. */
+  readonly alpn: string[] | null;
+  /** Takes a connected socket, and calls `begin` or `fail`. */
+  prepare(
+    socket: Socket,
+    begin: (framing?: WebSocketFraming) => TcpConnection,
+    fail: (code: TransportErrorCode, reason: string, cause?: unknown) => void,
+  ): void;
+}
+
+function bareTls(options: ConnectOptions): Carrier {
+  return {
+    name: "TCP",
+    alpn: protocolsOf(options),
+    prepare: (socket, begin, fail) =>
+      (socket as TLSSocket).alpnProtocol
+        ? begin()
+        : fail("handshake_failed", "not a Felix port: no ALPN id"),
+  };
+}
+
+/** Dials `options.hostname`, which is an IP literal. */
+export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<Connection> {
   const { signal, handshakeTimeoutMs = DEFAULT_HANDSHAKE_TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) throw failure(options, "dial_failed", "given up", signal.reason);
-    const socket = openSocket(options);
+    if (signal?.aborted) throw failure(carrier, options, "dial_failed", "given up", signal.reason);
+    const socket = openSocket(carrier, options);
     let isSettled = false;
     const settle = (): void => {
       isSettled = true;
@@ -48,7 +76,7 @@ function connect(options: ConnectOptions): Promise<Connection> {
       if (isSettled) return;
       settle();
       socket.destroy();
-      reject(failure(options, code, reason, cause));
+      reject(failure(carrier, options, code, reason, cause));
     };
     const onAbort = (): void => fail("dial_failed", "given up", signal?.reason);
     const timer = setTimeout(() => {
@@ -57,8 +85,7 @@ function connect(options: ConnectOptions): Promise<Connection> {
     signal?.addEventListener("abort", onAbort);
     socket.on("error", (error) => fail(codeOf(error), error.message, error));
     socket.on("close", () => fail("handshake_failed", "the server closed the connection"));
-    socket.once("secureConnect", () => {
-      if (!socket.alpnProtocol) return fail("handshake_failed", "not a Felix port: no ALPN id");
+    const begin = (framing?: WebSocketFraming): TcpConnection =>
       new TcpConnection(socket, "client", options, {
         onFailed: (reason) => {
           fail("handshake_failed", `${reason}; the server may require a valid client certificate`);
@@ -67,28 +94,33 @@ function connect(options: ConnectOptions): Promise<Connection> {
           settle();
           resolve(connection);
         },
-      });
-    });
+      }, framing);
+    const connected = carrier.alpn === null ? "connect" : "secureConnect";
+    socket.once(connected, () => carrier.prepare(socket, begin, fail));
   });
 }
 
-function openSocket(options: ConnectOptions): TLSSocket {
+function openSocket(carrier: Carrier, options: ConnectOptions): Socket {
   const { hostname, port, localHostname, serverName = hostname, clientCertificate } = options;
   if (clientCertificate) checkCertificate(clientCertificate.cert, clientCertificate.key);
+  const target = {
+    host: hostname,
+    port,
+    ...(localHostname === undefined ? {} : { localAddress: localHostname }),
+  };
   try {
+    if (carrier.alpn === null) return connectTcp(target);
     return connectTls({
-      host: hostname,
-      port,
-      ...(localHostname === undefined ? {} : { localAddress: localHostname }),
+      ...target,
       // SNI cannot carry an address (RFC 6066 §3).
       ...(isIpLiteral(serverName) ? {} : { servername: serverName }),
       checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
       rejectUnauthorized: true,
-      ALPNProtocols: protocolsOf(options),
+      ALPNProtocols: carrier.alpn,
       secureContext: contextOf(options),
     });
   } catch (cause) {
-    throw failure(options, "dial_failed", messageOf(cause), cause);
+    throw failure(carrier, options, "dial_failed", messageOf(cause), cause);
   }
 }
 
@@ -121,10 +153,12 @@ function codeOf({ syscall }: Error & { syscall?: string }): TransportErrorCode {
 }
 
 function failure(
+  { name }: Carrier,
   { hostname, port }: ConnectOptions,
   code: TransportErrorCode,
   reason: string,
   cause: unknown,
 ): TransportError {
-  return new TransportError(code, `TCP ${formatAddress(hostname, port)}: ${reason}`, 0, { cause });
+  const message = `${name} ${formatAddress(hostname, port)}: ${reason}`;
+  return new TransportError(code, message, 0, { cause });
 }

@@ -2,7 +2,13 @@
 // wait in a test polls with a generous deadline and never depends on speed.
 
 import { assert, assertInstanceOf, fail } from "@std/assert";
-import { nativeTransport, quicheTransport, tcpTransport, TransportError } from "../mod.ts";
+import {
+  nativeTransport,
+  quicheTransport,
+  tcpTransport,
+  TransportError,
+  webSocketTransport,
+} from "../mod.ts";
 import type {
   CommonOptions,
   Connection,
@@ -16,7 +22,12 @@ import { MemoryNetwork } from "../memory.ts";
 import { certificates } from "./certificates.ts";
 
 /** The engines; the contract holds for each. */
-const ENGINES: readonly Transport[] = [nativeTransport, quicheTransport, tcpTransport];
+const ENGINES: readonly Transport[] = [
+  nativeTransport,
+  quicheTransport,
+  tcpTransport,
+  webSocketTransport,
+];
 
 /** Registers one test per engine, with the leak sanitizers on. */
 export function eachEngine(
