@@ -15,6 +15,8 @@ export const LATER_SETTINGS = {
   workers: 1,
   tcpListener: "auto",
   tcpIdleTimeoutMs: 60_000,
+  webOrigins: null,
+  webPlaintext: false,
   tlsClientCa: null,
   maxKeyBytes: 65_535,
   nodeId: null,

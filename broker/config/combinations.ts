@@ -11,6 +11,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   checkMembership(settings);
   checkTls(settings);
   checkClientCa(settings);
+  checkWeb(settings);
   checkSizes(settings);
   checkPorts(settings);
   atMost(
@@ -142,6 +143,19 @@ function checkClientCa(settings: ResolvedSettings): void {
   };
   if (settings.textOrNull("FELIX_TCP_LISTENER") === "off") refuse("FELIX_TCP_LISTENER");
   if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) refuse("FELIX_QUIC_ALPN_BIND");
+}
+
+function checkWeb(settings: ResolvedSettings): void {
+  const isPlaintext = settings.boolean("FELIX_WEB_PLAINTEXT");
+  if (isPlaintext && settings.textOrNull("FELIX_TLS_CLIENT_CA") !== null) {
+    throw conflict("FELIX_WEB_PLAINTEXT would bypass FELIX_TLS_CLIENT_CA: unset one of them");
+  }
+  if (settings.textOrNull("FELIX_TCP_LISTENER") !== "off") return;
+  if (!isPlaintext && settings.textOrNull("FELIX_WEB_ORIGINS") === null) return;
+  const name = isPlaintext ? "FELIX_WEB_PLAINTEXT" : "FELIX_WEB_ORIGINS";
+  throw conflict(
+    `${name} needs the TCP listener, and FELIX_TCP_LISTENER is off: unset one of them`,
+  );
 }
 
 function checkSizes(settings: ResolvedSettings): void {

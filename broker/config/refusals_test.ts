@@ -57,6 +57,20 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
     "conflict",
     "certificates",
   ],
+  ["any origin", { env: { FELIX_WEB_ORIGINS: "*" } }, "bad_value", "must list origins"],
+  ["origin with a path", { env: { FELIX_WEB_ORIGINS: "https://a/b" } }, "bad_value", "origins"],
+  [
+    "origins without TCP",
+    { env: { FELIX_WEB_ORIGINS: "https://app.example", FELIX_TCP_LISTENER: "off" } },
+    "conflict",
+    "needs the TCP listener",
+  ],
+  [
+    "client CA with plaintext",
+    { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_WEB_PLAINTEXT: "true" } },
+    "conflict",
+    "bypass",
+  ],
   [
     "client CA with an ALPN port",
     { env: { FELIX_TLS_CLIENT_CA: "/ca", FELIX_QUIC_ALPN_BIND: "127.0.0.1:0" } },

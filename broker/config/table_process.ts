@@ -17,6 +17,7 @@ import {
   URL_TEXT,
   URLS,
 } from "@felix/service";
+import { ORIGINS } from "./origins.ts";
 
 /** Listeners and TLS (spec/operations.md §3.1). */
 export const LISTENER_SETTINGS = {
@@ -51,6 +52,16 @@ export const LISTENER_SETTINGS = {
     key: "tcp_idle_timeout_ms",
     summary: "Milliseconds of silence after which a TCP client counts as dead. A client " +
       "process that exits is noticed immediately.",
+  }),
+  webOrigins: setting("FELIX_WEB_ORIGINS", ORIGINS, null, {
+    key: "web.origins",
+    summary: "Origins of the web pages that may connect over WebSocket, on the TCP port; " +
+      "`http://localhost:*` stands for any port. Unset: browsers are refused.",
+  }),
+  webPlaintext: setting("FELIX_WEB_PLAINTEXT", BOOLEAN, "false", {
+    key: "web.plaintext",
+    summary: "Also accept `ws://`, without TLS, from loopback addresses: for development, or " +
+      "a proxy on the same host.",
   }),
   tlsClientCa: setting("FELIX_TLS_CLIENT_CA", PATH, null, {
     key: "tls.client_ca",

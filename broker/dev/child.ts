@@ -27,6 +27,7 @@ const LISTENER_VARIABLES = [
   "FELIX_BROKER_WORKERS",
   "FELIX_BROKER_CONFIG",
 ];
+const LOOPBACK_ORIGINS = "http://localhost:*,http://127.0.0.1:*,http://[::1]:*";
 const DEFAULT_CONFIG = "/usr/local/felix/config.yml";
 const PASSED_VARIABLES = ["RUST_LOG", "HOSTNAME", "HOME", "PATH", "TMPDIR", "TZ", "NO_COLOR"];
 
@@ -107,7 +108,17 @@ function ownSettings(
   if (!LISTENER_VARIABLES.some((name) => env[name]) && !existsSync(DEFAULT_CONFIG)) {
     own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
   }
-  return own;
+  return { ...own, ...webSettings(env) };
+}
+
+/** Settings that let pages on this machine connect without a certificate, unless `env` objects. */
+export function webSettings(env: Readonly<Record<string, string>>): Record<string, string> {
+  const mayConflict = env["FELIX_TLS_CLIENT_CA"] || env["FELIX_TCP_LISTENER"] === "off" ||
+    env["FELIX_BROKER_CONFIG"] || existsSync(DEFAULT_CONFIG);
+  return mayConflict ? {} : {
+    FELIX_WEB_ORIGINS: env["FELIX_WEB_ORIGINS"] || LOOPBACK_ORIGINS,
+    FELIX_WEB_PLAINTEXT: env["FELIX_WEB_PLAINTEXT"] || "true",
+  };
 }
 
 /** Directories of files that the environment names beside the state directory. */

@@ -4,7 +4,7 @@
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "node:path";
-import { brokerArguments, configDirectories } from "./child.ts";
+import { brokerArguments, configDirectories, webSettings } from "./child.ts";
 import { keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
@@ -85,6 +85,7 @@ async function startCluster(
     metrics: running[0]!.metrics,
     controlplanes: planes.members.map((member) => member.api),
     caFile,
+    webSocket: running.flatMap(({ webSocket }) => webSocket ?? []).join(",") || undefined,
     tokenFile: planes.clientTokenFile,
     operatorTokenFile: planes.tokenFile,
     tenant: TENANT,
@@ -145,6 +146,7 @@ async function planBrokers(
       FELIX_TLS_CERT: certFile,
       FELIX_TLS_KEY: keyFile,
       FELIX_DEV_FILE: file,
+      ...webSettings(Deno.env.toObject()),
       ...internal?.get(id),
     };
     return { id, args: brokerArguments(readable, [state]), env, file };

@@ -4,6 +4,7 @@
 import { removeIfThere } from "../process/files.ts";
 import { ClusterFailed } from "./cluster_processes.ts";
 import type { ClusterProcess, ClusterProcesses } from "./cluster_processes.ts";
+import type { RunningBrokerInfo } from "./greeting.ts";
 
 /** How long a broker stays away: long enough to see what the others do without it. */
 const AWAY_MS = 10_000;
@@ -23,6 +24,8 @@ export interface RunningBroker {
   readonly id: string;
   /** Where clients reach it, `host:port`. */
   readonly addr: string;
+  /** URL for browsers on this machine. */
+  readonly webSocket?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
   readonly pid: number;
@@ -91,8 +94,10 @@ async function servingBroker(
   { id, file }: BrokerPlan,
   child: ClusterProcess,
 ): Promise<RunningBroker | null> {
-  const said = await child.read<{ readonly broker: string; readonly metrics: string }>(file);
-  return said && { id, addr: said.broker, metrics: said.metrics, pid: child.pid };
+  const said = await child.read<RunningBrokerInfo>(file);
+  if (said === null) return null;
+  const { broker: addr, metrics, webSocket } = said;
+  return { id, addr, ...(webSocket === undefined ? {} : { webSocket }), metrics, pid: child.pid };
 }
 
 /** Settings that keep a broker where it is. */

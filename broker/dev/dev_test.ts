@@ -163,6 +163,7 @@ Deno.test({
       });
       assertEquals(Object.keys(info), [
         "broker",
+        "webSocket",
         "alpnBroker",
         "metrics",
         "caFile",

@@ -9,6 +9,8 @@ export interface RunningBrokerInfo {
   readonly broker: string;
   /** Address for QUIC clients that offer ALPN. */
   readonly alpnBroker?: string;
+  /** URL for browsers on this machine. */
+  readonly webSocket?: string;
   /** Base URL of metrics and probes. */
   readonly metrics: string;
   /** Process id. */
@@ -19,14 +21,15 @@ export interface RunningBrokerInfo {
 export function greeting(running: RunningBrokerInfo, state: DevelopmentState): string {
   const stream = state.streams[0] ?? "events";
   const { dataDirectory } = state;
-  const { alpnBroker } = running;
+  const { alpnBroker, webSocket } = running;
+  const browsers = webSocket === undefined ? "" : `  browsers  ${webSocket}\n`;
   const elsewhere = alpnBroker === undefined ? "" : `  ALPN port ${alpnBroker}\n`;
   const kept = dataDirectory === null ? "data in memory" : `data in ${dataDirectory}`;
   return `
 Felix broker for development, ${kept}
 
   broker    ${running.broker}
-${elsewhere}  metrics   ${running.metrics}/metrics
+${elsewhere}${browsers}  metrics   ${running.metrics}/metrics
   CA file   ${state.caFile}
   token     ${state.tokenFile}
   tenant    ${TENANT}, namespace ${NAMESPACE}

@@ -16,8 +16,10 @@ export function describeRunning(
 ): void {
   const { devFile, devInfo, quicAlpnBind } = settings;
   if (devFile === null) return;
+  const address = `${dialHost(settings.quicBind.hostname)}:${broker.port}`;
   const description = {
-    broker: `${dialHost(settings.quicBind.hostname)}:${broker.port}`,
+    broker: address,
+    ...(settings.webPlaintext ? { webSocket: `ws://${address}` } : {}),
     ...(quicAlpnBind === null
       ? {}
       : { alpnBroker: `${dialHost(quicAlpnBind.hostname)}:${broker.alpnPort}` }),

@@ -1,9 +1,9 @@
-// Opens the client listeners: QUIC, TCP on the same port number, and the ALPN port. When client
-// certificates are required, a listener that cannot verify them is never opened.
+// Opens the client listeners: QUIC, TCP and WebSocket on the same port number, and the ALPN port.
+// When client certificates are required, a listener that cannot verify them is never opened.
 
-import type { BindAddress, Logger } from "@felix/service";
+import { type BindAddress, LogGate, type Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
-import type { Listener, Transport } from "@felix/transport";
+import type { Listener, ListenOptions, Transport } from "@felix/transport";
 import type { BrokerSettings } from "../config/settings.ts";
 
 /** What the listeners are made from. */
@@ -28,6 +28,7 @@ export interface ClientListeners {
 
 /** With port 0: how many UDP ports are tried to find one that is free for TCP too. */
 const PORT_ATTEMPTS = 10;
+const MAX_LOGGED_ORIGIN = 300;
 
 /** Opens all or none. @throws {TransportError} `bind_failed`, `bad_certificate`, `unsupported` */
 export async function openListeners(options: ListenerOptions): Promise<ClientListeners> {
@@ -72,7 +73,7 @@ async function openMainPort(options: ListenerOptions): Promise<ClientListeners> 
 }
 
 function listen(
-  { settings, tls, clientCa = null }: ListenerOptions,
+  { settings, tls, clientCa = null, log }: ListenerOptions,
   engine: Transport,
   bind: BindAddress,
   alpn: readonly string[],
@@ -89,5 +90,26 @@ function listen(
     idleTimeoutMs: engine.name === "tcp" ? settings.tcpIdleTimeoutMs : settings.maxIdleTimeoutMs,
     connectionWindowBytes: settings.pubConnRecvWindow,
     streamWindowBytes: settings.pubStreamRecvWindow,
+    webSocket: webSocketOptions(settings, log),
   });
+}
+
+function webSocketOptions(
+  { webOrigins, webPlaintext }: BrokerSettings,
+  log: Logger,
+): NonNullable<ListenOptions["webSocket"]> {
+  const gate = new LogGate();
+  return {
+    origins: webOrigins?.split(",") ?? [],
+    plaintext: webPlaintext,
+    // Browsers hide the reason from the page, so this line is where a developer finds it.
+    onRefusedOrigin(origin) {
+      if (!gate.open(performance.now())) return;
+      log.warn("origin refused", {
+        origin: origin.slice(0, MAX_LOGGED_ORIGIN),
+        refused: gate.takeSuppressed() + 1,
+        hint: "list it in FELIX_WEB_ORIGINS if it is yours",
+      });
+    },
+  };
 }
