@@ -1,10 +1,12 @@
-// Broker addresses: `host:port`, `[v6]:port`, a bare host (port 5000), several separated by commas.
-// An address that is not understood is refused, never guessed at.
+// Broker addresses: `host:port`, `[v6]:port`, a bare host (port 5000), a WebSocket URL, several
+// separated by commas. An address that is not understood is refused, never guessed at.
 
 import { InvalidArgumentError } from "./failure/classes.ts";
 
 /** Port of a broker's client listener unless an address says otherwise. */
 export const DEFAULT_PORT = 5000;
+
+const WEBSOCKET_SCHEME = /^wss?:\/\//i;
 
 /** A broker address taken apart. */
 export interface BrokerAddress {
@@ -12,8 +14,10 @@ export interface BrokerAddress {
   readonly host: string;
   /** Port, 1 to 65535. */
   readonly port: number;
-  /** Canonical form: `host:port` or `[v6]:port`. */
+  /** Canonical form: `host:port` or `[v6]:port`; for a URL with a path, the URL. */
   readonly text: string;
+  /** Present if the address was a `ws://` or `wss://` URL. */
+  readonly webSocket?: { readonly path: string; readonly plaintext: boolean };
 }
 
 /** Joins a host and a port into the canonical form. */
@@ -24,6 +28,37 @@ export function formatAddress(host: string, port: number): string {
 /** Whether `host` is an IPv4 or IPv6 literal. */
 export function isIpLiteral(host: string): boolean {
   return host.includes(":") || /^\d{1,3}(\.\d{1,3}){3}$/.test(host);
+}
+
+/** Whether a host is this machine. */
+export function isLocal(host: string): boolean {
+  return host === "localhost" || host === "::1" || (isIpLiteral(host) && host.startsWith("127."));
+}
+
+/**
+ * Takes a `ws://` or `wss://` URL apart. Errors do not quote it, since it may contain a secret.
+ * @throws {InvalidArgumentError}
+ */
+export function parseWebSocketUrl(text: string): BrokerAddress {
+  const refuseUrl = (problem: string): never => {
+    throw new InvalidArgumentError({ message: `a WebSocket URL ${problem}`, operation: "connect" });
+  };
+  if (!WEBSOCKET_SCHEME.test(text) || !URL.canParse(text)) {
+    refuseUrl("must look like wss://host:port/path");
+  }
+  const url = new URL(text);
+  if (url.username || url.password || url.search || url.hash) {
+    refuseUrl("must have no credentials, query or fragment: pass the token in the token option");
+  }
+  const plaintext = url.protocol === "ws:";
+  const host = url.hostname.replace(/^\[|\]$/g, "");
+  if (plaintext && !isLocal(host)) {
+    refuseUrl(`for ${host} must use wss://: ws:// would send the token unencrypted`);
+  }
+  const port = url.port === "" ? (plaintext ? 80 : 443) : readPort(url.port, url.host);
+  const path = url.pathname;
+  const canonical = path === "/" ? formatAddress(host, port) : url.href;
+  return { host, port, text: canonical, webSocket: { path, plaintext } };
 }
 
 function refuse(text: string): never {
@@ -46,6 +81,7 @@ function readPort(digits: string, whole: string): number {
  */
 export function parseAddress(text: string): BrokerAddress {
   const trimmed = text.trim();
+  if (WEBSOCKET_SCHEME.test(trimmed)) return parseWebSocketUrl(trimmed);
   const bracketed = /^\[([0-9a-fA-F:.]+(?:%[\w.]+)?)\](?::(.*))?$/.exec(trimmed);
   if (bracketed !== null) {
     const host = bracketed[1]!;
@@ -82,7 +118,7 @@ export function parseAddresses(input: string | readonly string[]): BrokerAddress
 
 /** Address told by a broker; `null` when it cannot be dialled (no port). */
 export function parseToldAddress(text: string | undefined | null): BrokerAddress | null {
-  if (text === undefined || text === null || !/:\d+$/.test(text)) return null;
+  if (text === undefined || text === null || !/^[^/]*:\d+$/.test(text)) return null;
   try {
     return parseAddress(text);
   } catch {

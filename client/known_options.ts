@@ -125,5 +125,6 @@ export const CONNECT = {
   logger: true,
   hooks: true,
   transport: true,
+  webSocketUrl: true,
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

@@ -1,5 +1,5 @@
 /**
- * A client for Felix: streams, caches, counters and queues over QUIC or TCP.
+ * A client for Felix: streams, caches, counters and queues over QUIC, TCP or WebSocket.
  *
  * Runs in Deno, Node and Bun. Deno needs `--allow-net` for the brokers, and `--unstable-net` to
  * use QUIC.

@@ -60,7 +60,10 @@ export interface FlowLimits {
 
 /** Settings of {@link connect}. */
 export interface ConnectOptions {
-  /** `host:port`, several as an array or comma-separated; IPv6 as `[::1]:5000`. Port 5000. */
+  /**
+   * `host:port`, several as an array or comma-separated; IPv6 as `[::1]:5000`. Port 5000.
+   * A `wss://` URL, or `ws://` for this machine, selects WebSocket.
+   */
   readonly addresses: string | readonly string[];
   /** Tenant that everything happens in. */
   readonly tenant: string;
@@ -108,9 +111,16 @@ export interface ConnectOptions {
   readonly hooks?: ClientHooks;
   /**
    * How to reach brokers. The default, `auto`, prefers QUIC in Deno with `--unstable-net` and TCP
-   * everywhere else, and falls back to the other one.
+   * everywhere else, and falls back to the other one. In browsers, and with a URL among the
+   * addresses, it is WebSocket.
    */
-  readonly transport?: "auto" | "quic" | "tcp" | Transport;
+  readonly transport?: "auto" | "quic" | "tcp" | "websocket" | Transport;
+  /**
+   * The WebSocket URL for a broker that is known as `host:port`, such as one that a cluster
+   * advertises; for brokers behind a proxy. Selects WebSocket. Default: that host and port, with
+   * the scheme and path of the first URL in `addresses`.
+   */
+  readonly webSocketUrl?: (broker: { readonly host: string; readonly port: number }) => string;
   /** Flow control windows of each connection. Those of Deno's built-in QUIC cannot be set. */
   readonly windows?: {
     /** Unread bytes of all streams together; over TCP no limit of its own by default. */

@@ -56,6 +56,7 @@ export interface Settings {
   readonly idleTimeoutMs: number;
   readonly maxFrameBytes: number;
   readonly transport: Dialer;
+  readonly webSocketUrl: ConnectOptions["webSocketUrl"];
   readonly windows: CommonOptions;
 }
 
@@ -70,12 +71,14 @@ function count(value: number | undefined, name: string, fallback: number, least 
   return refuse(`${name} must be a whole number of at least ${least}, not ${value}`);
 }
 
-function resolveTransport(transport: string | Dialer): Dialer {
+function resolveTransport(transport: string | Dialer, hasUrls: boolean): Dialer {
+  if (typeof transport === "object") return transport;
+  if (transport === "websocket" || (transport === "auto" && hasUrls)) return dialerFor("websocket");
   if (transport === "auto" || transport === "quic" || transport === "tcp") {
+    if (hasUrls) refuse(`WebSocket URLs need transport auto or websocket, not ${transport}`);
     return dialerFor(transport);
   }
-  if (typeof transport === "object") return transport;
-  return refuse(`transport must be auto, quic or tcp, not ${JSON.stringify(transport)}`);
+  return refuse(`transport must be auto, quic, tcp or websocket, not ${JSON.stringify(transport)}`);
 }
 
 function resolveWindows(windows: ConnectOptions["windows"] = {}): CommonOptions {
@@ -163,7 +166,9 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     idleTimeoutMs: count(options.idleTimeoutMs, "idleTimeoutMs", 3500),
     maxFrameBytes: count(options.maxFrameBytes, "maxFrameBytes", 16 * 1024 * 1024, 1024),
   };
-  const transport = resolveTransport(options.transport ?? "auto");
+  const { webSocketUrl } = options;
+  const hasUrls = webSocketUrl !== undefined || addresses.some(({ webSocket }) => webSocket);
+  const transport = resolveTransport(options.transport ?? "auto", hasUrls);
   return {
     ...checked,
     addresses,
@@ -183,6 +188,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     }),
     subscribe: options.subscribe ?? {},
     transport,
+    webSocketUrl,
     windows: resolveWindows(options.windows),
   };
 }

@@ -3,7 +3,7 @@
 // every broker is on this machine, so that a folder from elsewhere can neither add trusted
 // certificates for a broker that matters nor send a token away.
 
-import { isIpLiteral, parseAddresses } from "../address.ts";
+import { isLocal, parseAddresses } from "../address.ts";
 import { configFromEnv, present } from "../configuration.ts";
 import type { ConnectOptions } from "../options.ts";
 import { tokenFile } from "../token/token_file.ts";
@@ -41,11 +41,6 @@ export function connectionOptions(
     return misused("no token: give --token-file or set FELIX_AUTH_TOKEN_FILE or FELIX_AUTH_TOKEN");
   }
   return { clientName: "felix", ...rest, addresses, tenant, token };
-}
-
-/** Whether a host is this machine. */
-export function isLocal(host: string): boolean {
-  return host === "localhost" || host === "::1" || (isIpLiteral(host) && host.startsWith("127."));
 }
 
 function merged(

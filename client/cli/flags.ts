@@ -29,7 +29,7 @@ export const GENERAL_FLAGS: FlagTable = {
   "server-name": { takes: "NAME", summary: "name on the brokers' certificate" },
   context: { takes: "NAME", summary: "connect as this context says" },
   config: { takes: "FILE", summary: "file with the contexts" },
-  transport: { takes: "NAME", summary: "auto (default), quic or tcp" },
+  transport: { takes: "NAME", summary: "auto (default), quic, tcp or websocket" },
   alpn: { summary: "offer the protocol id felix/1" },
   json: { summary: "JSON for scripts, errors included" },
   help: { short: "h", summary: "how a command is used" },

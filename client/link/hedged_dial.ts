@@ -10,6 +10,8 @@ const STAGGER_MS = 500;
 /** Whether a dial failed because a TCP port was closed or unreachable, where QUIC hears nothing. */
 export function isUnreachable(error: unknown): error is Error {
   if (!(error instanceof Error)) return false;
+  // A WebSocket dial says so where a proxy or the browser hides the TCP error.
+  if ("code" in error && error.code === "server_unavailable") return true;
   return ("syscall" in error && error.syscall === "connect") || isUnreachable(error.cause);
 }
 

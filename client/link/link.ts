@@ -16,6 +16,7 @@ import { authenticate, renewIfExpired } from "./authenticate.ts";
 import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
+import { endpointFor } from "./endpoint.ts";
 import { hedgedDial, isUnreachable } from "./hedged_dial.ts";
 
 /** Streams that a broker may open towards us at once: one per subscription (trap 1). */
@@ -244,8 +245,8 @@ export function endedAtOnce(operation: string, broker: string): ConnectionError 
   return new ConnectionError("request", { message, operation, broker });
 }
 
-function serverNameFor(core: ClientCore, address: BrokerAddress): string {
-  return core.settings.serverName ?? (isIpLiteral(address.host) ? "localhost" : address.host);
+function serverNameFor(core: ClientCore, host: string): string {
+  return core.settings.serverName ?? (isIpLiteral(host) ? "localhost" : host);
 }
 
 function dialFailure(error: unknown, broker: string): FelixError {
@@ -267,10 +268,12 @@ async function connectTransport(
   signal: AbortSignal,
 ): Promise<Connection> {
   const { settings } = core;
+  const { host, port: dialledPort, webSocket } = endpointFor(settings, address, port);
   return await settings.transport.connect({
-    hostname: address.host,
-    port,
-    serverName: serverNameFor(core, address),
+    hostname: host,
+    port: dialledPort,
+    serverName: serverNameFor(core, host),
+    ...(webSocket === undefined ? {} : { webSocket }),
     ...settings.windows,
     alpn: settings.alpn,
     keepAliveMs: settings.keepAliveMs,

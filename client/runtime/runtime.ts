@@ -1,19 +1,24 @@
 // The only place that knows the runtime: files, environment, clock, timers that do not keep the
 // process alive, and which transport is the default. Everything else uses web standards and what
-// Node has too (spec/client.md §1).
+// Node has too (spec/client.md §1). Browser bundles have `browser_runtime.ts` in its place.
 
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
 import { rootCertificates } from "node:tls";
-import { nativeTransport, quicheTransport, tcpTransport } from "@felix/transport";
+import {
+  nativeTransport,
+  quicheTransport,
+  tcpTransport,
+  webSocketTransport,
+} from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { UnsupportedError } from "../failure/classes.ts";
 import { startTimeout } from "../timeout.ts";
 import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
 
-/** How a client reaches brokers: over QUIC, over TLS and TCP, or whichever works. */
-export type TransportName = "auto" | "quic" | "tcp";
+/** How a client reaches brokers: over QUIC, TLS and TCP, WebSocket, or whichever works. */
+export type TransportName = "auto" | "quic" | "tcp" | "websocket";
 
 /** Whether this is Deno, whose own functions know its permissions. */
 const isDeno: boolean = "Deno" in globalThis;
@@ -34,6 +39,7 @@ const everywhereElse: Transport = {
  */
 export function dialerFor(name: TransportName): Dialer {
   if (name === "tcp") return tcpTransport;
+  if (name === "websocket") return webSocketTransport;
   if (!isDeno) return name === "quic" ? everywhereElse : tcpFirst(tcpTransport, everywhereElse);
   if (typeof (Deno as { connectQuic?: unknown }).connectQuic === "function") {
     return name === "quic"

@@ -10,6 +10,7 @@ import {
   type ReceiveStream,
   type SendStream,
   tcpTransport,
+  webSocketTransport,
 } from "@felix/transport";
 import { assertEquals } from "@std/assert";
 import { within } from "../support/poll.ts";
@@ -155,9 +156,8 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
     alpn: readonly string[] = [],
   ): Promise<RawConnection<Broker>> {
     // The ALPN port is QUIC only.
-    const transport = TEST_TRANSPORT === "tcp" && alpn.length === 0
-      ? tcpTransport
-      : nativeTransport;
+    const engines = { quic: nativeTransport, tcp: tcpTransport, websocket: webSocketTransport };
+    const transport = engines[alpn.length === 0 ? TEST_TRANSPORT : "quic"];
     const connection = await transport.connect({
       hostname: "127.0.0.1",
       port: broker.port,

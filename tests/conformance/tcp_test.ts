@@ -35,7 +35,11 @@ Deno.test("every worker serves streams, caches and queues over TCP", async () =>
   const started = () => (broker.stdout + broker.stderr).match(/tcp listener started/g)?.length;
   await poll(() => started() === 2, { what: "two TCP listeners" });
   const misspelt = { transport: "udp" as "tcp" };
-  await assertRejects(() => connectTo(broker, misspelt), InvalidArgumentError, "auto, quic or tcp");
+  await assertRejects(
+    () => connectTo(broker, misspelt),
+    InvalidArgumentError,
+    "auto, quic, tcp or websocket",
+  );
 });
 
 Deno.test("a blocked event loop costs no TCP connection", async () => {
@@ -91,10 +95,19 @@ Deno.test("FELIX_TLS_CLIENT_CA leaves no way in without a certificate", async ()
   // Binding succeeds, so there is no QUIC listener.
   Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: broker.port }).close();
   assert(!(await Deno.readTextFile(`${broker.state}/dev.json`)).includes("alpnBroker"));
-  const anonymous = { transport: "tcp", reconnect: { attempts: 1 } } as const;
-  await assertRejects(() => connectTo(broker, anonymous), ConnectionError);
+  const ways = [
+    { transport: "tcp" },
+    { transport: "websocket" },
+    { transport: "websocket", addresses: `ws://${broker.broker}` },
+  ] as const;
+  for (const way of ways) {
+    const anonymous = { ...way, reconnect: { attempts: 1 } };
+    await assertRejects(() => connectTo(broker, anonymous), ConnectionError);
+  }
   const clientCert = await issueCertificate(authority, { names: ["client"] });
   const tls = { caFile: broker.caFile, clientCert };
   await using client = await connectTo(broker, { transport: "auto", tls });
   await tour(client);
+  await using overWebSocket = await connectTo(broker, { transport: "websocket", tls });
+  await tour(overWebSocket);
 });

@@ -7,7 +7,8 @@ import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { BootstrapAccess } from "../../admin/bootstrap.ts";
 import { tokenFile } from "../../token/token_file.ts";
 import type { Call } from "../call.ts";
-import { isLocal, tokenOf } from "../connection.ts";
+import { isLocal } from "../../address.ts";
+import { tokenOf } from "../connection.ts";
 import { FlagValues, misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 

@@ -1,0 +1,50 @@
+// What a bundler puts in place of `runtime.ts` for browsers (spec/client.md §1). It has the same
+// exports and imports nothing of Deno or Node: no files, no environment, and only WebSocket.
+
+import { browserDialer } from "@felix/transport/browser";
+import { UnsupportedError } from "../failure/classes.ts";
+import { startTimeout } from "../timeout.ts";
+import type { Dialer } from "./fallback.ts";
+import type { TransportName } from "./runtime.ts";
+
+function unsupported(feature: string, advice: string): UnsupportedError {
+  const message = `browsers have no ${feature}: ${advice}`;
+  return new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
+}
+
+/** The WebSocket dialer. @throws {UnsupportedError} `runtime_unsupported` for other transports */
+export function dialerFor(name: TransportName): Dialer {
+  if (name === "auto" || name === "websocket") return browserDialer();
+  throw unsupported(`transport "${name}"`, 'use "websocket" or "auto"');
+}
+
+/** Rejects with an {@link UnsupportedError}. */
+export function readTextFile(path: string | URL): Promise<string> {
+  return Promise.resolve(path).then(readTextFileSync);
+}
+
+/** @throws {UnsupportedError} `runtime_unsupported` */
+export function readTextFileSync(_path: string | URL): string {
+  throw unsupported("files", "pass the token as a string or a function, and leave out tls.caFile");
+}
+
+/** No variable is set. */
+export function environmentVariable(_name: string): string | undefined {
+  return undefined;
+}
+
+/** Milliseconds since a fixed point that never go back. */
+export function monotonicMs(): number {
+  return performance.now();
+}
+
+/** Calls `run` once after `delayMs`; returns how to stop it. */
+export function backgroundTimeout(run: () => void, delayMs: number): () => void {
+  return startTimeout(run, delayMs);
+}
+
+/** Calls `run` every `periodMs`; returns how to stop it. */
+export function backgroundInterval(run: () => void, periodMs: number): () => void {
+  const id = setInterval(run, periodMs);
+  return () => clearInterval(id);
+}
