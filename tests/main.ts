@@ -5,7 +5,8 @@
 import process from "node:process";
 
 const ALONE = "transport";
-const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys"];
+/** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
+const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"];
 
 async function test(args: readonly string[]): Promise<boolean> {
   const flags = PERMISSIONS.map((what) => `--allow-${what}`);

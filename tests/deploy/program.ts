@@ -5,10 +5,15 @@ import { assertEquals } from "@std/assert";
 
 /** Whether the program is on the `PATH`. */
 export function isInstalled(program: string): boolean {
+  return locate(program) !== undefined;
+}
+
+/** The path of a program on the `PATH`. */
+export function locate(program: string): string | undefined {
   const folders = (Deno.env.get("PATH") ?? "").split(":").filter((folder) => folder !== "");
-  return folders.some((folder) => {
+  return folders.map((folder) => `${folder}/${program}`).find((path) => {
     try {
-      return Deno.statSync(`${folder}/${program}`).isFile;
+      return Deno.statSync(path).isFile;
     } catch {
       return false;
     }

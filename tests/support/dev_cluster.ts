@@ -8,6 +8,7 @@ import { ServerFailed, ServerProcess } from "./server_process.ts";
 /** What the launcher writes to `dev.json` once everything serves. */
 export interface ClusterFile {
   readonly broker: string;
+  readonly webSocket: string;
   readonly brokers: readonly {
     readonly id: string;
     readonly addr: string;

@@ -68,7 +68,7 @@ Deno.test("every file that the documents name exists", async () => {
 Deno.test("every task that the documents name exists", async () => {
   const { tasks = {} } = await manifest();
   const unknown = (await documents()).flatMap(({ path, text }) =>
-    [...text.matchAll(/(?:deno|deno@[\d.]+) task (\w+)/g)]
+    [...text.matchAll(/(?:deno|deno@[\d.]+) task (\w[\w-]*)/g)]
       .filter((match) => !(match[1]! in tasks))
       .map((match) => `${path}: ${match[1]}`)
   );

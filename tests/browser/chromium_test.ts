@@ -1,0 +1,105 @@
+// The example page in real Chromium, against real brokers.
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { developmentSession, servePage, type Session } from "../../examples/browser/serve.ts";
+import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
+import { locate, testWith } from "../deploy/program.ts";
+import { connectTo } from "../support/dev_client.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+
+function launch(): Promise<Browser> {
+  return chromium.launch({ executablePath: locate("chromium")!, args: ["--disable-gpu"] });
+}
+
+async function submit(page: Page, form: string, fields: Record<string, string>): Promise<void> {
+  for (const [name, text] of Object.entries(fields)) {
+    await page.fill(`${form} [name=${name}]`, text);
+  }
+  await page.click(`${form} button`);
+}
+
+async function assertShows(page: Page, list: string, lines: readonly string[]): Promise<void> {
+  const items = page.locator(`${list} li`);
+  await items.nth(lines.length - 1).waitFor();
+  assertEquals(await items.allTextContents(), lines);
+}
+
+testWith("chromium", "a page publishes, resumes, watches a cache and works a queue", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using link = new CuttableLink(broker.port);
+  await using client = await connectTo(broker);
+  const session = await developmentSession(`${broker.state}/dev.json`);
+  assertEquals(session.addresses, `ws://${broker.broker}`);
+  const addresses = `ws://127.0.0.1:${link.port}`;
+  await using site = await servePage(0, () => ({ ...session, addresses }));
+  await using browser = await launch();
+  const page = await browser.newPage();
+  const [errors, urls] = [[] as string[], new Set<string>()];
+  page.on("pageerror", ({ message }) => errors.push(message));
+  page.on("websocket", (socket) => urls.add(socket.url()));
+  await page.goto(`http://localhost:${site.addr.port}`);
+
+  await submit(page, "#publish", { text: "hello" });
+  await assertShows(page, "#events", ["0: hello"]);
+
+  link.cut();
+  await client.stream("events").publishBatch(["missed 1", "missed 2"]);
+  // The page opens another WebSocket once it has given up on the silent ones.
+  await page.waitForEvent("websocket");
+  await assertShows(page, "#events", ["0: hello"]);
+  link.mend();
+  await client.stream("events").publish("back");
+  await assertShows(page, "#events", ["0: hello", "1: missed 1", "2: missed 2", "3: back"]);
+
+  await submit(page, "#put", { key: "theme", value: "dark" });
+  await assertShows(page, "#changes", ["page/theme = dark"]);
+  await client.cache("sessions").put("page/theme", "light");
+  await assertShows(page, "#changes", ["page/theme = dark", "page/theme = light"]);
+
+  await submit(page, "#enqueue", { text: "resize" });
+  await assertShows(page, "#jobs", ["done: resize"]);
+  await poll(async () => {
+    const { shards } = await client.stream("wide").group("page").describe();
+    return shards.every(({ lag }) => Number(lag) === 0);
+  }, { what: "the acknowledgement" });
+  assertEquals([errors, await page.textContent("#error"), [...urls]], [[], "", [`${addresses}/`]]);
+});
+
+testWith("chromium", "over wss://, a listed origin connects and another is refused", async () => {
+  const sessionOf = ({ broker, tenant, token }: DevBroker): Session => ({
+    addresses: `wss://${broker}`,
+    tenant,
+    token,
+  });
+  await using site = await servePage(0, () => sessionOf(broker));
+  const [listed, unlisted] = ["localhost", "127.0.0.1"].map((host) =>
+    `http://${host}:${site.addr.port}`
+  );
+  const env = { FELIX_WEB_ORIGINS: listed!, FELIX_WEB_PLAINTEXT: "false" };
+  await using broker: DevBroker = await DevBroker.start({ durable: true, env });
+  await using browser = await launch();
+  // The development CA is not installed in the browser.
+  const page = await browser.newPage({ ignoreHTTPSErrors: true });
+
+  await page.goto(listed!);
+  // Larger than a record and the windows, so the browser's frames are split and must wait.
+  const text = "x".repeat(3_000_000);
+  await page.locator("#publish button:enabled").waitFor();
+  await page.addStyleTag({ content: "main { display: none }" });
+  await page.evaluate(`{
+    const form = document.getElementById("publish");
+    form.text.value = "x".repeat(${text.length});
+    form.requestSubmit();
+  }`);
+  await poll(async () => await page.textContent("#events li") === `0: ${text}`);
+
+  await page.goto(unlisted!);
+  await page.getByText("Not connected").waitFor();
+  assertStringIncludes((await page.textContent("#error"))!, "FELIX_WEB_ORIGINS");
+  const log = () => (broker.stdout + broker.stderr).split("\n");
+  await poll(() =>
+    log().some((line) => line.includes("origin refused") && line.includes(unlisted!))
+  );
+});
