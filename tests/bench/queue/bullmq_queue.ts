@@ -34,18 +34,23 @@ export async function connectBullmq({ hostname, port }: Target): Promise<QueueLo
   }
 
   return {
-    async fill(first, count) {
+    async fill(first, count, dueMs) {
       for (const bulk of bulks(first, count)) {
-        await queue.addBulk(bulk.map((data) => ({ name: "job", data })));
+        const timestamp = Date.now();
+        await queue.addBulk(bulk.map((data) => ({
+          name: "job",
+          data,
+          ...dueMs && { opts: { timestamp, delay: dueMs(data.number) - timestamp } },
+        })));
       }
     },
-    drain: (consumers: number, tally: Tally) =>
+    drain: (consumers: number, tally: Tally, see) =>
       work(consumers, async (worker) => {
         worker.on("completed", (job) => tally.acknowledged(job.data.number));
         tally.begin();
         void worker.run();
         await tally.done;
-      }),
+      }, see),
     async latency(count) {
       const arrivals = new Arrivals();
       let samples: Samples | null = null;

@@ -34,6 +34,8 @@ export interface Missing {
   readonly program: string;
 }
 
+const DELAYED = ["delay", "fire", "timers"] as const;
+
 async function startFelix(env: Readonly<Record<string, string>>): Promise<QueueServer> {
   const broker = await DevBroker.start({ durable: true, env });
   const { caFile, port, token, tenant, namespace } = broker;
@@ -88,9 +90,9 @@ function felixes(): Contender[] {
   const acksLater = { FELIX_GROUP_ACK_FSYNC: "periodic" };
   const allLater = { FELIX_DURABLE_FSYNC_MODE: "periodic" };
   return [
-    felix(32, "before", ["add", "work"]),
-    felix(0, "before", ["work", "latency"]),
-    felix(0, "later", ["latency"], allLater),
+    felix(32, "before", ["work"]),
+    felix(0, "before", ["add", "work", "latency", ...DELAYED]),
+    felix(0, "later", ["add", "latency", ...DELAYED], allLater),
     felix(1, "before", ["work", "latency"]),
     felix(1, "later", ["work"], acksLater),
     overlapping(felix(1, "before", ["work"])),
@@ -105,7 +107,7 @@ function bullmq(fsync: "always" | "everysec"): Contender {
     name: `BullMQ (fsync${fsync === "always" ? "" : " 1 s"})`,
     synced: fsync === "always" ? "before" : "later",
     use: { queue: "bullmq", batch: 1, notify: true },
-    kinds: ["add", "work", "latency"],
+    kinds: ["add", "work", "latency", ...DELAYED],
     backlog: 15_000,
     start: () => startBullmq(fsync),
   };

@@ -1,8 +1,8 @@
-// Felix under load: a durable stream with one consumer group, through this repository's client.
+// Felix under load: a job queue on a durable stream, through this repository's client.
 // Rule: every record gets an ack of its own, those of one poll all under way at once, and a job
 // counts when its ack was answered, which is after the group's cursor is on the device.
 
-import type { FelixClient, GroupHandle } from "@felix/client";
+import type { FelixClient, GroupHandle, QueueHandle } from "@felix/client";
 import type { Target } from "../cell.ts";
 import type { Samples } from "../statistics.ts";
 import { connectFelix } from "../load/felix_load.ts";
@@ -16,11 +16,11 @@ const WAIT_MS = 250;
 
 /** Lets the client's worker wait for the jobs that `time` adds. */
 async function timeWorker(
-  group: GroupHandle,
+  queue: QueueHandle<Job>,
   arrivals: Arrivals,
   time: () => Promise<Samples>,
 ): Promise<Samples> {
-  const worker = group.consume((claim) => arrivals.arrived(claim.json<Job>().number));
+  const worker = queue.work(({ data }) => arrivals.arrived(data.number));
   const samples = await time();
   await worker.stop();
   return samples;
@@ -49,21 +49,20 @@ export async function connectFelixQueue(
   { batch, overlaps }: QueueUse,
 ): Promise<QueueLoad> {
   const client: FelixClient = await connectFelix(target);
-  const stream = client.stream(target.stream!);
+  const queue = client.queue<Job>(target.stream!, { group: GROUP });
   const group = client.group(target.stream!, GROUP);
-  const encoder = new TextEncoder();
-  const encode = (job: Job): Uint8Array => encoder.encode(JSON.stringify(job));
 
   const consume = consumerOf(group, batch, overlaps);
 
   /** What the worker acknowledged is known when it has stopped: only then do its jobs count. */
-  async function work(concurrency: number, tally: Tally): Promise<void> {
+  async function work(concurrency: number, tally: Tally, see?: (job: Job) => void): Promise<void> {
     const handled = new Set<number>();
     const all = Promise.withResolvers<void>();
     const count = tally.left;
     tally.begin();
-    const worker = group.consume((claim) => {
-      handled.add(claim.json<Job>().number);
+    const worker = queue.work(({ data }) => {
+      see?.(data);
+      handled.add(data.number);
       if (handled.size === count) all.resolve();
     }, { concurrency, waitMs: WAIT_MS });
     await Promise.race([all.promise, worker.done]);
@@ -72,13 +71,13 @@ export async function connectFelixQueue(
   }
 
   return {
-    async fill(first, count) {
+    async fill(first, count, dueMs) {
       for (const bulk of bulks(first, count)) {
-        await stream.publishBatch(bulk.map(encode), { ack: "perBatch" });
+        await queue.addMany(bulk.map((data) => ({ data, at: dueMs?.(data.number) })));
       }
     },
-    async drain(consumers: number, tally: Tally) {
-      if (batch === 0) return await work(consumers, tally);
+    async drain(consumers: number, tally: Tally, see) {
+      if (batch === 0) return await work(consumers, tally, see);
       const take = ({ number }: Job): void => tally.acknowledged(number);
       const start = () => consume(() => tally.complete, () => {}, take);
       tally.begin();
@@ -86,8 +85,8 @@ export async function connectFelixQueue(
     },
     async latency(count) {
       const arrivals = new Arrivals();
-      const add = (job: Job) => stream.publish(encode(job), { ack: "perMessage" });
-      if (batch === 0) return await timeWorker(group, arrivals, () => arrivals.time(count, add));
+      const add = (job: Job) => queue.add(job);
+      if (batch === 0) return await timeWorker(queue, arrivals, () => arrivals.time(count, add));
       let isOver = false;
       const consumer = consume(() => isOver, ({ number }) => arrivals.arrived(number), () => {});
       const samples = await arrivals.time(count, add);
@@ -96,8 +95,7 @@ export async function connectFelixQueue(
       return samples;
     },
     async left() {
-      const { shards } = await group.describe();
-      return shards.reduce((sum, { lag }) => sum + Number(lag), 0);
+      return Object.values(await queue.counts()).reduce((sum, count) => sum + count, 0);
     },
     close: () => client.close(),
   };

@@ -3,10 +3,11 @@
 // instead.
 
 import { within } from "../../support/poll.ts";
+import { Samples } from "../statistics.ts";
 import { sendLine } from "../worker.ts";
 import { connectBullmq } from "./bullmq_queue.ts";
 import { connectFelixQueue } from "./felix_queue.ts";
-import { JobsLost, Tally } from "./job.ts";
+import { type Job, JobsLost, Tally } from "./job.ts";
 import { connectPgBoss } from "./pg_boss_queue.ts";
 import type { QueueLoad } from "./queue_load.ts";
 import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
@@ -15,6 +16,10 @@ import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
 const WARM_UP = 0.1;
 /** Longest that a backlog may take. */
 const DEADLINE_MS = 120_000;
+const HOUR_MS = 3_600_000;
+/** Consumers of delayed jobs, and the time between two timers whose lateness is measured. */
+const CONSUMERS = 64;
+const TIMER_GAP_MS = 2;
 const NONE: QueueFigures = { rate: null, p50Ms: null, p99Ms: null, repeated: 0 };
 
 function connect({ use, target }: QueueTask): Promise<QueueLoad> {
@@ -44,10 +49,35 @@ async function work(
   return { ...NONE, rate: jobs / tally.elapsedMs * 1000, repeated: tally.repeated };
 }
 
-async function add(load: QueueLoad, first: number, jobs: number): Promise<QueueFigures> {
+async function add(
+  load: QueueLoad,
+  first: number,
+  jobs: number,
+  dueMs?: () => number,
+): Promise<QueueFigures> {
   const began = performance.now();
-  await load.fill(first, jobs);
+  await load.fill(first, jobs, dueMs);
   return { ...NONE, rate: jobs / (performance.now() - began) * 1000 };
+}
+
+/** Jobs that are due `gapMs` apart: how late their handlers start, or with 0 how fast all end. */
+async function fire(
+  load: QueueLoad,
+  first: number,
+  jobs: number,
+  gapMs: number,
+): Promise<QueueFigures> {
+  // Time enough to add them; otherwise the run fails.
+  const startMs = Date.now() + 500 + Math.ceil(jobs / 4);
+  const dueMs = (number: number): number => startMs + (number - first) * gapMs;
+  await load.fill(first, jobs, dueMs);
+  const [tally, late] = [new Tally(first, jobs), new Samples(jobs)];
+  const leadMs = startMs - Date.now();
+  if (leadMs < 0 && jobs > 100) throw new RangeError("jobs came due while they were added");
+  const see = ({ number }: Job): void => late.add(Date.now() - dueMs(number));
+  await within(load.drain(CONSUMERS, tally, see), "the delayed jobs", DEADLINE_MS);
+  const figures = gapMs > 0 ? late.summary() : { rate: jobs / (tally.elapsedMs - leadMs) * 1000 };
+  return { ...NONE, ...figures, repeated: tally.repeated };
 }
 
 async function measure(load: QueueLoad, measure: QueueMeasure): Promise<QueueFigures> {
@@ -61,15 +91,21 @@ async function measure(load: QueueLoad, measure: QueueMeasure): Promise<QueueFig
     await work(load, 0, warmUp, measure.consumers);
     return await work(load, warmUp, jobs, measure.consumers);
   }
-  await add(load, 0, warmUp);
-  return await add(load, warmUp, jobs);
+  if (kind === "fire" || kind === "timers") {
+    const gapMs = kind === "fire" ? 0 : TIMER_GAP_MS;
+    await fire(load, 0, warmUp, gapMs);
+    return await fire(load, warmUp, jobs, gapMs);
+  }
+  const dueMs = kind === "delay" ? () => Date.now() + HOUR_MS : undefined;
+  await add(load, 0, warmUp, dueMs);
+  return await add(load, warmUp, jobs, dueMs);
 }
 
 async function main(task: QueueTask): Promise<void> {
   const load = await connect(task);
   const figures = await measure(load, task.measure);
   const { kind, jobs } = task.measure;
-  const due = kind === "add" ? jobs + Math.ceil(jobs * WARM_UP) : 0;
+  const due = kind === "add" || kind === "delay" ? jobs + Math.ceil(jobs * WARM_UP) : 0;
   const left = await load.left();
   if (left !== due) throw new JobsLost(`the server keeps ${left} jobs, not ${due}`);
   await load.close();

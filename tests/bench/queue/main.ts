@@ -9,7 +9,9 @@ import { measureRow } from "./measure.ts";
 import { measureOf, parseQueueOptions, type QueueOptions } from "./rows.ts";
 import { queueTableHead, queueTableRow } from "./table.ts";
 
-async function run({ rows, smoke, json, trials, queues }: QueueOptions): Promise<boolean> {
+async function run(options: QueueOptions): Promise<boolean> {
+  const { rows, smoke, json, trials, queues } = options;
+  Deno.env.set("TEST_TRANSPORT", options.transport);
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     Deno.addSignalListener(signal, () => stop.abort());

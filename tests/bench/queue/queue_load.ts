@@ -7,10 +7,16 @@ import { type Job, makeJob, type Tally } from "./job.ts";
 
 /** A connected client of a queue. */
 export interface QueueLoad {
-  /** Adds `count` jobs from number `first`, one bulk after the other, each kept by the server. */
-  fill(first: number, count: number): Promise<void>;
-  /** Works through the jobs of `tally` with so many consumers at once, and stops them. */
-  drain(consumers: number, tally: Tally): Promise<void>;
+  /**
+   * Adds `count` jobs from number `first`, one bulk after the other, each kept by the server.
+   * `dueMs` gives the Unix time of each delayed job; not for pg-boss.
+   */
+  fill(first: number, count: number, dueMs?: (number: number) => number): Promise<void>;
+  /**
+   * Works through the jobs of `tally` with so many consumers at once, and stops them. A worker
+   * tells `see` of each job as its handler starts.
+   */
+  drain(consumers: number, tally: Tally, see?: (job: Job) => void): Promise<void>;
   /** Times `count` jobs, one at a time, from adding each to a waiting consumer's having it. */
   latency(count: number): Promise<Samples>;
   /** Jobs that the server still keeps for a consumer. */

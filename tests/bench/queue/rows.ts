@@ -19,14 +19,18 @@ export interface QueueOptions {
   readonly smoke: boolean;
   readonly json: boolean;
   readonly trials: number;
+  readonly transport: "quic" | "tcp";
   /** Only queues whose name has one of these in it. */
   readonly queues: readonly string[];
 }
 
 /** Shown with every usage error. */
 export const USAGE = `deno task bench-queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
+                      [--transport tcp|quic]
 
-  row         add, work-1, work-8, work-64, latency, or the start of several
+  row         add, work-1, work-8, work-64, latency; of delayed jobs: delay (adding), fire (all due
+              at once), timers (lateness); or the start of several
+  --transport of our client (tcp, as in Node)
   --smoke     everything for a moment, to see that it works; figures mean nothing
   --json      one JSON object a figure
   --trials N  median of N runs of each with fresh processes (1)
@@ -40,9 +44,12 @@ const ROWS: readonly QueueRow[] = [
     consumers,
   })),
   { name: "latency", kind: "latency", consumers: 1 },
+  ...(["delay", "fire", "timers"] as const).map((kind) => ({ name: kind, kind, consumers: 0 })),
 ];
 
 const ADDED = 50_000;
+const FIRED = 20_000;
+const TIMERS = 2000;
 const LATENCY_JOBS = 500;
 /** Of a queue that is asked every half second: more would take minutes. */
 const POLLED_JOBS = 50;
@@ -61,6 +68,7 @@ export function parseQueueOptions(args: readonly string[]): QueueOptions {
         json: flag,
         trials: { type: "string", default: "1" },
         queue: { type: "string", default: "" },
+        transport: { type: "string", default: "tcp" },
       },
     });
     const trials = Number(values.trials);
@@ -69,8 +77,10 @@ export function parseQueueOptions(args: readonly string[]): QueueOptions {
     if (unknown !== undefined) throw new UsageError(`no row ${unknown}`);
     const isWanted = ({ name }: QueueRow): boolean =>
       positionals.length === 0 || positionals.some((start) => name.startsWith(start));
-    const { smoke, json, queue } = values;
-    return { rows: ROWS.filter(isWanted), smoke, json, trials, queues: queue.split(",") };
+    const { smoke, json, queue, transport } = values;
+    if (transport !== "tcp" && transport !== "quic") throw new UsageError(`no ${transport}`);
+    const queues = queue.split(",");
+    return { rows: ROWS.filter(isWanted), smoke, json, trials, transport, queues };
   } catch (error) {
     throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
   }
@@ -80,7 +90,10 @@ export function parseQueueOptions(args: readonly string[]): QueueOptions {
 export function measureOf(row: QueueRow, contender: Contender, smoke: boolean): QueueMeasure {
   const { kind, consumers } = row;
   if (kind === "work") return { kind, consumers, jobs: smoke ? SMOKE_JOBS : contender.backlog };
-  if (kind === "add") return { kind, jobs: smoke ? SMOKE_JOBS : ADDED };
+  if (kind !== "latency") {
+    const jobs = { add: ADDED, delay: ADDED, fire: FIRED, timers: TIMERS }[kind];
+    return { kind, jobs: smoke ? SMOKE_JOBS : jobs };
+  }
   const jobs = contender.use.notify ? LATENCY_JOBS : POLLED_JOBS;
   return { kind, jobs: smoke ? SMOKE_LATENCY_JOBS : jobs };
 }

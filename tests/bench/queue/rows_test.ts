@@ -7,7 +7,8 @@ import { parseQueueOptions } from "./rows.ts";
 const names = (...args: string[]): string[] => parseQueueOptions(args).rows.map(({ name }) => name);
 
 Deno.test("rows are chosen by name or by how it starts", () => {
-  assertEquals(names(), ["add", "work-1", "work-8", "work-64", "latency"]);
+  const delayed = ["delay", "fire", "timers"];
+  assertEquals(names(), ["add", "work-1", "work-8", "work-64", "latency", ...delayed]);
   assertEquals(names("work-8", "add"), ["add", "work-8"]);
   assertEquals(names("work"), ["work-1", "work-8", "work-64"]);
 });

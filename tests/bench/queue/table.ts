@@ -1,5 +1,6 @@
 // The queue bench's figures as a table. Rule: ratios compare like with like, so there is a column
-// for our worker and one for our polls of 1, each with the promise of the line.
+// for our worker and one for our polls of 1 (with the ack, if measured), each with the promise of
+// the line.
 
 import { formatMs, formatRate } from "../report.ts";
 import type { QueueResult } from "./measure.ts";
@@ -43,7 +44,7 @@ export function queueTableRow(results: readonly QueueResult[]): string {
       formatMs(result.p50_ms),
       formatMs(result.p99_ms),
       ratio(ours("worker", result.synced), result),
-      ratio(ours("polls of 1", result.synced), result),
+      ratio(ours("polls of 1 with", result.synced) ?? ours("polls of 1", result.synced), result),
     ]) + repeated;
   }).join("\n");
 }
