@@ -24,6 +24,7 @@ export const LATER_SETTINGS = {
   nodeTokenFile: null,
   nodeRefreshTokenFile: null,
   controlplaneSyncIntervalMs: 2000,
+  internalTransport: "quic",
   internal: {
     bind: { hostname: "0.0.0.0", port: 5001 },
     tls: null,

@@ -102,7 +102,7 @@ function toBrokerSettings(
   resolved: ResolvedSettings,
   ofTests: (variable: string) => string | null,
 ): BrokerSettings {
-  const { tls: { cert, key, ca }, leasePolicy, ...internal } = valuesOf(
+  const { tls: { cert, key, ca }, leasePolicy, transport, ...internal } = valuesOf(
     INTERNAL_SETTINGS,
     resolved,
   );
@@ -116,6 +116,7 @@ function toBrokerSettings(
     ...valuesOf(LIMIT_SETTINGS, resolved),
     ...valuesOf(DELIVERY_SETTINGS, resolved),
     ...valuesOf(LIFECYCLE_SETTINGS, resolved),
+    internalTransport: transport,
     internal: {
       ...internal,
       tls: cert === null || key === null || ca === null ? null : { cert, key, ca },

@@ -39,7 +39,11 @@ Deno.test("prints values with their sources and no secret", () => {
     text,
     "\npub_queue_depth: 7 # source: file pub_queue_depth (/usr/local/felix/config.yml line 1)\n",
   );
-  assertStringIncludes(text, '\ninternal:\n  bind: "0.0.0.0:5001" # source: default\n  tls:\n');
+  assertStringIncludes(
+    text,
+    '\ninternal:\n  bind: "0.0.0.0:5001" # source: default\n' +
+      '  transport: "quic" # source: default\n  tls:\n',
+  );
   assertStringIncludes(text, '\n    cert: "c" # source: file ');
   assertStringIncludes(text, "\ncore_shards: 2 # source: env FELIX_CORE_SHARDS, not applied");
   assertStringIncludes(text, "\n# FELIX_NODE_TOKEN=<redacted> # source: env FELIX_NODE_TOKEN");

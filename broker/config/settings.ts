@@ -13,7 +13,7 @@ export type QueuePolicy = "drop_new" | "drop_old" | "block";
 
 /** How the brokers of a cluster reach each other (spec/replication.md §4). */
 export interface InternalSettings
-  extends Omit<Values<typeof INTERNAL_SETTINGS>, "tls" | "leasePolicy"> {
+  extends Omit<Values<typeof INTERNAL_SETTINGS>, "tls" | "leasePolicy" | "transport"> {
   /** PEM files; `null`: the others are not listened to. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string } | null;
   /** What its leader alone acknowledges is served only while the control plane hears the broker. */
@@ -38,6 +38,8 @@ export interface BrokerSettings
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Connections to the other brokers. */
   readonly internal: InternalSettings;
+  /** The transport that is tried first with other brokers (spec/replication.md §4.4). */
+  readonly internalTransport: "quic" | "tcp";
   /** File by which a test lets the disk fail; `null`: none. */
   readonly storageFaultFile: string | null;
 }

@@ -76,6 +76,12 @@ export const INTERNAL_SETTINGS = {
       summary: "PEM file with the authority that signs the certificates of all brokers.",
     }),
   },
+  transport: setting("FELIX_INTERNAL_TRANSPORT", choice("quic", "tcp"), "quic", {
+    key: "internal.transport",
+    summary: "Transport to other brokers. With `tcp` the broker also listens on the TCP port of " +
+      "`FELIX_INTERNAL_BIND`, with mutual TLS, and uses QUIC only with brokers that it cannot " +
+      "reach over TCP. Brokers can be switched one at a time.",
+  }),
   peers: {
     streamsPerConnection: setting("FELIX_INTERNAL_STREAMS_PER_CONN", COUNT, "4", {
       summary: "Streams on which another broker is asked, beside the one for control.",

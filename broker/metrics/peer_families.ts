@@ -50,6 +50,11 @@ export function peerFamilies(read: () => PeerReadings | null): Family[] {
       "Open connections to and from other brokers",
       () => counters().dialled + counters().inbound,
     ),
+    gauge(
+      "felix_broker_peer_tcp_connections",
+      "Open connections to and from other brokers that use TCP",
+      () => counters().overTcp,
+    ),
     labelled(
       "felix_broker_peer_connect_attempts_total",
       "Attempts to connect to other brokers",

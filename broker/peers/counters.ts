@@ -16,12 +16,14 @@ export type PeerFailure =
   /** No answer in time; nobody can say whether it was heard. */
   | "timed_out";
 
-/** Counted since the broker started, but for the two that say how many there are. */
+/** Counted since the broker started, but for those that say how many there are. */
 export class PeerCounters {
   /** Connections to others that are open. */
   dialled = 0;
   /** Connections of others that are open. */
   inbound = 0;
+  /** Open connections over TCP, in either direction. */
+  overTcp = 0;
   /** Attempts to connect. */
   readonly attempts = { connected: 0, unreachable: 0, handshake: 0 };
   readonly requests: Record<RequestOutcome, number> = {

@@ -2,6 +2,8 @@
 // proven who it is, it is read in small frames and is told nothing; requests begin in the order in
 // which they came, and none waits for the answer to the one before.
 
+import { X509Certificate } from "node:crypto";
+import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import type { ByteStream, Connection } from "@felix/transport";
 import type { ShardKey } from "@felix/storage";
 import type { Leadership, LogAnswer, LogRequest } from "../replication/mod.ts";
@@ -121,10 +123,34 @@ export class Inbound {
       return error.code === "checksum";
     }
     const { message } = frame;
+    if (this.#node === null && this.#connection.isTcp && message.kind !== Kind.challenge) {
+      if (!this.#identify(message)) return false;
+    }
     if (this.#node === null) this.#meet(stream, correlation, message);
     else if (this.#setup.isCutOff(this.#node)) this.#connection.close(CloseCode.normal, "cut off");
     else work.add(raw.body.length, this.#serve(this.#node, stream, raw, frame));
     return true;
+  }
+
+  /** Accepts the name in a hello if the client certificate is for it; otherwise disconnects. */
+  #identify(message: PeerMessage): boolean {
+    const isHello = message.kind === Kind.hello || message.kind === Kind.helloCapable;
+    if (!isHello) this.#turnAway("not proven");
+    else if (!isFor(this.#connection.peerCertificate, message.node)) {
+      this.#turnAway("the certificate is for another name");
+    } else if (!this.#isMember(message.node)) this.#turnAway("not known here");
+    else this.#trust(message.node);
+    return this.#node !== null;
+  }
+
+  #isMember(node: string): boolean {
+    const { addressOf, isCutOff } = this.#setup;
+    return node !== this.#setup.node && addressOf(node) !== null && !isCutOff(node);
+  }
+
+  #trust(node: string): void {
+    this.#node = node;
+    for (const { reader } of this.#streams) reader.allowAll();
   }
 
   /** Goes by what somebody says who has not proven anything. */
@@ -139,8 +165,7 @@ export class Inbound {
         if (this.#introduced === null || !isProof(message.proof, this.#introduced.proof)) {
           return this.#turnAway("not a proof");
         }
-        this.#node = this.#introduced.node;
-        for (const { reader } of this.#streams) reader.allowAll();
+        this.#trust(this.#introduced.node);
         return void stream.send(correlation, { kind: Kind.proven });
       default:
         return this.#turnAway("not proven");
@@ -148,10 +173,8 @@ export class Inbound {
   }
 
   async #challenge({ node, ticket }: Introduce): Promise<void> {
-    const { addressOf, isCutOff, peerOf } = this.#setup;
-    if (node === this.#setup.node || addressOf(node) === null || isCutOff(node)) {
-      return this.#turnAway("not known here");
-    }
+    const { peerOf } = this.#setup;
+    if (!this.#isMember(node)) return this.#turnAway("not known here");
     const challenge = newChallenge();
     this.#introduced = { node, proof: proofOf(challenge, this.#setup.node) };
     if (!await peerOf(node).challenge(ticket, challenge)) this.#turnAway("not known there");
@@ -231,6 +254,13 @@ export class Inbound {
       stream.send(correlation, refusalOf(raw, "storage_failed", detail));
     }
   }
+}
+
+/** Whether a certificate in DER is for `node`. As in QUIC, its common name does not count. */
+function isFor(certificate: Uint8Array | null, node: string): boolean {
+  if (certificate === null) return false;
+  const names = { subject: {}, subjectaltname: new X509Certificate(certificate).subjectAltName };
+  return checkServerIdentity(node, names as PeerCertificate) === undefined;
 }
 
 /** What is being worked on. */

@@ -4,11 +4,11 @@
 
 import type { Connection } from "@felix/transport";
 import type { PeerFailure } from "./counters.ts";
+import { dial } from "./dial.ts";
 import { FrameStream } from "./frame_stream.ts";
 import { CONTROL, laneOf } from "./lanes.ts";
 import { decodeFrame, Kind, ProtocolError } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
-import { ALPN, silence } from "./setup.ts";
 import type { PeerSetup } from "./setup.ts";
 import { proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
@@ -118,7 +118,12 @@ export class Link {
         return false;
       }
       void connection.closed.then(() => this.close());
-      this.isReady = await this.#introduce(ticket);
+      if (connection.isTcp) {
+        counters.overTcp++;
+        void connection.closed.then(() => counters.overTcp--);
+        this.#reached.resolve(true);
+      }
+      this.isReady = (connection.isTcp || await this.#introduce(ticket)) && await this.#greet();
       attempts[this.isReady ? "connected" : "handshake"]++;
       return this.isReady;
     } finally {
@@ -129,46 +134,33 @@ export class Link {
   }
 
   async #dial(address: string): Promise<Connection | null> {
-    const { transport, ca, settings, localHostname } = this.#setup;
-    const colon = address.lastIndexOf(":");
-    try {
-      const connection = await transport.connect({
-        hostname: address.slice(0, colon).replace(/^\[|\]$/g, ""),
-        port: Number(address.slice(colon + 1)),
-        ...(localHostname === undefined ? {} : { localHostname }),
-        serverName: this.#node,
-        caCerts: [ca],
-        alpn: ALPN,
-        ...silence(settings),
-        maxBidirectionalStreams: 0,
-        maxUnidirectionalStreams: 0,
-        handshakeTimeoutMs: settings.handshakeTimeoutMs,
-        signal: this.#dialling.signal,
-      });
-      if (this.#hasEnded) connection.close();
-      else this.#connection = connection;
-      return this.#connection;
-    } catch {
-      // Whatever it is, even an address that is none: others wrote it, and there is no connection.
-      return null;
-    }
+    const connection = await dial(this.#setup, this.#node, address, this.#dialling.signal);
+    if (this.#hasEnded) connection?.close();
+    else this.#connection = connection;
+    return this.#connection;
   }
 
-  /** Proves who this broker is, and sees that the other one says what its certificate says. */
+  /** Proves who this broker is by a challenge, where TLS has no client certificate. */
   async #introduce(ticket: Uint8Array): Promise<boolean> {
-    const { node, settings } = this.#setup;
+    const { node } = this.#setup;
     this.#lane(CONTROL).send(++this.#correlation, { kind: Kind.introduce, node, ticket });
     this.#reached.resolve(true);
     const challenge = await this.#challenged.promise;
     if (challenge === null) return false;
-    const say = async (message: PeerMessage) => {
-      const answer = await this.ask(message, null, settings.handshakeTimeoutMs);
-      return typeof answer === "string" ? null : answer;
-    };
-    const proven = await say({ kind: Kind.proof, proof: proofOf(challenge, this.#node) });
-    if (proven?.kind !== Kind.proven) return false;
-    const hello = await say({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
+    const proven = await this.#say({ kind: Kind.proof, proof: proofOf(challenge, this.#node) });
+    return proven?.kind === Kind.proven;
+  }
+
+  /** Exchanges names and capabilities; whether the peer's name is the one that was dialled. */
+  async #greet(): Promise<boolean> {
+    const { node } = this.#setup;
+    const hello = await this.#say({ kind: Kind.helloCapable, node, bits: CAPABILITIES });
     return hello?.kind === Kind.helloCapableOk && hello.node === this.#node && !this.#hasEnded;
+  }
+
+  async #say(message: PeerMessage): Promise<PeerMessage | null> {
+    const answer = await this.ask(message, null, this.#setup.settings.handshakeTimeoutMs);
+    return typeof answer === "string" ? null : answer;
   }
 
   #lane(number: number): FrameStream {

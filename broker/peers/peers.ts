@@ -1,4 +1,4 @@
-// Everything between this broker and the others: one listener, and a way to each of them
+// Everything between this broker and the others: its listeners, and a way to each of them
 // (spec/replication.md §4). It knows who asks whom; what is asked is for `broker/replication`.
 
 import type { Connection, IncomingConnection, Listener } from "@felix/transport";
@@ -11,18 +11,20 @@ import type { AnswerForward, ForwardMessage } from "./forwards.ts";
 import { Inbound } from "./inbound.ts";
 import type { AnswerReplica, InboundSetup } from "./inbound.ts";
 import type { PeerOutcome } from "./link.ts";
+import { openListeners } from "./listeners.ts";
 import { Peer } from "./peer.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { LogName } from "./protocol/mod.ts";
 import { ALPN, CloseCode, DEFAULT_PEER_SETTINGS, silence } from "./setup.ts";
-import type { PeerSettings, PeerSetup } from "./setup.ts";
+import type { PeerCertificate, PeerSettings, PeerSetup } from "./setup.ts";
 import { Tickets } from "./tickets.ts";
 
 /** Streams that another broker may have open on a connection. */
 const MAX_STREAMS = 64;
 
 /** What it takes to speak with other brokers. */
-export interface PeersOptions extends Omit<PeerSetup, "settings" | "counters"> {
+export interface PeersOptions
+  extends Omit<PeerSetup, "settings" | "counters" | "clientCertificate"> {
   /** An IP literal and a port; 0 takes any free one. */
   readonly hostname: string;
   readonly port: number;
@@ -38,31 +40,38 @@ export interface PeersOptions extends Omit<PeerSetup, "settings" | "counters"> {
 export class Peers {
   readonly counters: PeerCounters;
   readonly #setup: InboundSetup;
-  readonly #listener: Listener;
+  readonly #listeners: readonly Listener[];
+  #certificate: PeerCertificate;
   readonly #peers = new Map<string, Peer>();
   /** Connections of others, by the host that they come from. */
   readonly #inbound = new Map<string, number>();
 
-  private constructor(options: PeersOptions, settings: PeerSettings, listener: Listener) {
+  private constructor(
+    options: PeersOptions,
+    settings: PeerSettings,
+    listeners: readonly Listener[],
+  ) {
     this.counters = new PeerCounters();
-    this.#listener = listener;
+    this.#listeners = listeners;
+    this.#certificate = { cert: options.cert, key: options.key };
     this.#setup = {
       ...options,
       settings,
       counters: this.counters,
+      clientCertificate: () => this.#certificate,
       tickets: new Tickets(),
       peerOf: (node) => this.#peerOf(node),
     };
   }
 
   /**
-   * Opens the listener.
+   * Opens the listeners.
    * @throws {TransportError} `bind_failed`, `bad_certificate`
    */
   static async open(options: PeersOptions): Promise<Peers> {
     const settings = { ...DEFAULT_PEER_SETTINGS, ...options.settings };
     const { hostname, port, cert, key } = options;
-    const listener = await options.transport.listen({
+    const listeners = await openListeners(options, {
       hostname,
       port,
       cert,
@@ -72,14 +81,14 @@ export class Peers {
       maxBidirectionalStreams: MAX_STREAMS,
       maxUnidirectionalStreams: 0,
     });
-    const peers = new Peers(options, settings, listener);
-    void peers.#accept();
+    const peers = new Peers(options, settings, listeners);
+    for (const listener of listeners) void peers.#accept(listener);
     return peers;
   }
 
   /** Where others reach this broker, as `host:port`. */
   get address(): string {
-    return this.#listener.address;
+    return this.#listeners[0]!.address;
   }
 
   /**
@@ -127,13 +136,23 @@ export class Peers {
    * @throws {TransportError} `bad_certificate`: the one before stays
    */
   renewCertificate(cert: string, key: string): void {
-    this.#listener.renewCertificate!(cert, key);
+    const present = ({ cert, key }: PeerCertificate): void => {
+      for (const listener of this.#listeners) listener.renewCertificate!(cert, key);
+    };
+    try {
+      present({ cert, key });
+    } catch (error) {
+      // One listener may have accepted what the other refused.
+      present(this.#certificate);
+      throw error;
+    }
+    this.#certificate = { cert, key };
   }
 
   /** Ends every connection; who waits for an answer is told that there is none. */
   async close(): Promise<void> {
     for (const peer of this.#peers.values()) peer.close();
-    await this.#listener.close(CloseCode.normal, "shutting down");
+    await Promise.all(this.#listeners.map((one) => one.close(CloseCode.normal, "shutting down")));
   }
 
   #peerOf(node: string): Peer {
@@ -145,9 +164,9 @@ export class Peers {
     return peer;
   }
 
-  async #accept(): Promise<void> {
+  async #accept(listener: Listener): Promise<void> {
     for (;;) {
-      const incoming = await this.#listener.accept();
+      const incoming = await listener.accept();
       if (incoming === null) return;
       void this.#admit(incoming);
     }
@@ -178,7 +197,9 @@ export class Peers {
     }
     this.counters.inbound++;
     this.#inbound.set(source, ofSource + 1);
+    if (connection.isTcp) this.counters.overTcp++;
     await new Inbound(this.#setup, connection).serve();
+    if (connection.isTcp) this.counters.overTcp--;
     this.counters.inbound--;
     const left = this.#inbound.get(source)! - 1;
     if (left === 0) this.#inbound.delete(source);

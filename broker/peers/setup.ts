@@ -43,6 +43,19 @@ export const DEFAULT_PEER_SETTINGS: PeerSettings = {
   maxInboundPerSource: 16,
 };
 
+/** A certificate and its private key, in PEM. */
+export interface PeerCertificate {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** Connections over TCP with mutual TLS (spec/replication.md §4.4). */
+export interface TcpSetup {
+  readonly transport: Transport;
+  /** Called when `node` was reached over QUIC instead; `reason` is why TCP failed. */
+  readonly onFallback: (node: string, reason: string) => void;
+}
+
 /** What all connections of a broker share. */
 export interface PeerSetup {
   /** Id of this broker; its certificate is for this name. */
@@ -55,7 +68,12 @@ export interface PeerSetup {
   readonly localHostname?: string;
   /** Whether a test cut this broker off from another one. */
   readonly isCutOff: (node: string) => boolean;
+  /** The QUIC engine. */
   readonly transport: Transport;
+  /** Absent: this broker uses QUIC only. */
+  readonly tcp?: TcpSetup | undefined;
+  /** The current certificate, presented when dialling over TCP. */
+  readonly clientCertificate: () => PeerCertificate;
   readonly settings: PeerSettings;
   /** Milliseconds of a clock that never goes back. */
   readonly nowMs: () => number;

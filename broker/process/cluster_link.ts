@@ -151,6 +151,7 @@ export class ClusterLink {
         settings,
         identity,
         transport: this.#host.peerTransport,
+        tcpTransport: this.#host.tcpTransport,
         storage,
         map,
         catalog,

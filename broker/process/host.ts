@@ -24,9 +24,9 @@ export interface BrokerHost {
   readonly disk: Disk;
   /** Engine of the client listeners. */
   readonly clientTransport: Transport;
-  /** Engine of the TCP listener for clients; absent: there is none. */
+  /** Engine of TCP connections with clients and brokers; absent: there are none. */
   readonly tcpTransport?: Transport;
-  /** Engine of the connections between brokers. */
+  /** Engine of the QUIC connections between brokers. */
   readonly peerTransport: Transport;
   /** Reaches the control plane and key servers. */
   readonly fetch: typeof fetch;

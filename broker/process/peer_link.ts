@@ -36,6 +36,8 @@ export interface PeerLinkOptions {
   readonly identity: PeerIdentity;
   /** Default: the engine built into Deno. */
   readonly transport?: Transport;
+  /** Engine for `FELIX_INTERNAL_TRANSPORT=tcp`; absent: QUIC only. */
+  readonly tcpTransport?: Transport | undefined;
   /** `null`: everything is in memory, and nothing is copied. */
   readonly storage: ReplicaStorage | null;
   readonly map: ClusterMap;
@@ -88,7 +90,8 @@ export class PeerLink {
   static async open(options: PeerLinkOptions): Promise<PeerLink> {
     const link = new PeerLink(options);
     link.#peers = await link.#listen();
-    options.log.info("listening to other brokers", { addr: link.#peers.address });
+    const transport = options.settings.internalTransport;
+    options.log.info("listening to other brokers", { addr: link.#peers.address, transport });
     return link;
   }
 
@@ -170,7 +173,14 @@ export class PeerLink {
   }
 
   async #listen(): Promise<Peers> {
-    const { settings, identity, map } = this.#options;
+    const { settings, identity, map, tcpTransport, log } = this.#options;
+    const onFallback = (node: string, reason: string): void => {
+      const hint = "set FELIX_INTERNAL_TRANSPORT=tcp on that broker and open its TCP port";
+      log.info("broker reached over QUIC instead of TCP", { node, reason, hint });
+    };
+    const tcp = settings.internalTransport === "tcp" && tcpTransport !== undefined
+      ? { transport: tcpTransport, onFallback }
+      : undefined;
     const { internal: { bind, peers, partitionFile: cutOff, dialBind } } = settings;
     const open = (port: number) =>
       Peers.open({
@@ -182,6 +192,7 @@ export class PeerLink {
         isCutOff: partitionFile(cutOff),
         ...(dialBind === null ? {} : { localHostname: dialBind }),
         transport: this.#options.transport ?? nativeTransport,
+        tcp,
         nowMs: () => performance.now(),
         later,
         random: Math.random,

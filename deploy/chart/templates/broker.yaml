@@ -19,6 +19,7 @@
   (dict "name" "clients" "port" 5000 "protocol" "UDP")
   (dict "name" "clients-tcp" "port" 5000 "protocol" "TCP")
   (dict "name" "brokers" "port" 5001 "protocol" "UDP")
+  (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "probes" "port" 8080) }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
 {{- include "felix.surroundings" $server }}
@@ -37,6 +38,7 @@ spec:
     - { name: clients, port: 5000, protocol: UDP }
     - { name: clients-tcp, port: 5000, protocol: TCP }
     - { name: brokers, port: 5001, protocol: UDP }
+    - { name: brokers-tcp, port: 5001, protocol: TCP }
 {{- end }}
 ---
 apiVersion: apps/v1

@@ -32,6 +32,15 @@ export interface BrokerPlan {
   readonly dialsFrom: string;
 }
 
+/** How one start of a broker differs from its plan. */
+export interface StartOptions {
+  readonly isCertified?: boolean;
+  /** Checkout of the release to run; default this one. */
+  readonly root?: string | undefined;
+  /** Additional variables. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
 export class ClusterBroker implements AsyncDisposable {
   readonly #plan: BrokerPlan;
   /** To each member of the control plane. */
@@ -82,7 +91,7 @@ export class ClusterBroker implements AsyncDisposable {
    * those of releases that kept no copies.
    */
   start(
-    { isCertified = true, root }: { isCertified?: boolean; root?: string | undefined } = {},
+    { isCertified = true, root, env }: StartOptions = {},
   ): void {
     const { id, ports: [clients, peers, metrics], directory, partitionFile } = this.#plan;
     this.#process = new ServerProcess({
@@ -94,6 +103,7 @@ export class ClusterBroker implements AsyncDisposable {
         FELIX_STORAGE_FAULT_FILE: this.#storageFaultFile,
         FELIX_CLIENT_ADVERTISE_ADDR: `127.0.0.1:${clients}`,
         ...this.#plan.env,
+        ...env,
         ...(this.#plan.canBeSlow ? { FELIX_INTERNAL_DIAL_BIND: this.#plan.dialsFrom } : {}),
         ...(isCertified ? this.#plan.certificate : {}),
         FELIX_NODE_ID: id,

@@ -1,6 +1,7 @@
-// `deno run -A tests/cluster/replication/release_upgrade.ts CHECKOUT`: starts a cluster of the
-// release in that folder and upgrades it to this one, broker by broker, under the load of streams,
-// queues and a cache. No call may fail, and nothing that was acknowledged may be lost.
+// `deno run -A tests/cluster/replication/release_upgrade.ts CHECKOUT [quic|tcp]`: starts a cluster
+// of the release in that folder and upgrades it to this one, broker by broker, under the load of
+// streams, queues and a cache. Upgraded brokers use the given transport between brokers. No call
+// may fail, and nothing that was acknowledged may be lost.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
@@ -11,7 +12,7 @@ import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
 
-const [root] = Deno.args;
+const [root, transport = "quic"] = Deno.args;
 if (root === undefined) throw new TypeError("name a checkout of the release to upgrade from");
 await using cluster = await ReplicatedCluster.start({
   root,
@@ -42,7 +43,7 @@ await step("control planes upgraded", () => cluster.controlPlane.restart());
 for (const broker of cluster.brokers) {
   await step(`${broker.id} upgraded`, async () => {
     assertEquals(await broker.terminate(), 0);
-    broker.start();
+    broker.start({ env: { FELIX_INTERNAL_TRANSPORT: transport } });
   });
 }
 await step("features finalized", async () => {

@@ -1,0 +1,99 @@
+// Dials another broker (spec/replication.md §4.4). A broker that uses TCP tries it first, and QUIC
+// for peers without a TCP listener, so a fleet can switch one broker at a time. At most one
+// connection comes out; every other attempt is aborted.
+
+import type { Connection, ConnectOptions, Transport } from "@felix/transport";
+import { ALPN, silence } from "./setup.ts";
+import type { PeerSetup, TcpSetup } from "./setup.ts";
+
+/** TCP's head start over QUIC, as a share of the handshake timeout. */
+const HEAD_START = 1 / 8;
+
+/** Connects to `node` at `address`; `null` if that fails or `signal` aborts it. Never rejects. */
+export function dial(
+  setup: PeerSetup,
+  node: string,
+  address: string,
+  signal: AbortSignal,
+): Promise<Connection | null> {
+  const { transport, tcp, ca, settings, localHostname } = setup;
+  const colon = address.lastIndexOf(":");
+  const options: ConnectOptions = {
+    hostname: address.slice(0, colon).replace(/^\[|\]$/g, ""),
+    port: Number(address.slice(colon + 1)),
+    ...(localHostname === undefined ? {} : { localHostname }),
+    serverName: node,
+    caCerts: [ca],
+    alpn: ALPN,
+    ...silence(settings),
+    maxBidirectionalStreams: 0,
+    maxUnidirectionalStreams: 0,
+    handshakeTimeoutMs: settings.handshakeTimeoutMs,
+    signal,
+  };
+  if (tcp === undefined) return new Attempt(transport, options).done;
+  return dialTcpFirst(setup, tcp, node, options, signal);
+}
+
+async function dialTcpFirst(
+  { transport, settings, later, clientCertificate }: PeerSetup,
+  tcp: TcpSetup,
+  node: string,
+  options: ConnectOptions,
+  signal: AbortSignal,
+): Promise<Connection | null> {
+  const losers = new AbortController();
+  const common = { ...options, signal: AbortSignal.any([signal, losers.signal]) };
+  const tryTcp = () =>
+    new Attempt(tcp.transport, { ...common, clientCertificate: clientCertificate() });
+  const headStart = ({ done }: Attempt) => {
+    const { promise, resolve } = Promise.withResolvers<null>();
+    const cancel = later(settings.handshakeTimeoutMs * HEAD_START, () => resolve(null));
+    return Promise.race([done, promise]).finally(cancel);
+  };
+
+  let overTcp = tryTcp();
+  const early = await headStart(overTcp);
+  if (early !== null) return early;
+  const overQuic = new Attempt(transport, common);
+  let winner = await firstConnected(overTcp, overQuic);
+  if (winner !== null && !winner.isTcp) {
+    // A restarting peer refuses TCP at once, but answers a retransmitted QUIC packet later.
+    if (overTcp.failure !== null) overTcp = tryTcp();
+    winner = await headStart(overTcp) ?? winner;
+    if (!winner.isTcp && !signal.aborted) tcp.onFallback(node, overTcp.failure ?? "no answer");
+  }
+  losers.abort();
+  for (const { done } of [overTcp, overQuic]) {
+    void done.then((connection) => connection === winner || connection?.close());
+  }
+  return winner;
+}
+
+function firstConnected(one: Attempt, other: Attempt): Promise<Connection | null> {
+  return Promise.race([
+    one.done.then((connection) => connection ?? other.done),
+    other.done.then((connection) => connection ?? one.done),
+  ]);
+}
+
+/** One call of `connect`. */
+class Attempt {
+  /** `null` after any error, including a malformed address from the cluster map. */
+  readonly done: Promise<Connection | null>;
+  /** The error's message, once it has failed. */
+  failure: string | null = null;
+
+  constructor(transport: Transport, options: ConnectOptions) {
+    this.done = this.#connect(transport, options);
+  }
+
+  async #connect(transport: Transport, options: ConnectOptions): Promise<Connection | null> {
+    try {
+      return await transport.connect(options);
+    } catch (error) {
+      this.failure = error instanceof Error ? error.message : String(error);
+      return null;
+    }
+  }
+}

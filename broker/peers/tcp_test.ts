@@ -1,0 +1,177 @@
+// Brokers that connect over TCP with mutual TLS, alone and among brokers that use QUIC only
+// (spec/replication.md §4.4).
+
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { nativeTransport, tcpTransport, TransportError } from "@felix/transport";
+import type { Connection, Transport } from "@felix/transport";
+import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { freeUdpPort } from "../../tests/support/free_ports.ts";
+import { poll } from "../../tests/support/poll.ts";
+import { assertNoneAsked, authority, clusterTest, fence } from "./peers_fixture.ts";
+import type { BrokerOptions, TestBroker } from "./peers_fixture.ts";
+import { Kind } from "./protocol/mod.ts";
+import type { PeerMessage } from "./protocol/mod.ts";
+import { RawStream } from "./raw_broker_fixture.ts";
+import { ALPN, CloseCode, type PeerCertificate } from "./setup.ts";
+
+const STORED = { kind: "stored", durable: 7 } as const;
+const foreign = await createCertificateAuthority("Test CA");
+
+/** Options of a broker that uses TCP, and the peers that it reached over QUIC instead. */
+function overTcp(connect = tcpTransport.connect): BrokerOptions & { fallbacks: string[] } {
+  const fallbacks: string[] = [];
+  const onFallback = (node: string) => void fallbacks.push(node);
+  return { tcp: { transport: { ...tcpTransport, connect }, onFallback }, fallbacks };
+}
+
+/** Dials as through a firewall that drops every packet. */
+const blocked: Transport["connect"] = ({ signal }) =>
+  new Promise((_, reject) => {
+    signal!.addEventListener("abort", () => reject(new TransportError("dial_failed", "aborted")));
+  });
+
+const portOf = ({ peers }: TestBroker) => Number(peers.address.split(":")[1]);
+
+function dialTcp(to: TestBroker, clientCertificate?: PeerCertificate): Promise<Connection> {
+  return tcpTransport.connect({
+    hostname: "127.0.0.1",
+    port: portOf(to),
+    serverName: to.node,
+    caCerts: [authority.cert],
+    alpn: ALPN,
+    ...(clientCertificate && { clientCertificate }),
+  });
+}
+
+clusterTest(
+  "tcp: the certificate identifies a broker, without UDP or a call back",
+  async (cluster) => {
+    const withoutUdp = { transport: { ...nativeTransport, connect: blocked } };
+    const a = await cluster.start("broker-a", { ...overTcp(), ...withoutUdp });
+    const b = await cluster.start("broker-b", { ...overTcp(), ...withoutUdp });
+    assertEquals(await fence(a, "broker-b"), STORED);
+    assertEquals(b.asked.map(([from]) => from.node), ["broker-a"]);
+    assertEquals([a.peers.counters.overTcp, b.peers.counters.overTcp], [1, 1]);
+    assertEquals(a.peers.counters.inbound, 0);
+    await a.peers.close();
+    await poll(() => a.peers.counters.overTcp + b.peers.counters.overTcp === 0);
+  },
+);
+
+for (const [name, connect] of Object.entries({ refused: tcpTransport.connect, blocked })) {
+  for (const first of ["TCP", "QUIC"]) {
+    clusterTest(
+      `tcp: falls back where it is ${name}; the ${first} broker dials first`,
+      async (cluster) => {
+        const options = overTcp(connect);
+        const a = await cluster.start("broker-a", {
+          ...options,
+          settings: { handshakeTimeoutMs: 4000 },
+        });
+        const b = await cluster.start("broker-b");
+        const [one, other] = first === "TCP" ? [a, b] : [b, a];
+        assertEquals(await fence(one, other.node), STORED);
+        assertEquals(await fence(other, one.node), STORED);
+        assertEquals([a.peers.counters.overTcp, options.fallbacks], [0, ["broker-b"]]);
+      },
+    );
+  }
+}
+
+clusterTest("tcp: works where only one direction is open", async (cluster) => {
+  const settings = { handshakeTimeoutMs: 4000 };
+  const a = await cluster.start("broker-a", { ...overTcp(blocked), settings });
+  const b = await cluster.start("broker-b", overTcp());
+  assertEquals(await fence(a, "broker-b"), STORED);
+  assertEquals(await fence(b, "broker-a"), STORED);
+  assertEquals([b.peers.counters.inbound, b.peers.counters.overTcp], [1, 1]);
+});
+
+clusterTest("tcp: a peer that was still starting is not left on QUIC", async (cluster) => {
+  let dials = 0;
+  const options = overTcp((options) =>
+    dials++ === 0
+      ? Promise.reject(new TransportError("dial_failed", "refused"))
+      : tcpTransport.connect(options)
+  );
+  const a = await cluster.start("broker-a", options);
+  const b = await cluster.start("broker-b", overTcp());
+  assertEquals(await fence(a, "broker-b"), STORED);
+  assertEquals([b.peers.counters.overTcp, options.fallbacks], [1, []]);
+  await poll(() => b.peers.counters.inbound === 1, { what: "the end of the QUIC connection" });
+});
+
+clusterTest("tcp: a missing, foreign or expired certificate is refused", async (cluster) => {
+  await cluster.start("broker-a");
+  const b = await cluster.start("broker-b", overTcp());
+  const names = ["broker-a"];
+  const past = { validFrom: new Date(2020, 0), validUntil: new Date(2021, 0) };
+  const certificates = [
+    undefined,
+    await issueCertificate(foreign, { names }),
+    await issueCertificate(authority, { names, ...past }),
+  ];
+  for (const certificate of certificates) {
+    const error = await assertRejects(() => dialTcp(b, certificate), TransportError);
+    assertEquals(error.code, "handshake_failed");
+  }
+  await poll(() => b.peers.counters.rejected.handshake === certificates.length);
+});
+
+clusterTest(
+  "tcp: a broker of a foreign CA gets no answer over either transport",
+  async (cluster) => {
+    const certificate = await issueCertificate(foreign, { names: ["broker-a"] });
+    const a = await cluster.start("broker-a", { ...overTcp(), ...certificate });
+    const b = await cluster.start("broker-b", overTcp());
+    assertEquals([await fence(a, "broker-b"), await fence(b, "broker-a")], [null, null]);
+    assertNoneAsked(a, b);
+  },
+);
+
+const hello = (node: string): PeerMessage => ({ kind: Kind.helloCapable, node, bits: 0n });
+const REFUSED: Readonly<Record<string, readonly [certified: string, PeerMessage]>> = {
+  "another broker's name": ["broker-x", hello("broker-a")],
+  "a name that is not in the cluster": ["broker-x", hello("broker-x")],
+  "the listener's name": ["broker-b", hello("broker-b")],
+  "a request before the hello": ["broker-a", { kind: Kind.ping }],
+};
+
+for (const [what, [certified, message]] of Object.entries(REFUSED)) {
+  clusterTest(`tcp: ${what} closes the connection`, async (cluster) => {
+    await cluster.start("broker-a");
+    const b = await cluster.start("broker-b", overTcp());
+    const connection = await dialTcp(b, await issueCertificate(authority, { names: [certified] }));
+    assertEquals(await new RawStream(connection).ask(message), null);
+    assertEquals((await connection.closed).applicationCode, CloseCode.unproven);
+    assertEquals(b.peers.counters.rejected.unproven, 1);
+  });
+}
+
+clusterTest("tcp: a renewed certificate is used for dialling and listening", async (cluster) => {
+  const names = ["broker-a"];
+  const unusable = await issueCertificate(foreign, { names });
+  const renewed = await issueCertificate(authority, { names });
+  const a = await cluster.start("broker-a", { ...overTcp(), ...unusable });
+  const b = await cluster.start("broker-b", overTcp());
+  a.peers.renewCertificate(renewed.cert, renewed.key);
+  assertThrows(() => a.peers.renewCertificate(unusable.cert, renewed.key), TransportError);
+  assertEquals([await fence(a, "broker-b"), await fence(b, "broker-a")], [STORED, STORED]);
+  assertEquals(b.peers.counters.overTcp, 2);
+});
+
+clusterTest("tcp: a port in use fails the start and leaves nothing open", async (cluster) => {
+  const hostname = "127.0.0.1";
+  const takers = [
+    (port: number) => Deno.listenDatagram({ transport: "udp", hostname, port }),
+    (port: number) => Deno.listen({ hostname, port }),
+  ];
+  const port = await freeUdpPort();
+  const start = () => cluster.start("broker-a", { ...overTcp(), port });
+  for (const take of takers) {
+    const taken = take(port);
+    assertEquals((await assertRejects(start, TransportError)).code, "bind_failed");
+    taken.close();
+  }
+  await start();
+});
