@@ -1,33 +1,46 @@
 // What people install, used from an empty folder as the README says: the package that `deno task
-// package` makes, and the one that npm makes from a repository. Needs npm. And the libraries, under
-// a compiler that forgives nothing.
+// package` makes, and the one that npm makes from a repository. Needs npm. Also the client alone in
+// common build tools, and the libraries under a strict compiler.
 
-import { assertEquals, assertExists } from "@std/assert";
+import { assert, assertEquals, assertExists } from "@std/assert";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
+import { checkTools } from "./tools_check.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const { version: VERSION } = JSON.parse(await Deno.readTextFile(`${ROOT}package.json`));
 const PRINTED = ["0", "hello", "0:0:1\thello", "acked 0:0", "stored alice", "online"];
+const TOUR_PRINTS = "hello\nonline\n";
+const CLIENT_TARBALL = `${ROOT}dist/felix-client-${VERSION}.tgz`;
+/** The command, from a folder below the one where it is installed. */
+const FELIX = "../node_modules/.bin/felix";
+const MAX_CLIENT_BYTES = 2_000_000;
+
+Deno.test.beforeAll(async () => void await run(Deno.execPath(), ["task", "package"], ROOT));
 
 /** The block of the README that holds `line`. */
 async function readme(line: string): Promise<string> {
   const text = await Deno.readTextFile(`${ROOT}README.md`);
-  const block = [...text.matchAll(/```(?:sh|js)\n([\s\S]*?)```/g)].find(([, code]) =>
+  const block = [...text.matchAll(/```(?:sh|js|yaml)\n([\s\S]*?)```/g)].find(([, code]) =>
     code!.includes(line)
   );
   assertExists(block, `the README has no ${line}`);
   return block[1]!;
 }
 
-/** Runs a line of the README in a folder, until what it starts has served `use`. */
-async function whileServing(line: string, cwd: string, use: () => Promise<void>): Promise<void> {
-  const free = "--port 0 --metrics-port 0";
+/** Runs a server until `use` has finished; returns its standard error. */
+async function serve(
+  script: string,
+  cwd: string,
+  isReady: () => Promise<unknown>,
+  use: () => Promise<void>,
+): Promise<string> {
   const command = new Deno.Command("bash", {
-    args: ["-c", `exec ${line.replace(/ dev\b.*\n/, ` dev ${free}\n`)}`],
+    args: ["-c", `exec ${script}`],
     cwd,
     env: { URL: `file://${ROOT}` },
     stdout: "null",
@@ -35,18 +48,29 @@ async function whileServing(line: string, cwd: string, use: () => Promise<void>)
   });
   const server = command.spawn();
   const said = new Response(server.stderr).text();
+  let ended = false;
+  server.status.then(() => ended = true);
   try {
-    let ended = false;
-    server.status.then(() => ended = true);
-    const serves = () => Deno.stat(`${cwd}/.felix/dev.json`).then(() => true, () => ended);
-    await poll(serves, { deadlineMs: 300_000, what: "a broker" });
-    assertEquals(ended, false, "it ended");
+    await poll(() => ended || isReady(), { deadlineMs: 300_000, what: "a broker" });
+    if (ended) assert(false, `it ended: ${await said}`);
     await use();
   } finally {
-    server.kill("SIGTERM");
+    if (!ended) server.kill("SIGTERM");
     await server.status;
   }
-  assertEquals(/warn/i.test(await said), false, await said);
+  return await said;
+}
+
+/** Runs a `dev` command of the README on free ports; returns its standard error. */
+function serveDev(line: string, cwd: string, use: () => Promise<void>): Promise<string> {
+  const script = line.replace(/ dev\b( --cluster)?.*\n/, " dev$1 --port 0 --metrics-port 0\n");
+  return serve(script, cwd, () => Deno.stat(`${cwd}/.felix/dev.json`), use);
+}
+
+/** Like `serveDev`, and the broker may not log a warning. */
+async function whileServing(line: string, cwd: string, use: () => Promise<void>): Promise<void> {
+  const said = await serveDev(line, cwd, use);
+  assertEquals(/warn/i.test(said), false, said);
 }
 
 /** The README's tour of the command line, with the command that this folder has installed. */
@@ -55,43 +79,124 @@ async function tour(cwd: string): Promise<void> {
   assertEquals((await run("bash", ["-c", script], cwd)).trim().split("\n"), PRINTED);
 }
 
-Deno.test("the package made here, in an empty folder: the README's tour", async () => {
-  await run(Deno.execPath(), ["task", "package"], ROOT);
+/** Runs the README's tour for Node and Bun in every runtime at once, on `stream`. */
+async function tourIn(runtimes: readonly string[], cwd: string, stream = "events"): Promise<void> {
+  const program = (await readme("@felix/felix/client")).replaceAll('"events"', `"${stream}"`);
+  await Deno.writeTextFile(`${cwd}/tour.mjs`, program);
+  const printed = await Promise.all(runtimes.map((runtime) => run(runtime, ["tour.mjs"], cwd)));
+  assertEquals(printed, runtimes.map(() => TOUR_PRINTS));
+}
+
+/** Installs Bun and three versions of Node below `folder`; returns their executables. */
+function installRuntimes(folder: string): Promise<string[]> {
+  return Promise.all(["bun@1", "node@20", "node@22", "node@24"].map(async (specifier) => {
+    const [name, major] = specifier.split("@");
+    const prefix = `${folder}/${name}${major}`;
+    await Deno.mkdir(prefix);
+    await run("npm", ["install", "--prefix", ".", specifier], prefix);
+    const executable = `${prefix}/node_modules/.bin/${name}`;
+    assertEquals(/\d+/.exec(await run(executable, ["--version"], prefix))?.[0], major);
+    return executable;
+  }));
+}
+
+/** The README's production broker, on loopback, in a new folder `cwd` below an installation. */
+async function tourInProduction(runtimes: readonly string[], cwd: string): Promise<void> {
+  await Deno.mkdir(`${cwd}/.felix`, { recursive: true });
+  const [port, [metricsPort]] = [await freeUdpPort(), await freePorts(1)];
+  const local = async (line: string) =>
+    (await readme(line))
+      .replaceAll("broker.example.com", "localhost")
+      .replace("/var/lib/felix", "data")
+      .replace(/^(?:deno task|felix) /gm, `${FELIX} `);
+  await run("bash", ["-ec", await local("felix keygen certificate")], cwd);
+  await Deno.writeTextFile(`${cwd}/catalog.yml`, await readme("tenants:"));
+  const access = {
+    broker: `localhost:${port}`,
+    tenant: "acme",
+    namespace: "default",
+    tokenFile: "client.token",
+    caFile: "ca.pem",
+  };
+  await Deno.writeTextFile(`${cwd}/.felix/dev.json`, JSON.stringify(access));
+  const probes = `127.0.0.1:${metricsPort}`;
+  const binds = `FELIX_QUIC_BIND=127.0.0.1:${port} FELIX_BROKER_METRICS_BIND=${probes}`;
+  const isReady = async () => await (await fetch(`http://${probes}/ready`)).text() === "ok";
+  const script = `env ${binds} ${await local("FELIX_JWKS_FILE")}`;
+  await serve(script, cwd, isReady, () => tourIn(runtimes, cwd, "orders"));
+}
+
+/** `dev --cluster` in a new folder `cwd` below an installation, right after a broker is killed. */
+async function tourInCluster(runtimes: readonly string[], cwd: string): Promise<void> {
+  await Deno.mkdir(cwd);
+  await serveDev((await readme("dev --cluster")).replace("deno task", FELIX), cwd, async () => {
+    await tourIn(runtimes, cwd, "ledger");
+    const { brokers } = JSON.parse(await Deno.readTextFile(`${cwd}/.felix/dev.json`));
+    const shards = await run("bash", ["-c", `${FELIX} shard list ledger --json`], cwd);
+    const [, leader] = /"leader":\s*"([^"]+)"/.exec(shards)!;
+    Deno.kill(brokers.find(({ id }: { readonly id: string }) => id === leader).pid, "SIGKILL");
+    await tourIn(runtimes, cwd, "ledger");
+  });
+}
+
+Deno.test("the package made here, in an empty folder: the README's tour", async (context) => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
-  await whileServing("npx felix dev\n", folder.path, () => tour(folder.path));
+  await whileServing("npx felix dev\n", folder.path, async () => {
+    await tour(folder.path);
+    await using alone = await temporaryFolder();
+    await context.step("the client installs alone, as one package under 2 MB", async () => {
+      await run("npm", ["install", "--prefix", ".", CLIENT_TARBALL], alone.path);
+      const installed = await run("npm", ["ls", "--all", "--parseable"], alone.path);
+      assertEquals(
+        installed.trim().split("\n").slice(1).map((path) => path.split("node_modules/")[1]),
+        ["@felix/client"],
+      );
+      const sizes = await run(
+        "find",
+        ["node_modules", "-type", "f", "-printf", "%s\n"],
+        alone.path,
+      );
+      const bytes = sizes.split("\n").reduce((sum, size) => sum + Number(size), 0);
+      assert(bytes < MAX_CLIENT_BYTES, `${bytes} bytes`);
+    });
+    const devFile = `${folder.path}/.felix/dev.json`;
+    await checkTools(context, devFile, {
+      "@felix/client": alone.path,
+      "@felix/felix/client": folder.path,
+    });
+  });
 });
 
-Deno.test("the README's first command, in an empty folder, and its tour", async () => {
+Deno.test("the README's first command, in an empty folder, and its tour", async (context) => {
   await using folder = await temporaryFolder();
+  await using elsewhere = await temporaryFolder();
+  const runtimes = await installRuntimes(elsewhere.path);
   await whileServing(await readme('npx -y "git+$URL" dev'), folder.path, async () => {
     const install = (await readme("npm install")).replace("$URL", `file://${ROOT}`);
     await run("bash", ["-c", install], folder.path);
     await tour(folder.path);
-    await Deno.writeTextFile(`${folder.path}/tour.mjs`, await readme("@felix/felix/client"));
-    assertEquals(await run("node", ["tour.mjs"], folder.path), "hello\nonline\n");
-    await run("npm", ["install", "bun@1"], folder.path);
-    assertEquals(await run("npx", ["bun", "tour.mjs"], folder.path), "hello\nonline\n");
     await Deno.copyFile(`${ROOT}deploy/npm/client_check.mjs`, `${folder.path}/check.mjs`);
-    await run("npx", ["bun", "check.mjs"], folder.path);
-    await using runtimes = new AsyncDisposableStack();
-    const nodes: string[] = [];
-    for (const major of [20, 22, 24]) {
-      const runtime = runtimes.use(await temporaryFolder());
-      await run("npm", ["install", "--prefix", ".", `node@${major}`], runtime.path);
-      const node = `${runtime.path}/node_modules/.bin/node`;
-      assertEquals((await run(node, ["--version"], folder.path)).split(".")[0], `v${major}`);
-      await run(node, ["check.mjs"], folder.path);
-      nodes.push(node);
-    }
-    // Deno without `--unstable-net`.
-    const deno = ["run", "--allow-net", "--allow-read", "tour.mjs"];
-    assertEquals(await run(Deno.execPath(), deno, folder.path), "hello\nonline\n");
+    await context.step("Node and Bun against dev", async () => {
+      await tourIn(runtimes, folder.path);
+      for (const runtime of runtimes) await run(runtime, ["check.mjs"], folder.path);
+    });
+    await context.step("Deno without --unstable-net", async () => {
+      const deno = ["run", "--allow-net", "--allow-read", "tour.mjs"];
+      assertEquals(await run(Deno.execPath(), deno, folder.path), TOUR_PRINTS);
+    });
+    await context.step(
+      "Node and Bun against the production broker",
+      () => tourInProduction(runtimes, `${folder.path}/production`),
+    );
+    await context.step(
+      "Node and Bun against a cluster that loses a broker",
+      () => tourInCluster(runtimes, `${folder.path}/cluster`),
+    );
     // The ALPN port has no TCP listener, like an older broker: only it needs the add-on.
     assertEquals(existsSync(`${folder.path}/node_modules/@matrixai/quic`), false);
     await run("npm", ["install", "@matrixai/quic@1.2.12"], folder.path);
-    await run("npx", ["bun", "check.mjs", "alpnBroker"], folder.path);
-    for (const node of nodes) await run(node, ["check.mjs", "alpnBroker"], folder.path);
+    for (const runtime of runtimes) await run(runtime, ["check.mjs", "alpnBroker"], folder.path);
   });
 });
 
@@ -112,6 +217,7 @@ export const client: Promise<FelixClient> = connect({
   addresses: "broker:5000",
   tenant: "t1",
   token: tokenFile("token"),
+  transport: quicheTransport,
 });
 export const encode: typeof encodeMessage = encodeMessage;
 `;

@@ -6,18 +6,22 @@
 import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
 import { writeBundles } from "./bundles.ts";
-import { writeClient } from "./library.ts";
-import { packCommand, packLibrary } from "./tarballs.ts";
+import { writeClient } from "./client_build.ts";
+import { run } from "./run.ts";
+import { packClient, packCommand, packLibrary } from "./tarballs.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const DIST = join(ROOT, "dist");
+const CLIENT = join(DIST, "felix", "lib");
 
-await writeBundles(ROOT, join(DIST, "felix"));
-await writeClient(ROOT, join(DIST, "felix"));
+await run("rm", ["-rf", join(DIST, "felix")], ROOT);
+await Promise.all([writeBundles(ROOT, join(DIST, "felix")), writeClient(ROOT, CLIENT)]);
 if (!Deno.args.includes("--bundles")) {
-  const made = [await packCommand(ROOT, DIST)];
-  for (const room of ["wire", "transport", "client"]) {
-    made.push(await packLibrary(ROOT, DIST, room));
-  }
+  const made = await Promise.all([
+    packCommand(ROOT, DIST),
+    packClient(ROOT, DIST, CLIENT),
+    packLibrary(ROOT, DIST, "transport"),
+    packLibrary(ROOT, DIST, "wire"),
+  ]);
   for (const path of made) console.log(path);
 }

@@ -1,5 +1,5 @@
-// Tarballs as npm installs them: the command, and the libraries with their declarations. Rule: a
-// library asks for the other rooms in exactly its own version, since they are released together.
+// Tarballs as npm installs them: the command, the client, and the libraries below it. The client
+// and `wire` have no dependencies; `transport` pins the versions that it was tested with.
 
 import { join } from "@std/path";
 import { writeLibrary } from "./library.ts";
@@ -8,6 +8,8 @@ import { run } from "./run.ts";
 /** The parts of a `package.json` that are looked at here. */
 interface Manifest {
   readonly version: string;
+  readonly license?: string;
+  readonly engines?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly scripts?: Readonly<Record<string, string>>;
@@ -46,6 +48,36 @@ export async function packCommand(root: string, dist: string): Promise<string> {
   });
 }
 
+/** The client alone, from the folder that `writeClient` built. */
+export async function packClient(root: string, dist: string, built: string): Promise<string> {
+  const { version, license, engines, peerDependencies } = await readJson<Manifest>(
+    join(root, "package.json"),
+  );
+  // QUIC in Node and Bun needs the first, and `keygen` of the command line the second.
+  const optional = {
+    "@matrixai/quic": peerDependencies!["@matrixai/quic"],
+    "@felix/transport": version,
+  };
+  const manifest = {
+    name: "@felix/client",
+    version,
+    description: "The client for Felix streams, queues and caches",
+    license,
+    engines,
+    ...await readJson<object>(join(built, "package.json")),
+    peerDependencies: optional,
+    peerDependenciesMeta: Object.fromEntries(
+      Object.keys(optional).map((name) => [name, { optional: true }]),
+    ),
+  };
+  return await pack(join(dist, `felix-client-${version}.tgz`), async (folder) => {
+    await run("cp", ["-r", `${built}/.`, folder], root);
+    await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
+    await Deno.copyFile(join(root, "client", "README.md"), join(folder, "README.md"));
+    await Deno.writeTextFile(join(folder, "package.json"), JSON.stringify(manifest, null, 2));
+  });
+}
+
 /** A room as a library. */
 export async function packLibrary(root: string, dist: string, room: string): Promise<string> {
   const { version } = await readJson<Manifest>(join(root, room, "deno.json"));
@@ -57,23 +89,7 @@ export async function packLibrary(root: string, dist: string, room: string): Pro
     // The versions that this was tried with, not what came after them.
     const packages = Object.entries(manifest.dependencies ?? {})
       .map(([name, range]) => [name, range.replace(/^\^/, "")]);
-    const dependencies = { ...Object.fromEntries(packages), ...await roomsIn(folder, version) };
+    const dependencies = Object.fromEntries(packages);
     await Deno.writeTextFile(path, JSON.stringify({ ...manifest, dependencies }, null, 2));
   });
-}
-
-/** The other rooms that the files of a folder import. */
-async function roomsIn(folder: string, version: string): Promise<Record<string, string>> {
-  const found: Record<string, string> = {};
-  for await (const { name, isDirectory } of Deno.readDir(folder)) {
-    const path = join(folder, name);
-    if (isDirectory) Object.assign(found, await roomsIn(path, version));
-    else if (/\.(?:js|d\.ts)$/.test(name)) {
-      const text = await Deno.readTextFile(path);
-      for (const [, other] of text.matchAll(/^(?:import|export) .*from "(@felix\/\w+)/gm)) {
-        found[other!] = version;
-      }
-    }
-  }
-  return found;
 }

@@ -23,7 +23,7 @@ const { version } = JSON.parse(await Deno.readTextFile(new URL("package.json", R
 const packages = [`${ROOT.pathname}dist/felix-${version}.tgz`, "bun@1"];
 await run("npm", ["install", "--silent", ...packages], folder.path);
 const modules = `${folder.path}/node_modules`;
-const client = `file://${modules}/@felix/felix/dist/felix/client/mod.js`;
+const client = `file://${modules}/@felix/felix/dist/felix/lib/client/mod.js`;
 const runtimes: Readonly<Record<string, readonly string[]>> = {
   Deno: [Deno.execPath(), "run", "--no-config", "--unstable-net", "-A"],
   Node: ["node"],

@@ -1,0 +1,214 @@
+// The client as one self-contained folder, which both `@felix/client` and `@felix/felix` ship:
+//
+//   client/ transport/ wire/   ES modules that import each other by relative path
+//   node/                      Node's built-in modules, and the stubs that replace them in browsers
+//   cjs/                       one CommonJS bundle behind all entry points, and the declarations
+
+import { dirname, join, relative } from "@std/path";
+import { existsSync } from "node:fs";
+import { writeLibrary } from "./library.ts";
+import { run } from "./run.ts";
+
+const PACKAGES = ["wire", "transport", "client"];
+/** Only `./cli` imports it. It needs npm packages, so it stays in `@felix/transport`. */
+const CERTIFICATES = "@felix/transport/certificates";
+/** The command line runs in Deno only, and has no CommonJS form. */
+const CLI = "./cli";
+
+/** The declarations have the documentation; the scripts need not repeat it. */
+const DOC_COMMENT = /^( *)\/\*\*[\s\S]*?\*\/ ?/gm;
+/** Optional packages are imported by a computed name, which bundlers must leave alone. */
+const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
+const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
+/** For projects without TypeScript's `dom` library; with it, this merges into the real type. */
+const WEB_KEY = "\ndeclare global { interface JsonWebKey {} }\n";
+
+const BUILT_IN = /(from |import\()"node:([\w/]+)"/g;
+const NAMED_BUILT_IN = /import (?:\w+, )?\{([^}]*)\} from "node:/g;
+
+/** The fields of a `package.json` that say how the folder is loaded. */
+interface ClientManifest {
+  readonly type: "module";
+  readonly main: string;
+  readonly types: string;
+  readonly exports: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** For `moduleResolution: node10`, the default of `module: commonjs`, which ignores `exports`. */
+  readonly typesVersions: { readonly "*": Readonly<Record<string, readonly string[]>> };
+  readonly browser: Readonly<Record<string, string>>;
+}
+
+/** Builds the client in `folder`, which must not exist. */
+export async function writeClient(root: string, folder: string): Promise<void> {
+  await Promise.all(PACKAGES.map(async (name) => {
+    await Deno.mkdir(join(folder, name), { recursive: true });
+    await writeLibrary(root, name, join(folder, name));
+    await run("rm", ["-f", "package.json", "README.md"], join(folder, name));
+  }));
+  const replacements = await writeBrowserFiles(root, folder);
+  const files = await filesIn(folder);
+  const scripts = files.filter((file) => file.endsWith(".js"));
+  await rewrite(folder, files, linkPackages);
+  await rewrite(
+    folder,
+    scripts,
+    (text) => text.replace(DOC_COMMENT, "$1").replace(COMPUTED_IMPORT, `import(${BUNDLER_HINTS} `),
+  );
+  const { exports } = JSON.parse(await Deno.readTextFile(join(root, "client", "deno.json")));
+  const entries = Object.entries<string>(exports)
+    .map(([name, source]) => [name, join("client", source.replace(/\.ts$/, ""))] as const);
+  await writeCommonJs(folder, entries.filter(([name]) => name !== CLI).map(([, path]) => path));
+  const declarations = files.filter((file) => file.endsWith(".d.ts"));
+  await rewrite(
+    folder,
+    declarations,
+    (text) => /\bJsonWebKey\b/.test(text) ? text + WEB_KEY : text,
+  );
+  // ES modules can use CommonJS declarations, but not the other way round.
+  for (const file of declarations) {
+    await Deno.mkdir(dirname(join(folder, "cjs", file)), { recursive: true });
+    await Deno.rename(join(folder, file), join(folder, "cjs", file));
+  }
+  const browser = replacements ?? await wrapBuiltIns(folder, scripts);
+  await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
+}
+
+function manifestOf(
+  entries: readonly (readonly [name: string, path: string])[],
+  browser: ClientManifest["browser"],
+): ClientManifest {
+  const conditionsOf = (name: string, path: string) => {
+    const [types, esm] = [`./cjs/${path}.d.ts`, `./${path}.js`];
+    if (name === CLI) return { types, default: esm };
+    // Where `require` can load ES modules it does, so that a program has one set of error classes.
+    return { types, "module-sync": esm, module: esm, import: esm, default: `./cjs/${path}.js` };
+  };
+  const subpaths = entries.filter(([name]) => name !== ".")
+    .map(([name, path]) => [name.slice("./".length), [`./cjs/${path}.d.ts`]]);
+  return {
+    type: "module",
+    main: "./cjs/client/mod.js",
+    types: "./cjs/client/mod.d.ts",
+    exports: Object.fromEntries(entries.map(([name, path]) => [name, conditionsOf(name, path)])),
+    typesVersions: { "*": Object.fromEntries(subpaths) },
+    browser,
+  };
+}
+
+/**
+ * Adds the files that `client/browser_imports.json` substitutes in browsers, which no entry point
+ * imports. Returns the `browser` field for them; `null` if the client has no such map.
+ */
+async function writeBrowserFiles(
+  root: string,
+  folder: string,
+): Promise<ClientManifest["browser"] | null> {
+  const map = join(root, "client", "browser_imports.json");
+  if (!existsSync(map)) return null;
+  const scriptOf = (source: string) => `./${join("client", source.replace(/\.ts$/, ".js"))}`;
+  const browser: Record<string, string> = {};
+  const { imports } = JSON.parse(await Deno.readTextFile(map));
+  for (const [usual, substitute] of Object.entries<string>(imports)) {
+    const script = browser[scriptOf(usual)] = scriptOf(substitute);
+    const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
+    const paths = [join(folder, script), join("client", substitute)];
+    await run(Deno.execPath(), [...transpile, ...paths], root);
+    await rewrite(folder, [script], (text) => text.replace(/(from "\..*)\.ts"/g, '$1.js"'));
+  }
+  return browser;
+}
+
+/** Turns the names of Felix packages into paths; `up` leads from the file to the folder. */
+function linkPackages(text: string, up: string): string {
+  return text.replace(
+    /^(?! \*)(.*(?:from |import\())"(@felix\/(\w+)(?:\/(\w+))?)"/gm,
+    (all, before, specifier, name, entry = "mod") =>
+      specifier === CERTIFICATES ? all : `${before}"${up}/${name}/${entry}.js"`,
+  );
+}
+
+/** One bundle for all entry points, so that they share their classes. */
+async function writeCommonJs(folder: string, paths: readonly string[]): Promise<void> {
+  const index = paths.map((path, at) => `export * as entry${at} from "./${path}.js";\n`);
+  await write(join(folder, "index.js"), index.join(""));
+  const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs", "--output"];
+  await run(Deno.execPath(), [...bundle, "cjs/bundle.js", "index.js"], folder);
+  await Deno.remove(join(folder, "index.js"));
+  await rewrite(folder, ["cjs/bundle.js"], (text) => `"use strict";\n${text}`);
+  await write(join(folder, "cjs", "package.json"), '{ "type": "commonjs" }');
+  for (const [at, path] of paths.entries()) {
+    const entry = `require("${upFrom(path)}/bundle.js").entry${at}`;
+    const text = `module.exports = Object.defineProperty(${entry}, "__esModule", { value: true });`;
+    await write(join(folder, "cjs", `${path}.js`), text);
+  }
+}
+
+/**
+ * Routes imports of Node's built-in modules through `node/`, because bundlers for browsers refuse
+ * named imports of them. Returns the `browser` field that replaces those files with stubs.
+ */
+async function wrapBuiltIns(
+  folder: string,
+  files: readonly string[],
+): Promise<ClientManifest["browser"]> {
+  const modules = new Set<string>();
+  const names = new Set<string>();
+  await rewrite(folder, files, (text, up) => {
+    for (const [, list] of text.matchAll(NAMED_BUILT_IN)) {
+      for (const [, name] of list!.matchAll(/(\w+)(?: as \w+)?/g)) names.add(name!);
+    }
+    return text.replace(BUILT_IN, (_, before, module) => {
+      modules.add(module);
+      return `${before}"${up}/node/${module}.js"`;
+    });
+  });
+  for (const module of modules) {
+    const text = `export * from "node:${module}";\nexport { default } from "node:${module}";`;
+    await write(join(folder, "node", `${module}.js`), text);
+  }
+  await write(join(folder, "node", "stubs.js"), stubs([...names].sort()));
+  return Object.fromEntries(
+    [...modules].sort().map((module) => [`./node/${module}.js`, "./node/stubs.js"]),
+  );
+}
+
+function stubs(names: readonly string[]): string {
+  return `import { UnsupportedError } from "../client/errors.js";
+
+function unavailable(feature) {
+  const message = \`\${feature} needs Node, Bun or Deno: a browser has no files, TCP or UDP\`;
+  throw new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
+}
+
+export default { env: {} };
+${names.map((name) => `export function ${name}() { unavailable("${name}"); }`).join("\n")}`;
+}
+
+async function rewrite(
+  folder: string,
+  files: readonly string[],
+  change: (text: string, up: string) => string,
+): Promise<void> {
+  for (const file of files) {
+    const path = join(folder, file);
+    await Deno.writeTextFile(path, change(await Deno.readTextFile(path), upFrom(file)));
+  }
+}
+
+function upFrom(file: string): string {
+  return relative(dirname(file), ".") || ".";
+}
+
+async function write(path: string, text: string): Promise<void> {
+  await Deno.mkdir(dirname(path), { recursive: true });
+  await Deno.writeTextFile(path, `${text}\n`);
+}
+
+/** Paths of all files below `folder`, relative to it. */
+async function filesIn(folder: string, below = ""): Promise<string[]> {
+  const files: string[] = [];
+  for await (const { name, isDirectory } of Deno.readDir(join(folder, below))) {
+    const path = join(below, name);
+    files.push(...isDirectory ? await filesIn(folder, path) : [path]);
+  }
+  return files;
+}

@@ -1,0 +1,154 @@
+// Part of `installed_check.ts`: the installed client in Jest, TypeScript, esbuild and Vite, each
+// with its default configuration, against a development broker.
+
+import { assertEquals } from "@std/assert";
+import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { run } from "./run.ts";
+
+const TOOLS = ["jest@30", "typescript@5.9.3", "@types/node@20", "esbuild@0.25", "vite@7"];
+const PRINTED = "hello online NotFoundError ConnectionError\n";
+
+const NAMES: Readonly<Record<string, string>> = {
+  "": "connect",
+  "/admin": "AdminClient",
+  "/errors": "ConnectionError, NotFoundError",
+  "/tokens": "tokenFile",
+};
+
+/** Imports of every entry point of the package `name`. */
+function importsOf(name: string, form: "import" | "require"): string {
+  return Object.entries(NAMES).map(([path, names]) =>
+    form === "import"
+      ? `import { ${names} } from "${name}${path}";\n`
+      : `const { ${names} } = require("${name}${path}");\n`
+  ).join("");
+}
+
+/** Defines `tour`, which resolves with `PRINTED`. Valid as JavaScript and as strict TypeScript. */
+function tourOf(dev: Readonly<Record<string, string>>): string {
+  const { broker: addresses, tenant, namespace, caFile } = dev;
+  return `
+async function tour() {
+  const options = {
+    ...${JSON.stringify({ addresses, tenant, namespace, tls: { caFile } })},
+    token: tokenFile(${JSON.stringify(dev.tokenFile)}),
+  };
+  const client = await connect(options);
+  const events = await client.stream("events").subscribe();
+  await client.stream("events").publish(Buffer.from("hello"));
+  const event = await events.next();
+  await client.cache("sessions").put("alice", new TextEncoder().encode("online"));
+  const value = await client.cache("sessions").getText("alice");
+  const missing = await client.stream("none").publish("x").catch((error) => error);
+  await client.close();
+  // A certificate for another name fails TCP, and the fallback to QUIC finds no add-on.
+  const refused = await connect({ ...options, serverName: "other", reconnect: { attempts: 1 } })
+   .catch((error) => error);
+  return [
+    typeof AdminClient === "function" && event?.text(),
+    value,
+    missing instanceof NotFoundError && missing.name,
+    refused instanceof ConnectionError && refused.name,
+  ].join(" ") + "\\n";
+}
+`;
+}
+
+const PRINT = "tour().then((text) => process.stdout.write(text));\n";
+
+/** Runs each tool as a step. `projects`: by import name, a folder where it is installed. */
+export async function checkTools(
+  context: Deno.TestContext,
+  devFile: string,
+  projects: Readonly<Record<string, string>>,
+): Promise<void> {
+  await using tools = await temporaryFolder();
+  await run("npm", ["install", "--prefix", ".", ...TOOLS], tools.path);
+  const tour = tourOf(JSON.parse(await Deno.readTextFile(devFile)));
+  const step = (title: string, check: (project: Project) => Promise<void>) =>
+    context.step(title, async () => {
+      await Promise.all(
+        Object.entries(projects).map(([name, path]) => check(new Project(name, path, tools.path))),
+      );
+    });
+
+  await step("Jest", async (project) => {
+    const test = `test("tour", async () => {
+      expect(await tour()).toBe(${JSON.stringify(PRINTED)});
+    }, 60_000);`;
+    await project.write("tour.test.js", importsOf(project.name, "require") + tour + test);
+    await project.tool("jest");
+  });
+
+  await step("TypeScript with module: commonjs and node16", async (project) => {
+    await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
+    const types = ["--types", "node", "--typeRoots", `${tools.path}/node_modules/@types`];
+    const flags = ["--strict", "--target", "es2022", "--lib", "es2022", ...types, "program.ts"];
+    await Promise.all([
+      project.tool("tsc", "--module", "commonjs", ...flags),
+      project.tool("tsc", "--module", "node16", "--noEmit", ...flags),
+    ]);
+    // With the flag Node loads the CommonJS build, as versions before 20.19 do.
+    for (const flags of [[], ["--no-experimental-require-module"]]) {
+      assertEquals(await run("node", [...flags, "program.js"], project.path), PRINTED);
+    }
+  });
+
+  await step("esbuild bundles, away from node_modules", async (project) => {
+    await using away = await temporaryFolder();
+    await project.write("entry.js", importsOf(project.name, "import") + tour + PRINT);
+    for (const [format, file] of [["cjs", "bundle.cjs"], ["esm", "bundle.mjs"]]) {
+      const output = [`--format=${format}`, `--outfile=${away.path}/${file}`];
+      await project.tool("esbuild", "entry.js", "--bundle", "--platform=node", ...output);
+      assertEquals(await run("node", [file!], away.path), PRINTED);
+    }
+  });
+
+  await step("Vite, for a server and for browsers", async (project) => {
+    const imports = importsOf(project.name, "import");
+    await project.write("server.mjs", imports + tour + PRINT);
+    await project.tool("vite", "build", "--ssr", "server.mjs", "--outDir", "server");
+    assertEquals(await run("node", ["server/server.mjs"], project.path), PRINTED);
+
+    const used = `globalThis.felix = { ${Object.values(NAMES).join(", ")} };`;
+    await project.write("page.js", imports + used);
+    await project.write("index.html", '<script type="module" src="page.js"></script>');
+    // Warnings, such as one about a built-in module of Node, go to standard error.
+    const build = `"${tools.path}/node_modules/.bin/vite" build --logLevel warn 2>&1`;
+    assertEquals(await run("bash", ["-c", build], project.path), "");
+    await project.write("load.mjs", LOAD_PAGE);
+    assertEquals(await run("node", ["load.mjs"], project.path), "runtime_unsupported\n");
+  });
+}
+
+/** Runs the page's script with web globals only; reading a file must fail with a typed error. */
+const LOAD_PAGE = `
+import { readdirSync, readFileSync } from "node:fs";
+import { runInNewContext } from "node:vm";
+
+const [script] = readdirSync("dist/assets").filter((name) => name.startsWith("index"));
+const page = {
+  document: { createElement: () => ({ relList: { supports: () => true } }) },
+  AbortController, AbortSignal, EventTarget, TextDecoder, TextEncoder, URL,
+  atob, btoa, clearInterval, clearTimeout, crypto, performance, queueMicrotask,
+  setInterval, setTimeout,
+};
+runInNewContext(readFileSync("dist/assets/" + script, "utf8"), page);
+const options = { addresses: "127.0.0.1:1", tenant: "t1", token: "token" };
+const connecting = page.felix.connect({ ...options, tls: { caFile: "ca.pem" } });
+const error = await connecting.catch((error) => error);
+console.log((error.cause ?? error).code);
+`;
+
+/** A folder in which the client is installed under `name`. */
+class Project {
+  constructor(readonly name: string, readonly path: string, readonly tools: string) {}
+
+  write(file: string, text: string): Promise<void> {
+    return Deno.writeTextFile(`${this.path}/${file}`, text);
+  }
+
+  tool(name: string, ...args: string[]): Promise<string> {
+    return run(`${this.tools}/node_modules/.bin/${name}`, args, this.path);
+  }
+}
