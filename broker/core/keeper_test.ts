@@ -50,6 +50,11 @@ class TestKeeper implements SharedKeeper {
     }
   }
 
+  /** Fails the oldest write alone. */
+  loseFirst(): void {
+    this.#waiting.shift()!.reject(new UnkeptError("leadership_lost"));
+  }
+
   stall(isStalled: boolean): void {
     this.isStalled = isStalled;
     this.onStalled?.();
@@ -120,6 +125,18 @@ Deno.test("who loses the shard says that nobody knows, and shows nobody the reco
   await settled();
   assertEquals(outcomes, [{ kind: "unknown", code: "leadership_lost" }]);
   assertEquals([drain(subscriber), shard.tail], [[], 0]);
+});
+
+Deno.test("a write that fails with an earlier one ignores its own timeout", async () => {
+  const { keeper, outcomes, publish } = await open();
+  publish("a");
+  publish("b");
+  await settled();
+  keeper.loseFirst();
+  await settled();
+  keeper.timeOut();
+  await settled();
+  assertEquals(outcomes, Array(2).fill({ kind: "unknown", code: "leadership_lost" }));
 });
 
 Deno.test("a record that is kept late is shown late, and was no success", async () => {

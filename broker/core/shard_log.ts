@@ -343,7 +343,12 @@ export class ShardLog {
     }
     // What was kept before the failure is handed on all the same, in its order.
     while (unsure.length > 0 && unsure[0]!.kept) this.#appends.push(unsure.shift()!);
-    for (const { done } of unsure) done?.(failure);
+    for (const append of unsure) {
+      // Its own commit may still time out.
+      const { done } = append;
+      append.done = null;
+      done?.(failure);
+    }
     this.resume();
     this.#owner.onRoom();
   }
