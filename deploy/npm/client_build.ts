@@ -1,11 +1,9 @@
 // The client as one self-contained folder, which both `@felix/client` and `@felix/felix` ship:
 //
 //   client/ transport/ wire/   ES modules that import each other by relative path
-//   node/                      Node's built-in modules, and the stubs that replace them in browsers
 //   cjs/                       one CommonJS bundle behind all entry points, and the declarations
 
 import { dirname, join, relative } from "@std/path";
-import { existsSync } from "node:fs";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
@@ -22,9 +20,6 @@ const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
 /** For projects without TypeScript's `dom` library; with it, this merges into the real type. */
 const WEB_KEY = "\ndeclare global { interface JsonWebKey {} }\n";
-
-const BUILT_IN = /(from |import\()"node:([\w/]+)"/g;
-const NAMED_BUILT_IN = /import (?:\w+, )?\{([^}]*)\} from "node:/g;
 
 /** The fields of a `package.json` that say how the folder is loaded. */
 interface ClientManifest {
@@ -44,7 +39,7 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     await writeLibrary(root, name, join(folder, name));
     await run("rm", ["-f", "package.json", "README.md"], join(folder, name));
   }));
-  const replacements = await writeBrowserFiles(root, folder);
+  const browser = await writeBrowserFiles(root, folder);
   const files = await filesIn(folder);
   const scripts = files.filter((file) => file.endsWith(".js"));
   await rewrite(folder, files, linkPackages);
@@ -68,7 +63,6 @@ export async function writeClient(root: string, folder: string): Promise<void> {
     await Deno.mkdir(dirname(join(folder, "cjs", file)), { recursive: true });
     await Deno.rename(join(folder, file), join(folder, "cjs", file));
   }
-  const browser = replacements ?? await wrapBuiltIns(folder, scripts);
   await write(join(folder, "package.json"), JSON.stringify(manifestOf(entries, browser), null, 2));
 }
 
@@ -96,14 +90,13 @@ function manifestOf(
 
 /**
  * Adds the files that `client/browser_imports.json` substitutes in browsers, which no entry point
- * imports. Returns the `browser` field for them; `null` if the client has no such map.
+ * imports. Returns the `browser` field for them.
  */
 async function writeBrowserFiles(
   root: string,
   folder: string,
-): Promise<ClientManifest["browser"] | null> {
+): Promise<ClientManifest["browser"]> {
   const map = join(root, "client", "browser_imports.json");
-  if (!existsSync(map)) return null;
   const scriptOf = (source: string) => `./${join("client", source.replace(/\.ts$/, ".js"))}`;
   const browser: Record<string, string> = {};
   const { imports } = JSON.parse(await Deno.readTextFile(map));
@@ -140,47 +133,6 @@ async function writeCommonJs(folder: string, paths: readonly string[]): Promise<
     const text = `module.exports = Object.defineProperty(${entry}, "__esModule", { value: true });`;
     await write(join(folder, "cjs", `${path}.js`), text);
   }
-}
-
-/**
- * Routes imports of Node's built-in modules through `node/`, because bundlers for browsers refuse
- * named imports of them. Returns the `browser` field that replaces those files with stubs.
- */
-async function wrapBuiltIns(
-  folder: string,
-  files: readonly string[],
-): Promise<ClientManifest["browser"]> {
-  const modules = new Set<string>();
-  const names = new Set<string>();
-  await rewrite(folder, files, (text, up) => {
-    for (const [, list] of text.matchAll(NAMED_BUILT_IN)) {
-      for (const [, name] of list!.matchAll(/(\w+)(?: as \w+)?/g)) names.add(name!);
-    }
-    return text.replace(BUILT_IN, (_, before, module) => {
-      modules.add(module);
-      return `${before}"${up}/node/${module}.js"`;
-    });
-  });
-  for (const module of modules) {
-    const text = `export * from "node:${module}";\nexport { default } from "node:${module}";`;
-    await write(join(folder, "node", `${module}.js`), text);
-  }
-  await write(join(folder, "node", "stubs.js"), stubs([...names].sort()));
-  return Object.fromEntries(
-    [...modules].sort().map((module) => [`./node/${module}.js`, "./node/stubs.js"]),
-  );
-}
-
-function stubs(names: readonly string[]): string {
-  return `import { UnsupportedError } from "../client/errors.js";
-
-function unavailable(feature) {
-  const message = \`\${feature} needs Node, Bun or Deno: a browser has no files, TCP or UDP\`;
-  throw new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
-}
-
-export default { env: {} };
-${names.map((name) => `export function ${name}() { unavailable("${name}"); }`).join("\n")}`;
 }
 
 async function rewrite(

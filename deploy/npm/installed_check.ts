@@ -160,6 +160,15 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
       const bytes = sizes.split("\n").reduce((sum, size) => sum + Number(size), 0);
       assert(bytes < MAX_CLIENT_BYTES, `${bytes} bytes`);
     });
+    await context.step("the example of jobs, on Node", async () => {
+      await Deno.copyFile(`${ROOT}examples/jobs.mjs`, `${alone.path}/jobs.mjs`);
+      assertEquals((await run("node", [`${alone.path}/jobs.mjs`], folder.path)).split("\n"), [
+        "duplicate: true",
+        "sent welcome to ada at attempt 2",
+        "sent reminder to ada at attempt 2",
+        "",
+      ]);
+    });
     const devFile = `${folder.path}/.felix/dev.json`;
     await checkTools(context, devFile, {
       "@felix/client": alone.path,
