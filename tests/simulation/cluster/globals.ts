@@ -4,8 +4,6 @@
 
 import { currentProcess } from "./scheduler.ts";
 
-const START_WALL_MS = Date.UTC(2025, 0, 1);
-
 /** Virtualizes time and randomness, and disables the real `fetch`. */
 export function virtualizeGlobals(): void {
   virtualizeTimers();
@@ -58,10 +56,11 @@ function virtualizeTimers(): void {
 
 function virtualizeClocks(): void {
   performance.now = () => currentProcess()?.monotonicMs() ?? 0;
-  Date.now = () =>
-    Math.floor(
-      START_WALL_MS + (currentProcess()?.nowMs() ?? 0) + (currentProcess()?.wallOffsetMs ?? 0),
-    );
+  Date.now = () => {
+    const process = currentProcess();
+    if (process === undefined) return 0;
+    return Math.floor(process.scheduler.startMs + process.nowMs() + process.wallOffsetMs);
+  };
   globalThis.Date = new Proxy(Date, {
     construct: (real, args) => Reflect.construct(real, args.length > 0 ? args : [Date.now()]),
   });

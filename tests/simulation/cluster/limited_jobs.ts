@@ -99,7 +99,7 @@ export class LimitedJobs {
     this.#deliveries.push(delivery);
     const dice = isDraining ? 1 : random.next();
     if (dice < 0.03) return;
-    if (!isDraining) await sleep(random.pick([1, 50, 400]));
+    if (!isDraining) await sleep(dice > 0.96 ? 5000 : random.pick([1, 50, 400]));
     delivery.untilMs = Math.min(untilMs, performance.now());
     if (dice < 0.2) {
       return void await claim.nack({ ...CALL, delayMs: random.pick([0, 700]) })

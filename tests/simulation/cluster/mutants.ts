@@ -64,4 +64,19 @@ export const MUTANTS: readonly Mutant[] = [
     to: "",
     profile: "a segment that one cache replica lost",
   },
+  // Jobs.
+  {
+    name: "a new leader does not apply the stamps that its journal lacks",
+    file: "core/jobs/job_ledger.ts",
+    from: "if (stamp === null) continue;",
+    to: "if (true) continue;",
+    profile: "timers and ids",
+  },
+  {
+    name: "a new leader forgets durable claims",
+    file: "core/groups/group_progress.ts",
+    from: "if (retry.claimMs) {",
+    to: "if (false) {",
+    profile: "limits and key order",
+  },
 ];

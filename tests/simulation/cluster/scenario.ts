@@ -9,6 +9,8 @@ import type { Profile } from "./profile.ts";
 export interface Setup {
   readonly profile?: Partial<Profile>;
   readonly settings?: ClusterSettings;
+  /** Unix time at which it starts. */
+  readonly startMs?: number;
 }
 
 /** A script; it starts with live brokers and no streams, and fails by throwing. */

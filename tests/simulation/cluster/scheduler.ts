@@ -23,6 +23,8 @@ export class Scheduler {
   readonly partitions = new Set<(from: string, to: string) => boolean>();
   /** The process that ran last, and so the source of an unhandled rejection. */
   lastProcess: SimulatedProcess | null = null;
+  /** Unix time of virtual time 0. */
+  startMs = Date.UTC(2025, 0, 1);
   /** Whether a wall clock has been wrong, so that expiries and delays may be too. */
   hasClockJumped = false;
   /** Broken promises found so far. */

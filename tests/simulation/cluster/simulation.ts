@@ -89,6 +89,7 @@ export async function play(task: ScenarioTask, print: (line: string) => void): P
   const scenario: Scenario = (await import(task.module)).SCENARIOS[task.name];
   const profile = { ...SCENARIO_PROFILE, ...scenario.profile };
   const scheduler = new Scheduler(task.seed, profile.latencyMs, print);
+  scheduler.startMs = scenario.startMs ?? scheduler.startMs;
   const cluster = new SimulatedCluster(scheduler, profile, scenario.settings);
   await drive(cluster, OVERTIME_MS, () => {
     void watchAssignments(cluster, []);

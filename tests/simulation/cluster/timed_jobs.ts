@@ -51,10 +51,7 @@ export class TimedJobs {
   /** Puts the schedules, and starts a worker on `client`. */
   async start(client: FelixClient): Promise<void> {
     await eventually("no schedule", () => this.#putSchedules().then(() => null));
-    client.queue<string>(TIMED).work(({ data }) => {
-      this.#handled.add(data);
-      return `result of ${data}`;
-    }, { visibilityMs: 5000, retry: { maxAttempts: 1000 } });
+    this.#work(client);
   }
 
   /** One random operation. */
@@ -101,6 +98,18 @@ export class TimedJobs {
     }
     this.#judgeTicks(byData.get("cron") ?? [], null);
     this.#judgeTicks(byData.get("every") ?? [], ticks);
+  }
+
+  #work(client: FelixClient): void {
+    client.queue<string>(TIMED).work(({ data }) => {
+      this.#handled.add(data);
+      return `result of ${data}`;
+    }, { visibilityMs: 5000, retry: { maxAttempts: 1000 } }).done.catch((error) => {
+      // To a worker, a journal that was lost with the power looks like a deleted group.
+      if (error.code !== "group_removed") throw error;
+      this.#check(false, error.message);
+      this.#work(client);
+    });
   }
 
   async #putSchedules(): Promise<void> {

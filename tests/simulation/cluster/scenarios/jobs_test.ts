@@ -1,0 +1,99 @@
+// Jobs through changes of leader, daylight-saving changes and a clock that is set back.
+
+import { assertEquals } from "@std/assert";
+import { sleep } from "../../../support/poll.ts";
+import { LIMITED, type SimulatedCluster, TIMED } from "../cluster.ts";
+import { LimitedJobs } from "../limited_jobs.ts";
+import type { Scenario, Scenarios } from "../scenario.ts";
+import { TimedJobs } from "../timed_jobs.ts";
+import { create, nextLeader } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const STEP_MS = 600_000;
+
+async function failOver(cluster: SimulatedCluster, stream: string): Promise<void> {
+  const leader = await cluster.leaderOf(stream);
+  leader.kill();
+  await nextLeader(cluster, stream, leader);
+  leader.start();
+  await cluster.settled();
+}
+
+/** Repeats each of `steps` while the stream's leader is killed three times. */
+async function throughFailovers(
+  cluster: SimulatedCluster,
+  stream: string,
+  steps: readonly (() => Promise<unknown>)[],
+): Promise<void> {
+  let isRunning = true;
+  const loops = steps.map(async (step) => {
+    while (isRunning) await Promise.all([step(), sleep(150)]);
+  });
+  for (let round = 0; round < 3; round++) await sleep(1700).then(() => failOver(cluster, stream));
+  isRunning = false;
+  await Promise.all(loops);
+}
+
+/** From 00:00 to 03:00 UTC of `day`, with a failover and a clock set back at 01:10. */
+function acrossChange(day: string, expected: Record<string, string[]>): Scenario {
+  return {
+    startMs: Date.parse(`${day}T00:00Z`) - 60_000,
+    async run(cluster) {
+      await create(cluster, "stream", "ticks");
+      await using client = await cluster.connect();
+      const queue = client.queue("ticks");
+      const ticks: Record<string, string[]> = { "30 2 * * *": [], "30 * * * *": [] };
+      for (const cron in ticks) await queue.schedule(cron, { cron, timeZone: "Europe/Berlin" }, 0);
+      await queue.configure({ claims: "durable" });
+      const worker = queue.work(({ schedule }) => {
+        ticks[schedule!.name]!.push(schedule!.at.toISOString().slice(11, 16));
+      });
+      const setClocks = (steps: number) => {
+        for (const { process } of cluster.brokers) process.wallOffsetMs = steps * STEP_MS + 60_000;
+        return sleep(1500);
+      };
+      for (let step = 0; step <= 7; step++) await setClocks(step);
+      await failOver(cluster, "ticks");
+      for (let step = 0; step <= 18; step++) await setClocks(step);
+      await worker.stop();
+      assertEquals(ticks, expected);
+    },
+  };
+}
+
+const HOURLY = ["00:30", "01:30", "02:30"];
+
+export const SCENARIOS: Scenarios = {
+  "timers and ids through failovers": {
+    async run(cluster) {
+      await create(cluster, "stream", TIMED);
+      const jobs = new TimedJobs(cluster, await cluster.connect({ times: true }));
+      await jobs.start(await cluster.connect());
+      await throughFailovers(cluster, TIMED, [() => jobs.step(), () => jobs.step()]);
+      await jobs.finish();
+      assertEquals(jobs.problems, []);
+    },
+  },
+  "limits and key order through failovers": {
+    async run(cluster) {
+      await create(cluster, "stream", LIMITED);
+      const client = await cluster.connect();
+      const jobs = new LimitedJobs(cluster, client);
+      await jobs.start();
+      const work = () => jobs.work(client);
+      await throughFailovers(cluster, LIMITED, [() => jobs.add(), work, work]);
+      await jobs.finish();
+      assertEquals(jobs.problems, []);
+    },
+  },
+  "schedules when summer time begins": acrossChange("2025-03-30", {
+    "30 2 * * *": ["01:00"],
+    "30 * * * *": HOURLY,
+  }),
+  "schedules when summer time ends": acrossChange("2025-10-26", {
+    "30 2 * * *": ["00:30"],
+    "30 * * * *": HOURLY,
+  }),
+};
+
+Deno.test("jobs", asSteps(import.meta.url, SCENARIOS));
