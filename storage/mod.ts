@@ -40,6 +40,7 @@ export type { StagedAppend } from "./log/segment_log.ts";
 export { DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 export type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
 export { StorageCounters } from "./log/storage_counters.ts";
+export { decodeUtf8 } from "./format/utf8.ts";
 export { decodeChange } from "./projections/cache_change.ts";
 export { CacheEntry } from "./projections/cache_entry.ts";
 export { CacheLog } from "./projections/cache_log.ts";

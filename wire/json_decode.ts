@@ -53,6 +53,8 @@ function hashOfType(payload: Uint8Array): number {
 function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean): Message {
   const { type, members } = schema;
   const message: Fields = { type };
+  // A broker copies what it keeps of these, and a buffer for each would cost more than decoding.
+  reader.sharesBytes = type === "deno.job_add";
   let sawType = inside;
   let seen = inside ? readInOrder(reader, members, message, 0) : 0;
   for (let more = inside ? reader.nextMember() : reader.openObject(); more;) {
@@ -168,7 +170,10 @@ function readObject(reader: JsonReader, members: readonly JsonMember[]): Fields 
   const fields: Fields = {};
   let seen = 0;
   if (reader.openObject()) {
-    seen = readMember(reader, members, reader.memberName(), fields, 0);
+    if (members[0] !== undefined && reader.take(members[0].firstLead)) {
+      readInto(reader, members[0], fields);
+      seen = 1;
+    } else seen = readMember(reader, members, reader.memberName(), fields, 0);
     seen = readInOrder(reader, members, fields, seen);
     while (reader.nextMember()) {
       seen = readMember(reader, members, reader.memberName(), fields, seen);

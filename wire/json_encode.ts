@@ -113,7 +113,7 @@ function writeObject(out: ByteWriter, members: readonly JsonMember[], fields: Fi
   let first = true;
   for (const member of members) {
     if (!isWritten(member, fields)) continue;
-    out.bytes(first ? member.lead.subarray(1) : member.lead);
+    out.bytes(first ? member.firstLead : member.lead);
     first = false;
     writeMember(out, member, fields);
   }

@@ -2,7 +2,7 @@
 // are exact, base64 is canonical, text has no lone surrogates and no bare control characters, and
 // what nobody wants is skipped but checked all the same.
 
-import { decodeBase64 } from "./base64.ts";
+import { decodeBase64, decodeBase64Into, decodedLength } from "./base64.ts";
 import { WireError } from "./wire_error.ts";
 
 /** Levels of nesting that are read, the outer object counted. */
@@ -27,7 +27,10 @@ const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 export class JsonReader {
   /** Next byte. */
   at = 0;
+  /** Whether `base64` returns views of one buffer. */
+  sharesBytes = false;
   #depth = 0;
+  #shared: Uint8Array | null = null;
 
   /** `bytes`: the text. */
   constructor(readonly bytes: Uint8Array) {}
@@ -149,15 +152,28 @@ export class JsonReader {
     return asciiText(this.bytes, start, end);
   }
 
-  /** Reads canonical base64 (standard letters, padded) into bytes of their own. */
+  /** Reads canonical base64 (standard letters, padded). */
   base64(): Uint8Array {
     const start = this.#openText();
     const end = this.bytes.indexOf(QUOTE, start);
     if (end < 0) throw malformed("text without an end");
-    const decoded = decodeBase64(this.bytes, start, end);
+    const decoded = this.sharesBytes
+      ? this.#sharedBase64(start, end)
+      : decodeBase64(this.bytes, start, end);
     if (decoded === null) return this.#escapedBase64(start);
     this.at = end + 1;
     return decoded;
+  }
+
+  /** Bytes are shorter than their base64, so each value has room where its text is. */
+  #sharedBase64(start: number, end: number): Uint8Array | null {
+    const size = decodedLength(this.bytes, start, end);
+    if (size < 0) return null;
+    const value = (this.#shared ??= new Uint8Array(this.bytes.length)).subarray(
+      start,
+      start + size,
+    );
+    return decodeBase64Into(this.bytes, start, end, value) ? value : null;
   }
 
   /** Moves past any one value, checking it. */

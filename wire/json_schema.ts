@@ -26,6 +26,8 @@ export interface JsonMember {
   readonly name: string;
   /** `,"name":`, as every encoder writes it. */
   readonly lead: Uint8Array;
+  /** `lead` without its comma. */
+  readonly firstLead: Uint8Array;
   readonly shape: JsonShape;
   /**
    * `required`: malformed when absent or `null`. `optional`: left out when unset; `null` reads as
@@ -36,7 +38,7 @@ export interface JsonMember {
   /** What an absent member with a default reads as. */
   readonly value?: unknown;
   /** Whether a member with a default is written at its default. */
-  readonly always?: boolean;
+  readonly always?: boolean | undefined;
 }
 
 /** A message: its type and members. */
@@ -89,7 +91,10 @@ function member(
   presence: JsonMember["presence"],
   fallback: Pick<JsonMember, "value" | "always"> = {},
 ): JsonMember {
-  return { name, lead: texts.encode(`,"${name}":`), shape, presence, ...fallback };
+  const [lead, firstLead] = [texts.encode(`,"${name}":`), texts.encode(`"${name}":`)];
+  const { value, always } = fallback;
+  // All members have one shape, so that the codec's reads of them stay fast.
+  return { name, lead, firstLead, shape, presence, value, always };
 }
 
 /** A required member. */

@@ -97,6 +97,7 @@ import type {
 import type {
   GroupConfiguredMessage,
   GroupConfigureMessage,
+  JobAckMessage,
   JobAddedMessage,
   JobAddMessage,
   JobCancelMessage,
@@ -200,6 +201,7 @@ export type Message =
   | CacheKeyPageMessage
   | JobAddMessage
   | JobAddedMessage
+  | JobAckMessage
   | JobCancelMessage
   | JobChangedMessage
   | JobGetMessage

@@ -285,7 +285,7 @@ export interface GroupRecordsMessage {
   readonly log_id?: string;
   /** This implementation only: how long after the poll arrived the claims lapse. */
   readonly visible_ms?: bigint;
-  /** The group has limits or priorities, so a worker should not prefetch. */
+  /** With `tell_jobs`: whether the group has limits or priorities, so that prefetching harms. */
   readonly limited?: boolean;
 }
 

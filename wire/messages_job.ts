@@ -146,6 +146,38 @@ export interface JobAddedMessage {
   readonly jobs: readonly JobReceipt[];
 }
 
+/** The members of one `group_ack`. */
+export interface JobAck {
+  /** The job's record. */
+  readonly offset: bigint;
+  /** The delivery that is meant. */
+  readonly attempts: number;
+  /** At most 64 KiB. */
+  readonly result?: Uint8Array;
+}
+
+/** Several acks; answered by `cache_ok`. After an error, any of them may have taken effect. */
+export interface JobAckMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_ack";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The log that the jobs were claimed from. */
+  readonly log_id?: string;
+  /** At most 1,024. */
+  readonly acks: readonly JobAck[];
+}
+
 /** Cancels a job that is not running; answered by `deno.job_changed`. */
 export interface JobCancelMessage {
   /** Tells the messages apart. */

@@ -4,6 +4,7 @@ import { BOOL, list, message, optional, required, TEXT, U32, U64, word } from ".
 import type { MessageSchema } from "./json_schema.ts";
 import {
   GROUP_LIMITS,
+  JOB_ACK,
   JOB_CONTENT,
   JOB_ENTRY,
   JOB_RECEIPT,
@@ -30,6 +31,17 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     "deno.job_added",
     required("request_id", U64),
     required("jobs", list(JOB_RECEIPT)),
+  ),
+  message(
+    "deno.job_ack",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("stream", TEXT),
+    required("shard", U32),
+    required("request_id", U64),
+    required("group", TEXT),
+    optional("log_id", TEXT),
+    required("acks", list(JOB_ACK)),
   ),
   message(
     "deno.job_cancel",

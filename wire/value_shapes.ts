@@ -216,6 +216,12 @@ export const JOB_CONTENT: JsonShape = object(
   optional("at_ms", U64),
   optional("replace", BOOL),
 );
+/** `JobAck`. */
+export const JOB_ACK: JsonShape = object(
+  required("offset", U64),
+  required("attempts", U32),
+  optional("result", BYTES),
+);
 /** `JobReceipt`. */
 export const JOB_RECEIPT: JsonShape = object(
   optional("offset", U64),

@@ -29,3 +29,10 @@ export class Slab {
     return view;
   }
 }
+
+const TRANSIENT = new Slab();
+
+/** Zeroed memory for bytes that are soon dropped: a view that is kept pins its whole slab. */
+export function transientBytes(bytes: number): Uint8Array<ArrayBuffer> {
+  return TRANSIENT.allocate(bytes);
+}

@@ -52,7 +52,7 @@ const REQUESTS: RequestTable = {
   trim_before: { ...WRITE, permission: "stream.trim", feature: "head_trim" },
 
   group_poll: { ...CONSUME, waits: true, handle: claims.poll },
-  group_ack: { ...CONSUME, bytes: ({ result }) => result?.length ?? 0, handle: claims.ack },
+  group_ack: { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
   group_nack: { ...CONSUME, handle: claims.nack },
   group_extend: { ...CONSUME, handle: claims.extend },
   group_dead_letter: { ...CONSUME, handle: claims.deadLetter },
@@ -65,6 +65,7 @@ const REQUESTS: RequestTable = {
   group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
 
   "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
+  "deno.job_ack": { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
   "deno.job_cancel": {
     ...PRODUCE,
     permissions: ["stream.publish", "group.consume"],

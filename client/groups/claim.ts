@@ -11,6 +11,7 @@ import type { OptionNames } from "../option_names.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
+import type { AckBatches } from "./ack_batches.ts";
 import type { HeldClaim } from "./claim_types.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
@@ -29,6 +30,7 @@ import type { GroupAnswer } from "./group_stream.ts";
 export interface ClaimParts {
   readonly scope: GroupScope;
   readonly settles: Settles;
+  readonly acks: AckBatches;
   readonly counters: Counters;
   readonly optionNames: OptionNames;
 }
@@ -36,7 +38,7 @@ export interface ClaimParts {
 /** What the answer to a poll says about all its records. */
 interface Polled {
   readonly logId?: string | undefined;
-  readonly isLimited?: boolean;
+  readonly isLimited?: boolean | undefined;
 }
 
 /** Whether a repeated request was refused with `code` because the first one had done it. */
@@ -138,6 +140,13 @@ export class FelixClaim implements HeldClaim {
     this.#parts.optionNames.check("group.ack", options, known.ACK);
     const result = options.result === undefined ? undefined : toBytes(options.result, "group.ack");
     await this.#settle(ackRequest(this.#parts.scope, this, result), "acks", options);
+  }
+
+  async ackInBatch(result: Uint8Array | undefined): Promise<boolean> {
+    if (this.#poll.isLimited === undefined) return false;
+    if (!await this.#parts.acks.add(this, result)) return false;
+    if (!this.#settled) this.#parts.counters.groups.acks++;
+    return this.#settled = true;
   }
 
   async nack(

@@ -54,6 +54,8 @@ export interface HeldClaim extends Claim {
   readonly lapsesMs: number;
   /** Its group has limits or priorities, so that a worker should not prefetch. */
   readonly isLimited?: boolean;
+  /** Acks it together with others of this turn; `false`: call `ack`, which is safe to repeat. */
+  ackInBatch?(result: Uint8Array | undefined): Promise<boolean>;
   /** Gives the record back without using an attempt. */
   release(): Promise<void>;
 }

@@ -10,6 +10,7 @@ import type { Answered } from "../routing/ask_shard.ts";
 import { askRouting } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StartPosition } from "../types.ts";
+import { AckBatches } from "./ack_batches.ts";
 import { FelixClaim, wasDoneBefore } from "./claim.ts";
 import type { ClaimParts } from "./claim.ts";
 import type { Claim, ClaimControl, DeadLetter, HeldClaim, RecordReference } from "./claim_types.ts";
@@ -78,6 +79,7 @@ export class FelixGroup implements GroupHandle {
     this.#claims = {
       scope,
       settles: groups.settles,
+      acks: new AckBatches(groups.settles, scope),
       counters: core.counters,
       optionNames: core.hooks.optionNames,
     };
@@ -103,6 +105,8 @@ export class FelixGroup implements GroupHandle {
     const records = { least: 1, most: 1000, whole: true };
     const waitMs = checkNumber(options.waitMs, "waitMs", 5000, time, operation);
     const wanted = {
+      shard: 0,
+      waitMs,
       maxRecords: checkNumber(options.maxRecords, "maxRecords", 32, records, operation),
       visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, time, operation),
       reclaim: options.reclaim ?? false,
@@ -114,7 +118,8 @@ export class FelixGroup implements GroupHandle {
     // Without a pause, so that it leaves together with the acks of this turn.
     const shards = this.#knownShards() ?? await this.#allShards(options);
     if (shards.length === 1) {
-      return await this.#poll({ ...wanted, shard: shards[0]!, waitMs }, options);
+      wanted.shard = shards[0]!;
+      return await this.#poll(wanted, options);
     }
     // A broker waits for one shard only, so the wait is cut into turns.
     const endMs = monotonicMs() + waitMs;
@@ -129,6 +134,7 @@ export class FelixGroup implements GroupHandle {
   }
 
   async ackAll(claims: readonly Pick<Claim, "ack">[], options: CallOptions = {}): Promise<void> {
+    if (claims.length === 1) return await claims[0]!.ack(options);
     const acks = await Promise.allSettled(claims.map((claim) => claim.ack(options)));
     const failed = acks.find((ack) => ack.status === "rejected");
     if (failed !== undefined) throw failed.reason;
@@ -298,7 +304,7 @@ export class FelixGroup implements GroupHandle {
     options: CallOptions,
   ): Promise<HeldClaim[]> {
     const { shard, visibilityMs } = request;
-    const asked = { ...request, scope: this.#scope, consumer: this.#consumer };
+    const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer });
     const answer = await this.#groups.polls.poll(asked, options);
     const { records, claimedAtMs, logId, isLimited } = answer;
     const polled = { logId, isLimited };
@@ -310,6 +316,7 @@ export class FelixGroup implements GroupHandle {
   #knownShards(): number[] | null {
     if (this.#shards !== "all") return [this.#shards];
     const { width } = this.#scope.route;
+    if (width === 1) return [0];
     return width === null ? null : Array.from({ length: width }, (_, shard) => shard);
   }
 

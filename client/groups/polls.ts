@@ -18,7 +18,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";
-import { groupFields, groupResource } from "./group_scope.ts";
+import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { GroupStreams } from "./group_streams.ts";
 import { PollStreams } from "./poll_streams.ts";
@@ -58,8 +58,8 @@ export interface PollAnswer {
   readonly lapsesMs: number | undefined;
   /** The log that they were claimed from, if the broker said. */
   readonly logId: string | undefined;
-  /** The group has limits or priorities. */
-  readonly isLimited: boolean;
+  /** The group has limits or priorities; `undefined`: the broker knows no jobs. */
+  readonly isLimited: boolean | undefined;
 }
 
 /** Polls of all groups. */
@@ -174,7 +174,7 @@ export class Polls {
 
   /** An answer that was under way for longer than this would have met a dead connection. */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
-    const { records, visible_ms, log_id: logId, limited: isLimited = false } = answer;
+    const { records, visible_ms, log_id: logId, limited: isLimited } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
     const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
     return { records, lapsesMs, logId, isLimited, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
@@ -259,19 +259,24 @@ function pollMessage(
 ): GroupPollMessage {
   const { scope, shard, maxRecords, waitMs, visibilityMs, consumer, reclaim } = request;
   const { maxAttempts = Infinity } = request;
+  // Without spreads, which cost as much as encoding it.
   return {
     type: "group_poll",
-    ...groupFields(scope, shard),
+    tenant_id: scope.tenant,
+    namespace: scope.route.namespace,
+    stream: scope.route.name,
+    shard,
+    group: scope.group,
     max_records: maxRecords,
     wait_ms: BigInt(Math.max(0, Math.round(waitMs - elapsedMs))),
     request_id,
-    ...(consumer === undefined ? {} : { consumer }),
+    consumer,
     reclaim,
     tell_claim: true,
     tell_jobs: true,
     visibility_ms: BigInt(Math.round(visibilityMs)),
-    ...(maxAttempts === Infinity ? {} : { max_attempts: Math.min(maxAttempts, 2 ** 32 - 1) }),
-  };
+    max_attempts: maxAttempts === Infinity ? undefined : Math.min(maxAttempts, 2 ** 32 - 1),
+  } as GroupPollMessage;
 }
 
 function neededFeatures({ visibilityMs, consumer }: PollRequest): FeatureName[] {

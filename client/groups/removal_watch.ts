@@ -99,6 +99,8 @@ export class RemovalWatch {
 }
 
 /** Whether a record comes that was finished, or comes for the first time behind newer ones. */
-function isBehind({ offset, attempts }: HeldClaim, position: Offset, newest: Offset): boolean {
-  return offset < position || (attempts === 1 && offset <= newest);
+function isBehind(claim: HeldClaim, position: Offset, newest: Offset): boolean {
+  const { offset, attempts, isLimited } = claim;
+  // Keys and priorities change the order.
+  return offset < position || (attempts === 1 && offset <= newest && !isLimited);
 }

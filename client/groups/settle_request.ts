@@ -2,7 +2,7 @@
 // delivery it is about wherever the broker understands that, so that a late one is refused instead
 // of taking the record from its new holder.
 
-import type { GroupNackMessage } from "@felix/wire";
+import type { GroupAckMessage, GroupNackMessage } from "@felix/wire";
 import { groupFields } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { StreamRequest } from "./group_stream.ts";
@@ -37,15 +37,21 @@ export function ackRequest(
     feature: "consumerGroup",
     answer: "cache_ok",
     doneBefore: null,
-    message: (request_id) => ({
-      type: "group_ack",
-      ...groupFields(scope, shard),
-      offset,
-      ...logField(logId),
-      request_id,
-      attempts,
-      ...result && { result },
-    }),
+    // Without spreads, which cost as much as encoding it.
+    message: (request_id) =>
+      ({
+        type: "group_ack",
+        tenant_id: scope.tenant,
+        namespace: scope.route.namespace,
+        stream: scope.route.name,
+        shard,
+        group: scope.group,
+        offset,
+        log_id: logId,
+        request_id,
+        attempts,
+        result,
+      }) as GroupAckMessage,
   };
 }
 
@@ -86,7 +92,8 @@ export function releaseRequest(scope: GroupScope, delivery: Delivery): SettleReq
   };
 }
 
-function logField(log_id: string | undefined): { readonly log_id?: string } {
+/** The member that names a log, if it is known. */
+export function logField(log_id: string | undefined): { readonly log_id?: string } {
   return log_id === undefined ? {} : { log_id };
 }
 

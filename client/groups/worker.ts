@@ -60,7 +60,7 @@ export class ClaimWorker implements GroupWorker {
   readonly #polling = new AbortController();
   readonly #waiting = new Deque<WorkerJob>();
   /** Records in hand by shard and offset, until they are settled. */
-  readonly #jobs = new Map<string, WorkerJob>();
+  readonly #jobs = new Map<string | number, WorkerJob>();
   readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
   /** Decides when to ask for the shards, as if that were a poll. */
   readonly #search = new WorkerPlan(1, 0, [0]);
@@ -143,16 +143,16 @@ export class ClaimWorker implements GroupWorker {
   }
 
   /** Starts whatever may start. */
-  #pump(): void {
+  #pump(nowMs = monotonicMs()): void {
     if (this.#open === 0) this.#quiet?.();
     if (this.#stopping !== null) return;
     const plan = this.#plan;
     if (plan === null) {
-      if (this.#search.polls(monotonicMs()).length > 0) void this.#findShards();
+      if (this.#search.polls(nowMs).length > 0) void this.#findShards();
       return;
     }
     while (plan.mayStart && this.#waiting.size > 0) void this.#run(plan, this.#waiting.shift()!);
-    for (const order of plan.polls(monotonicMs())) void this.#poll(plan, order);
+    for (const order of plan.polls(nowMs)) void this.#poll(plan, order);
   }
 
   async #findShards(): Promise<void> {
@@ -184,7 +184,8 @@ export class ClaimWorker implements GroupWorker {
     try {
       const claims = await this.#source.poll(order, this.#settings, signal, overdue);
       plan.isLimited = claims[0]?.isLimited ?? plan.isLimited;
-      const fresh = claims.filter((claim) => this.#receive(claim)).length;
+      const nowMs = monotonicMs();
+      const fresh = claims.filter((claim) => this.#receive(claim, nowMs)).length;
       if (late) plan.arrivedLate(shard, fresh);
       else if (plan.answered(shard, fresh)) this.#reconnects++;
       if (this.#stopping !== null) this.#returnWaiting(plan);
@@ -196,16 +197,16 @@ export class ClaimWorker implements GroupWorker {
   }
 
   /** Takes a record in; false when it is in hand already and goes on under the new claim. */
-  #receive(claim: HeldClaim): boolean {
+  #receive(claim: HeldClaim, nowMs: number): boolean {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
     // After a lossy failover or in a recreated stream, the offset may hold another record.
     if (known !== undefined && !hasSamePayload(known.claim, claim)) this.#lose(this.#plan!, known);
     if (known !== undefined && known.state !== "returning" && !known.isAborted) {
-      known.adopt(claim, monotonicMs());
+      known.adopt(claim, nowMs);
       return false;
     }
-    const job = new WorkerJob(claim, monotonicMs());
+    const job = new WorkerJob(claim, nowMs);
     this.#jobs.set(key, job);
     this.#open++;
     this.#waiting.push(job);
@@ -218,13 +219,13 @@ export class ClaimWorker implements GroupWorker {
     job.state = "running";
     plan.running++;
     const settlement = await this.#handle(job);
-    plan.ended(monotonicMs());
+    const nowMs = monotonicMs();
+    plan.ended(nowMs);
     plan.released(shard);
     if (settlement === null) return this.#over(job);
-    const settled = this.#settle(plan, job, settlement);
+    void this.#settle(plan, job, settlement);
     // The next handler does not wait for the answer.
-    this.#pump();
-    await settled;
+    this.#pump(nowMs);
   }
 
   /** Runs the handler; `null` = there is nothing left to settle. */
@@ -263,7 +264,8 @@ export class ClaimWorker implements GroupWorker {
   async #settle(plan: WorkerPlan, job: WorkerJob, settlement: Settlement): Promise<void> {
     job.state = settlement.kind === "ack" ? "acking" : "returning";
     plan.settling++;
-    const done = await job.settle(settlement);
+    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(job.result);
+    const done = isAcked ? "ack" : await job.settle(settlement);
     plan.settling--;
     if (done === "nack" || done === "release") this.#counts.nacked++;
     else if (done === "deadLetter") this.#counts.deadLettered++;
@@ -335,8 +337,9 @@ export class ClaimWorker implements GroupWorker {
   }
 }
 
-function keyOf({ shard, offset }: Claim): string {
-  return `${shard}/${offset}`;
+/** A number where that is unambiguous: it is much cheaper as a key. */
+function keyOf({ shard, offset }: Claim): string | number {
+  return shard === 0 ? Number(offset) : `${shard}/${offset}`;
 }
 
 function hasSamePayload({ payload: one }: Claim, { payload: other }: Claim): boolean {

@@ -3,7 +3,7 @@
 // at; the shard that holds it does not serve.
 
 import { getU64Le, setU64Le } from "./little_endian.ts";
-import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
+import { decodeUtf8, encodeUtf8, isAscii } from "./utf8.ts";
 
 const HEADER_BYTES = 14;
 const CARRIED_HEADER_BYTES = 22;
@@ -45,20 +45,26 @@ export type CacheRecordFault =
   | "delete_with_version"
   | "number_too_large";
 
+/** Gives memory of exactly this size. */
+export type Allocate = (bytes: number) => Uint8Array;
+
+const ownBytes: Allocate = (bytes) => new Uint8Array(bytes);
+
 /** The payload of a change. */
-export function encodeCacheRecord(record: CacheRecord): Uint8Array {
-  const key = encodeUtf8(record.key);
+export function encodeCacheRecord(record: CacheRecord, allocate = ownBytes): Uint8Array {
+  const key = isAscii(record.key) ? record.key : encodeUtf8(record.key);
   const put = record.op === "put" ? record : null;
   const version = put?.version ?? null;
   const keyAt = version === null ? HEADER_BYTES : CARRIED_HEADER_BYTES;
-  const bytes = new Uint8Array(keyAt + key.length + (put?.value.length ?? 0));
-  const view = new DataView(bytes.buffer);
+  const bytes = allocate(keyAt + key.length + (put?.value.length ?? 0));
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
   bytes[0] = version === null ? PLAIN : CARRIED;
   bytes[1] = put === null ? DELETE : PUT;
   setU64Le(view, 2, record.expiresAtMs ?? 0);
   view.setUint32(10, key.length, true);
   if (version !== null) setU64Le(view, HEADER_BYTES, version);
-  bytes.set(key, keyAt);
+  if (typeof key !== "string") bytes.set(key, keyAt);
+  else for (let at = 0; at < key.length; at++) bytes[keyAt + at] = key.charCodeAt(at);
   if (put !== null) bytes.set(put.value, keyAt + key.length);
   return bytes;
 }

@@ -33,6 +33,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly values: ValueMemory;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
+  /** Memory for records that are written, if `values` holds none; default: a buffer for each. */
+  readonly allocate?: (bytes: number) => Uint8Array;
 }
 
 /** What a key holds. */
@@ -220,6 +222,11 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Removes a key without reading its value. */
   erase(key: string): Promise<WriteResult> {
     return this.#write({ op: "erase", key });
+  }
+
+  /** For the writes. */
+  get allocate(): CacheEnvironment["allocate"] {
+    return this.#environment.allocate;
   }
 
   /** Calls `observer` with every later change, as it is committed and before its write resolves. */

@@ -2,7 +2,7 @@
 // Rule: a decision is made against everything that is in the log before it, kept or not; an answer
 // that rests on what is not kept yet waits until it is.
 
-import { encodeCacheRecord } from "../format/cache_record.ts";
+import { type Allocate, encodeCacheRecord } from "../format/cache_record.ts";
 import type { StorageError } from "../storage_error.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import type { CacheChange } from "./cache_watchers.ts";
@@ -55,6 +55,7 @@ export type CacheRequest =
 export interface CacheIndex {
   /** Newest write of each key that is in the log and not applied. */
   readonly staged: Map<string, CacheWrite>;
+  readonly allocate?: Allocate | undefined;
   entryOf(key: string): CacheEntry | undefined;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
   replace(entry: CacheEntry, value: Uint8Array): void;
@@ -99,7 +100,7 @@ export class CacheWrite implements Write {
     this.#done = done;
     this.#failed = failed;
     // What the caller passed is the caller's when this turn is over.
-    if (request.op === "put") this.#own(encodePut(request, null), request.value);
+    if (request.op === "put") this.#own(request, null);
   }
 
   prepare(offset: number): Uint8Array | null {
@@ -130,9 +131,12 @@ export class CacheWrite implements Write {
       case "copy":
       case "expire":
         if (!this.#holds(request.entry)) return this.#leave(null);
-        if (request.op === "copy") this.#own(encodePut(request, request.entry), request.value);
+        if (request.op === "copy") this.#own(request, request.entry);
     }
-    this.#payload ??= encodeCacheRecord({ op: "delete", key, expiresAtMs: expiryOf(request) });
+    this.#payload ??= encodeCacheRecord(
+      { op: "delete", key, expiresAtMs: expiryOf(request) },
+      this.#index.allocate,
+    );
     this.#bytes = this.#payload.length;
     this.#offset = offset;
     this.#previous = this.#index.staged.get(key) ?? null;
@@ -170,9 +174,13 @@ export class CacheWrite implements Write {
     if (staged.get(this.key) === this) staged.delete(this.key);
   }
 
-  #own(payload: Uint8Array, { length }: Uint8Array): void {
-    this.#payload = payload;
-    this.#value = payload.subarray(payload.length - length);
+  #own(request: CacheRequest & { readonly value: Uint8Array }, copied: CacheEntry | null): void {
+    const { key, value } = request;
+    const payload = this.#payload = encodeCacheRecord(
+      { op: "put", key, value, expiresAtMs: expiryOf(request), version: copied?.version ?? null },
+      this.#index.allocate,
+    );
+    this.#value = payload.subarray(payload.length - value.length);
   }
 
   /** Whether the key has an entry, or will have when everything in the log is applied. */
@@ -224,19 +232,4 @@ export class CacheWrite implements Write {
 function expiryOf(request: CacheRequest): number {
   if (request.op === "put") return request.expiresAtMs;
   return request.op === "copy" || request.op === "expire" ? request.entry.expiresAtMs : 0;
-}
-
-function encodePut(
-  request: CacheRequest & { readonly value: Uint8Array },
-  copied: CacheEntry | null,
-): Uint8Array {
-  const { key, value } = request;
-  const expiresAtMs = expiryOf(request);
-  return encodeCacheRecord({
-    op: "put",
-    key,
-    value,
-    expiresAtMs,
-    version: copied?.version ?? null,
-  });
 }

@@ -58,6 +58,32 @@ Deno.test("a repeated add writes nothing more, and an invalid one nothing at all
   assertEquals((await raw.ask("deno.queue_describe", { group: "g" })).waiting, 2);
 });
 
+Deno.test("a worker's acks share requests, and one stale ack costs no other", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue<number>("events");
+  await queue.addMany(Array.from({ length: 2000 }, (_, data) => ({ data })));
+  const readsBefore = await broker.metric("felix_stream_reads_total");
+  const fast = queue.work(({ data }) => data, { concurrency: 1 });
+  await poll(() => fast.stats().handled === 2000n);
+  await fast.stop();
+  assert(await broker.metric("felix_stream_reads_total") - readsBefore < 200);
+  assertEquals(await queue.job("0@1999").result(), 1999);
+
+  await queue.configure({ claims: "durable" });
+  const jobs = await queue.addMany([{ data: 1 }, { data: 2 }]);
+  const gate = Promise.withResolvers<void>();
+  const slow = queue.work(() => gate.promise, { concurrency: 2, prefetch: 0, heartbeat: false });
+  await poll(() => slow.stats().running === 2);
+  const group = client.group("events", "workers");
+  await group.claimed({ shard: 0, offset: 2000n }).nack();
+  await group.poll();
+  gate.resolve();
+  await jobs[1]!.result();
+  await slow.stop();
+  assertEquals([(await jobs[0]!.info())?.state, slow.stats().staleClaims], ["active", 1n]);
+});
+
 Deno.test("retention waits for unfinished jobs, and a full queue refuses more", async () => {
   const env = {
     FELIX_DURABLE_RETENTION_BYTES: "262144",

@@ -5,6 +5,7 @@
 import { CacheLog, StorageError, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
 import { StoredJobs } from "../jobs/stored_jobs.ts";
+import { transientBytes } from "../slab.ts";
 import {
   encodeLetter,
   encodePage,
@@ -257,7 +258,11 @@ export class GroupJournal {
   ): Promise<OpenLog> {
     const { log, keeper } = await this.#storage.open(name);
     // The state holds every value already.
-    const environment = { ...this.#storage.environment, values: new ValueMemory(0) };
+    const environment = {
+      ...this.#storage.environment,
+      values: new ValueMemory(0),
+      allocate: transientBytes,
+    };
     const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), keeper);
     this.#storage.opened?.(name, () => cache.projection.pause());
     return { log, cache };

@@ -51,7 +51,9 @@ export class GroupPolicy {
 
   /** Brings the tracker and the rate up to date with the settings. */
   applyTo(tracker: GroupTracker): void {
-    const [{ settings }, isRanked, last] = [this, this.#isRanked, this.#applied];
+    const { settings } = this;
+    const isRanked = this.#isRanked;
+    const last = this.#applied;
     if (last?.tracker === tracker && last.settings === settings && last.isRanked === isRanked) {
       return;
     }

@@ -2,6 +2,7 @@
 // does not know is refused, never ignored.
 
 import { getU64, setU64 } from "@felix/storage";
+import { transientBytes } from "../slab.ts";
 import type { OffsetSet } from "./offset_set.ts";
 
 /** Separates the parts of a key. Typed keys start with it, which no group name does. */
@@ -164,8 +165,8 @@ export function decodeLetter(value: Uint8Array): Letter | null {
 }
 
 function pack(fields: readonly number[], rest?: Uint8Array): Uint8Array {
-  const value = new Uint8Array(8 * fields.length + (rest?.length ?? 0));
-  const view = new DataView(value.buffer);
+  const value = transientBytes(8 * fields.length + (rest?.length ?? 0));
+  const view = new DataView(value.buffer, value.byteOffset);
   fields.forEach((each, at) => setU64(view, 8 * at, each));
   if (rest !== undefined) value.set(rest, 8 * fields.length);
   return value;

@@ -38,6 +38,7 @@ export class ShardGroups {
   readonly #on: GroupShard;
   /** Least recently used first. */
   readonly #slots = new Map<string, Slot>();
+  #newest: Slot | null = null;
   #sweptMs: number;
   /** The oldest job that waits in a configured group that is not paused, and its Unix time. */
   #oldest = { offset: Infinity, timeMs: Infinity };
@@ -111,10 +112,14 @@ export class ShardGroups {
   group(name: string): Group {
     const touchedMs = this.#on.environment.nowMs();
     const known = this.#slots.get(name);
+    if (known !== undefined && known === this.#newest && touchedMs - this.#sweptMs < SWEEP_MS) {
+      known.touchedMs = touchedMs;
+      return known.group;
+    }
     if (known !== undefined) this.#slots.delete(name);
     const slot = known ?? { group: new Group(name, this.#on), touchedMs };
     slot.touchedMs = touchedMs;
-    this.#slots.set(name, slot);
+    this.#slots.set(name, this.#newest = slot);
     if (this.#slots.size > MAX_GROUPS) this.#makeRoom();
     if (touchedMs - this.#sweptMs >= SWEEP_MS) this.#sweep(touchedMs);
     return slot.group;

@@ -1,15 +1,17 @@
 // Sequential big-endian fields, for stamps and the job entries of the journal.
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+import { decodeUtf8 } from "@felix/storage";
+import { transientBytes } from "../slab.ts";
 
-/** Writes into a buffer that the caller has sized. */
+const encoder = new TextEncoder();
+
+/** Writes into a buffer that the caller has sized, and does not keep. */
 export class FieldWriter {
   readonly #buffer: Uint8Array;
   #at = 0;
 
   constructor(maxBytes: number) {
-    this.#buffer = new Uint8Array(maxBytes);
+    this.#buffer = transientBytes(maxBytes);
   }
 
   get written(): Uint8Array {
@@ -79,7 +81,7 @@ export class FieldReader {
   }
 
   text(length: number): string {
-    return length === 0 ? "" : decoder.decode(this.bytes(length));
+    return length === 0 ? "" : decodeUtf8(this.bytes(length)) ?? "";
   }
 
   rest(): Uint8Array {

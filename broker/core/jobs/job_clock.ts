@@ -64,11 +64,16 @@ export class JobClock {
   }
 
   async #round(): Promise<void> {
-    const nowMs = this.#on.environment.wallMs();
+    const { environment: { wallMs }, journal: { jobs: { timers } } } = this.#on;
     let pauseMs = 0;
-    this.#firingMs = this.nextMs;
     try {
-      await allEnded([this.#fireTimers(nowMs), this.#fireSchedules(nowMs)]);
+      // A timer between the rounds of a backlog would take as long as a round.
+      for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
+        const [nowMs, before] = [wallMs(), timers.size];
+        this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);
+        await allEnded([this.#fireTimers(nowMs), this.#fireSchedules(nowMs)]);
+        fired = before - timers.size;
+      }
     } catch (error) {
       this.#onFailure(error);
       pauseMs = MAX_WAIT_MS;

@@ -12,6 +12,8 @@ import type {
   GroupExtendMessage,
   GroupNackMessage,
   GroupPollMessage,
+  GroupRecordsMessage,
+  JobAckMessage,
 } from "@felix/wire";
 import { GroupRefused } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
@@ -45,7 +47,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   });
   context.metrics.groups.polls[records.length > 0 ? "records" : "empty"]++;
   const waitedMs = Math.floor(context.nowMs() - startedMs);
-  const claim = request.tell_claim && {
+  const claim = !request.tell_claim ? null : {
     log_id: LogIdentity.of(shard).id,
     visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
   };
@@ -53,29 +55,49 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
   const messages = records.map((record) => messageOf(record, tellsSkipped));
   const tellsOrigins = offers(peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
+  // Without spreads, which cost as much as encoding it.
   return {
     type: "group_records",
     records: tellsOrigins ? withOrigins(messages, await groups.originsOf(records), peer) : messages,
     request_id,
-    ...claim,
-    ...request.tell_jobs && group.policy.isLimited && { limited: true },
-  };
+    log_id: claim?.log_id,
+    visible_ms: claim?.visible_ms,
+    limited: request.tell_jobs ? group.policy.isLimited : undefined,
+  } as GroupRecordsMessage;
 }
 
-/** Answers `group_ack`. */
-export async function ack(request: GroupAckMessage, { context, groups }: JournalCall): Reply {
-  const { result, request_id } = request;
-  if (result !== undefined) {
+/** Answers `group_ack` and `deno.job_ack`. */
+export async function ack(request: GroupAckMessage | JobAckMessage, call: JournalCall): Reply {
+  const { context, groups } = call;
+  const acks = "acks" in request ? request.acks : [request];
+  if (acks.length > JOB_LIMITS.batch) {
+    throw new GroupRefused("invalid_request", "fatal", `at most ${JOB_LIMITS.batch} acks`);
+  }
+  if (acks.some(({ result }) => result !== undefined)) {
     const refusal = featureRefusal(context, "deno_jobs");
     if (refusal !== null) return refusal;
-    if (result.length > JOB_LIMITS.resultBytes) {
+    if (acks.some(({ result }) => (result?.length ?? 0) > JOB_LIMITS.resultBytes)) {
       throw new GroupRefused("limit_exceeded", "fatal", "a result is larger than 64 KiB");
     }
     if (!groups.jobs.isEnabled) await groups.jobs.enable();
   }
-  await groups.group(request.group).ack(Number(request.offset), request.attempts, result);
-  context.metrics.groups.settled.ack++;
-  return { type: "cache_ok", request_id };
+  const group = groups.group(request.group);
+  const commits = new Set<Promise<void>>();
+  try {
+    for (const each of acks) {
+      commits.add(group.ack(Number(each.offset), each.attempts, each.result));
+    }
+  } finally {
+    await Promise.all(commits);
+  }
+  context.metrics.groups.settled.ack += acks.length;
+  return { type: "cache_ok", request_id: request.request_id };
+}
+
+/** The memory that acks hold. */
+export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
+  if (!("acks" in request)) return request.result?.length ?? 0;
+  return request.acks.reduce((sum, { result }) => sum + 64 + (result?.length ?? 0), 0);
 }
 
 /** Answers `group_nack`. */

@@ -236,7 +236,9 @@ export class GroupRequests {
 /** Refuses to settle a record that merely has the offset of the one that was claimed. */
 function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
   if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
-  if (LogIdentity.of(shard).shares(request.log_id, request.offset)) return shard;
+  const [log, id] = [LogIdentity.of(shard), request.log_id];
+  const settled = "acks" in request ? request.acks : [request];
+  if (settled.every(({ offset }) => log.shares(id, offset))) return shard;
   const message = "the claimed record was lost in a failover, or its stream was recreated";
   return { code: "stale_claim", retry: "fatal", message };
 }
