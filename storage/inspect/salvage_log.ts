@@ -7,6 +7,7 @@ import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_hea
 import { LANDMARKS_FILE } from "../log/landmark_state.ts";
 import { MARK_FILE } from "../log/mark_file.ts";
 import { PRODUCERS_FILE } from "../log/producer_state.ts";
+import { SNAPSHOT_FILE } from "../log/snapshot_file.ts";
 import { writeAll } from "../log/segment.ts";
 import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";
@@ -49,7 +50,8 @@ async function replace(
     }
   }
   // What they say is of the records as they were.
-  for (const name of [indexFileName(segment), MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE]) {
+  const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
+  for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);
   }
   await disk.syncDirectory(directory);

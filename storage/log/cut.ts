@@ -9,10 +9,12 @@ import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
 import { moveRecordedBase } from "./base_marker.ts";
+import { removeDerived } from "./derived_file.ts";
 import { openLandmarks, removeLandmarksAfter } from "./landmark_state.ts";
 import type { LogState } from "./log_state.ts";
 import { openProducers, removeProducersAfter } from "./producer_state.ts";
 import { newActive } from "./roll.ts";
+import { SNAPSHOT_FILE } from "./snapshot_file.ts";
 
 /** Removes every record from `offset` on; nothing to do at the tail or behind it. */
 export async function truncateLog(state: LogState, offset: number): Promise<void> {
@@ -59,6 +61,7 @@ async function cutting(
   await state.restructure(async () => {
     state.cuts++;
     try {
+      await removeDerived(state, SNAPSHOT_FILE);
       await removeProducersAfter(state, cut);
       await removeLandmarksAfter(state, cut);
       const firstMark = await work();

@@ -31,6 +31,7 @@ import {
 import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
 import { writeAll } from "./segment.ts";
+import { SnapshotFile } from "./snapshot_file.ts";
 import { verifyMetadata } from "./verify_metadata.ts";
 import { EXTENDED_VERSION } from "../format/record.ts";
 
@@ -46,6 +47,8 @@ export interface StagedAppend {
 export class SegmentLog {
   /** Whether a guard held the log above its size limit at the last retention pass. */
   isOverfull = false;
+  /** Where a cache keeps its index. */
+  readonly snapshotFile: SnapshotFile;
   readonly #state: LogState;
   readonly #operations = new OperationQueue();
   #removal: Promise<void> = Promise.resolve();
@@ -64,6 +67,7 @@ export class SegmentLog {
     readonly recovery: Pick<RecoveryPlan, "removals" | "cuts">,
   ) {
     this.#state = state;
+    this.snapshotFile = new SnapshotFile(state);
     this.segmentBytes = state.environment.settings.segmentBytes;
     this.#sinceMicros = state.active.newestTimestampMicros;
   }

@@ -8,6 +8,7 @@ import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError, TrimmedError } from "../storage_error.ts";
 import { decodeChange } from "./cache_change.ts";
 import type { Replayed } from "./cache_change.ts";
+import { CacheEntries } from "./cache_entries.ts";
 import { CacheEntry } from "./cache_entry.ts";
 import { CacheWatchers } from "./cache_watchers.ts";
 import type { CacheChange, KeyFilter, WatchResult, WatchStart } from "./cache_watchers.ts";
@@ -15,6 +16,7 @@ import { CacheWrite } from "./cache_writes.ts";
 import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
+import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogKeeper } from "./ordered_writes.ts";
 import { Projection } from "./projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
@@ -33,6 +35,8 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly values: ValueMemory;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
+  /** Logs with fewer records get no index snapshot; default 65 536. */
+  readonly snapshotFloorRecords?: number;
 }
 
 /** What a key holds. */
@@ -47,7 +51,9 @@ export interface VersionedValue {
 export class CacheLog implements CacheIndex, Compactable {
   readonly #log: SegmentLog;
   readonly #environment: CacheEnvironment;
-  readonly #entries = new Map<string, CacheEntry>();
+  readonly #entries = new CacheEntries((entry) => this.#watchExpiry(entry));
+  /** `null` where the opener is told every change, which takes the whole log. */
+  readonly snapshots: IndexSnapshots | null;
   readonly #expiry: ExpiryQueue;
   /** How it stands to its log. */
   readonly projection: Projection;
@@ -62,9 +68,13 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#environment = environment;
     this.#expiry = new ExpiryQueue((entry) => this.#entries.get(entry.key) === entry);
     this.#watchers = new CacheWatchers(this);
+    this.snapshots = replayed === undefined
+      ? new IndexSnapshots(log, this.#entries, environment.snapshotFloorRecords)
+      : null;
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#take(record, replayed),
       clear: () => this.#clear(),
+      restore: (until) => this.#restore(until),
     });
   }
 
@@ -140,9 +150,9 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries.get(key);
   }
 
-  /** Every entry. */
+  /** Every entry, in no particular order. */
   entries(): IterableIterator<CacheEntry> {
-    return this.#entries.values();
+    return this.#entries.all();
   }
 
   /** The value of an entry, at once when memory holds it. Not to be changed. */
@@ -234,6 +244,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes the deletes of up to `max` entries whose time has passed; answers how many. */
   sweep(nowMs: number, max: number): number {
+    this.#entries.loadExpired(nowMs, max);
     let found = 0;
     for (; found < max; found++) {
       const entry = this.#expiry.takeExpired(nowMs);
@@ -289,7 +300,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async close(): Promise<void> {
     this.#watchers.close();
     await this.projection.compactor.stop();
-    for (const entry of this.#entries.values()) this.#environment.values.drop(entry);
+    for (const entry of this.#entries.loaded()) this.#environment.values.drop(entry);
   }
 
   /** Lets `entry`, whose put is kept, take its key's place; for the writes. */
@@ -329,7 +340,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** For compactions. */
   holdsBelow(cut: number): boolean {
-    for (const { offset } of this.#entries.values()) if (offset < cut) return true;
+    for (const { offset } of this.#entries.all()) if (offset < cut) return true;
     return false;
   }
 
@@ -370,10 +381,18 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   #clear(): void {
-    for (const entry of this.#entries.values()) this.#environment.values.drop(entry);
-    this.#entries.clear();
+    for (const entry of this.#entries.loaded()) this.#environment.values.drop(entry);
+    this.#entries.reset();
     this.projection.compactor.logBytes = 0;
     this.projection.compactor.liveBytes = 0;
+  }
+
+  async #restore(until: number): Promise<number | null> {
+    const snapshot = await this.snapshots?.restore(until);
+    if (!snapshot) return null;
+    this.projection.compactor.logBytes = snapshot.logBytes;
+    this.projection.compactor.liveBytes = snapshot.liveBytes;
+    return snapshot.range.next;
   }
 
   #take(
@@ -397,15 +416,18 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   #index(entry: CacheEntry): void {
-    this.#entries.set(entry.key, entry);
+    this.#entries.add(entry);
     this.projection.compactor.liveBytes += entry.bytes;
+    this.#watchExpiry(entry);
+  }
+
+  #watchExpiry(entry: CacheEntry): void {
     if (entry.expiresAtMs !== 0) this.#expiry.add(entry);
   }
 
   #forget(key: string): void {
-    const entry = this.#entries.get(key);
+    const entry = this.#entries.take(key);
     if (entry === undefined) return;
-    this.#entries.delete(key);
     this.projection.compactor.liveBytes -= entry.bytes;
     this.#environment.values.drop(entry);
   }

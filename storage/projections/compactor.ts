@@ -11,8 +11,22 @@ import type { Pace } from "./pace.ts";
 /** A log is compacted when it holds more than this many times its live bytes. */
 const WASTE_FACTOR = 4;
 
+/** Saves an index beside its log. */
+export interface Snapshots {
+  /** Whether a new snapshot is worth writing. */
+  isDue(writes: OrderedWrites): boolean;
+  /** Writes one, and calls `step` with the bytes of each part. @throws {StorageError} */
+  save(
+    writes: OrderedWrites,
+    logBytes: () => number,
+    step: (bytes: number) => Promise<void>,
+  ): Promise<void>;
+}
+
 /** What is compacted. */
 export interface Compactable {
+  /** Absent or `null`: its index is always replayed. */
+  readonly snapshots?: Snapshots | null;
   /** Writes again what is live below `cut`; `spend` after each step, stop when aborted. */
   copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
   /** Whether anything live still lies below `cut`. */
@@ -54,12 +68,17 @@ export class Compactor {
     this.#environment = environment;
   }
 
-  /** Starts a pass if one is due and none runs. */
+  /** Starts a pass, or else a snapshot, if one is due and neither runs. */
   consider(target: Compactable, writes: OrderedWrites): void {
+    if (this.#running !== null || this.#stop.signal.aborted) return;
     const { logBytes, liveBytes } = this;
-    if (logBytes <= this.#floorBytes || logBytes <= WASTE_FACTOR * liveBytes) return;
-    if (this.#running !== null || logBytes < this.#retryBytes || this.#stop.signal.aborted) return;
-    this.#running = this.#run(target, writes);
+    const isWasteful = logBytes > this.#floorBytes && logBytes > WASTE_FACTOR * liveBytes;
+    const { snapshots } = target;
+    if (isWasteful && logBytes >= this.#retryBytes) {
+      this.#running = this.#run(target, writes, () => this.#compact(target, writes));
+    } else if (snapshots?.isDue(writes)) {
+      this.#running = this.#run(target, writes, () => this.#snapshot(snapshots, writes));
+    }
   }
 
   /** The log has been read anew: of what was read some may be gone by now. */
@@ -78,13 +97,9 @@ export class Compactor {
     await this.idle();
   }
 
-  async #run(target: Compactable, writes: OrderedWrites): Promise<void> {
-    this.#retryBytes = this.logBytes + this.#floorBytes;
+  async #run(target: Compactable, writes: OrderedWrites, work: () => Promise<void>): Promise<void> {
     try {
-      if (await this.#pass(target, writes)) {
-        this.#retryBytes = 0;
-        this.passes++;
-      }
+      await work();
     } catch (error) {
       const closed = error instanceof StorageError && error.code === "closed";
       if (!closed) this.#environment.onCompactionFailed(this.#log.label, error);
@@ -92,6 +107,22 @@ export class Compactor {
       this.#running = null;
     }
     this.consider(target, writes);
+  }
+
+  async #compact(target: Compactable, writes: OrderedWrites): Promise<void> {
+    this.#retryBytes = this.logBytes + this.#floorBytes;
+    if (!await this.#pass(target, writes)) return;
+    this.#retryBytes = 0;
+    this.passes++;
+  }
+
+  #snapshot(snapshots: Snapshots, writes: OrderedWrites): Promise<void> {
+    const { signal } = this.#stop;
+    const { pace } = this.#environment;
+    return snapshots.save(writes, () => this.logBytes, async (bytes) => {
+      await Promise.all([pace.spend(bytes, signal), pace.rest(signal)]);
+      if (signal.aborted) throw stopped();
+    });
   }
 
   async #pass(target: Compactable, writes: OrderedWrites): Promise<boolean> {

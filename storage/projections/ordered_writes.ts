@@ -58,6 +58,8 @@ interface Waiter {
 export class OrderedWrites {
   /** Every record below has been applied. */
   applied: number;
+  /** Whether a write failed after it reached the log, so that it may be there and not applied. */
+  hasLostWrites = false;
 
   readonly #log: SegmentLog;
   readonly #onApplied: () => void;
@@ -210,6 +212,7 @@ export class OrderedWrites {
   #lost(error: unknown): void {
     this.#apply();
     const unsure = this.#batches;
+    this.hasLostWrites ||= unsure.length > 0;
     this.#batches = [];
     for (const batch of unsure.reverse()) failAll(batch, error);
     this.#settleWaiters(this.applied, storageError(error));

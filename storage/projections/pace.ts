@@ -20,6 +20,11 @@ export class Pace {
     this.#sleep = sleep;
   }
 
+  /** Lets other work run, also where there is no bound. */
+  rest(signal: AbortSignal): Promise<void> {
+    return this.#sleep(0, signal);
+  }
+
   /** Spends `bytes` and waits until they have accrued. */
   async spend(bytes: number, signal: AbortSignal): Promise<void> {
     if (this.#bytesPerSecond === 0) return;

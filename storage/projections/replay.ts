@@ -12,6 +12,8 @@ export interface Replayed {
   replay(record: LogRecord): void;
   /** Forgets all of them. */
   clear(): void;
+  /** Fills the empty index up to an offset at or before `until`, and returns that; `null`: no. */
+  restore?(until: number): Promise<number | null>;
 }
 
 /** How far an index is. */
@@ -19,6 +21,7 @@ export class Replay {
   readonly #log: SegmentLog;
   readonly #index: Replayed;
   #next: number;
+  #isEmpty = true;
   #reading: Promise<void> = Promise.resolve();
 
   /** `index` is empty. */
@@ -36,6 +39,10 @@ export class Replay {
   }
 
   async #read(until: number): Promise<void> {
+    if (this.#isEmpty && until > this.#next) {
+      this.#isEmpty = false;
+      this.#next = await this.#index.restore?.(until) ?? this.#next;
+    }
     for (;;) {
       const { base } = this.#log;
       if (this.#next < base) {

@@ -42,6 +42,7 @@ class World {
       nowMs: () => this.now,
       onCompactionFailed: () => {},
       compactionFloorBytes: 100,
+      snapshotFloorRecords: 6,
     };
     this.cache = await CacheLog.open(await this.store.openLog("caches", KEY), environment);
     this.counters = await CounterLog.open(await this.store.openLog("counters", KEY), environment);
@@ -143,11 +144,15 @@ async function run(disk: SimulatedDisk): Promise<World> {
   return world;
 }
 
+/** Recoveries that started from an index snapshot. */
+let restores = 0;
+
 /** Opens what a crash left and holds it to what was sent and acknowledged; goes on writing. */
 async function checkRecovered(disk: SimulatedDisk, lived: World): Promise<void> {
   const world = new World();
   world.now = lived.now;
   await world.open(disk);
+  if (world.cache.snapshots!.restoredKeys > 0) restores++;
   for (let looks = 0; looks < 2; looks++) {
     for (const [key, history] of lived.keys) await checkKey(world, key, history);
     for (const [key, { sent, acked }] of lived.sums) {
@@ -180,5 +185,6 @@ Deno.test("CA11, crash points: compaction of a cache and its counters", async ()
     recover: checkRecovered,
     check: checkRecovered,
   });
+  assert(restores > 0, "no recovery used a snapshot");
   Deno.stdout.writeSync(text(`  ${states} states of ${operations} operations\n`));
 });

@@ -1,0 +1,225 @@
+// The index of a cache log as a file (spec/storage.md §13.8): fixed-size rows, a hash table over
+// them and the keys, so that a lookup needs no decoding of the rest. Rule: a file that is not
+// exactly understood is no snapshot.
+
+import { crc32 } from "./crc32.ts";
+import { getU64Le, setU64Le } from "./little_endian.ts";
+import { decodeUtf8 } from "./utf8.ts";
+
+/** "FKEY", little-endian. */
+const MAGIC = 0x5945_4B46;
+const VERSION = 1;
+const HEADER_BYTES = 72;
+const ROW_BYTES = 32;
+/** A larger index gets no snapshot. */
+export const MAX_SNAPSHOT_BYTES = 2 ** 30;
+/** Bounds the work that keys chosen to collide can cause; such an index gets no snapshot. */
+const MAX_PROBES = 256;
+const ROWS_PER_STEP = 8192;
+
+/** Which records a snapshot stands for. */
+export interface SnapshotRange {
+  /** Offset of the first record. */
+  readonly base: number;
+  /** Offset after the last record. */
+  readonly next: number;
+  /** Leader generation that wrote the last record; 0: none. */
+  readonly generation: number;
+  /** Append time of the last record. */
+  readonly timestampMicros: number;
+  /** CRC-32 of the last record's payload. */
+  readonly payloadCrc: number;
+}
+
+/** One key of a snapshot; the fields are those of `CacheEntry`. */
+export interface SnapshotRow {
+  readonly key: string;
+  readonly offset: number;
+  readonly version: number;
+  readonly expiresAtMs: number;
+  readonly bytes: number;
+}
+
+/**
+ * Encodes rows with distinct keys in steps, yielding the bytes that each produced. `logBytes`:
+ * payload bytes of the range. Returns `null` if the rows cannot be stored.
+ */
+export function* encodeKeySnapshot(
+  range: SnapshotRange,
+  logBytes: number,
+  rows: readonly SnapshotRow[],
+): Generator<number, Uint8Array | null> {
+  const slots = slotsFor(rows.length);
+  const slotsAt = HEADER_BYTES + ROW_BYTES * rows.length;
+  const keysAt = slotsAt + 4 * slots;
+  let keyBytes = 0;
+  for (let row = 0; row < rows.length; row++) {
+    const { key } = rows[row]!;
+    // The log stores such a key under another name.
+    if (!key.isWellFormed()) return null;
+    keyBytes += utf8Length(key);
+    if ((row + 1) % ROWS_PER_STEP === 0) yield 0;
+  }
+  if (keysAt + keyBytes + 4 > MAX_SNAPSHOT_BYTES) return null;
+  const file = new Uint8Array(keysAt + keyBytes + 4);
+  const view = new DataView(file.buffer);
+  let [end, reported, liveBytes] = [keysAt, keysAt, 0];
+  for (let row = 0; row < rows.length; row++) {
+    const { key, offset, version, expiresAtMs, bytes } = rows[row]!;
+    const at = HEADER_BYTES + ROW_BYTES * row;
+    end = writeKey(file, end, key);
+    liveBytes += bytes;
+    setU64Le(view, at, offset);
+    setU64Le(view, at + 8, version);
+    setU64Le(view, at + 16, expiresAtMs);
+    view.setUint32(at + 24, bytes, true);
+    view.setUint32(at + 28, end - keysAt, true);
+    let slot = hashOf(key, range.payloadCrc) & (slots - 1);
+    for (let probes = 1; view.getUint32(slotsAt + 4 * slot, true) !== 0; probes++) {
+      if (probes === MAX_PROBES) return null;
+      slot = (slot + 1) & (slots - 1);
+    }
+    view.setUint32(slotsAt + 4 * slot, row + 1, true);
+    if ((row + 1) % ROWS_PER_STEP !== 0) continue;
+    yield ROW_BYTES * ROWS_PER_STEP + end - reported;
+    reported = end;
+  }
+  view.setUint32(0, MAGIC, true);
+  view.setUint32(4, VERSION, true);
+  [range.base, range.next, range.generation, range.timestampMicros, logBytes, liveBytes]
+    .forEach((value, index) => setU64Le(view, 8 + 8 * index, value));
+  [range.payloadCrc, rows.length, slots, keyBytes]
+    .forEach((value, index) => view.setUint32(56 + 4 * index, value, true));
+  view.setUint32(end, crc32(file, 0, end), true);
+  return file;
+}
+
+/** A snapshot file in memory. Rows are numbered from 0. */
+export class KeySnapshot {
+  readonly range: SnapshotRange;
+  /** Payload bytes of all records of the range. */
+  readonly logBytes: number;
+  /** Payload bytes of the records that the rows name. */
+  readonly liveBytes: number;
+  readonly rows: number;
+  readonly #file: Uint8Array;
+  readonly #view: DataView;
+  readonly #slots: number;
+  readonly #slotsAt: number;
+  readonly #keysAt: number;
+
+  private constructor(file: Uint8Array, view: DataView) {
+    this.#file = file;
+    this.#view = view;
+    this.range = {
+      base: getU64Le(view, 8),
+      next: getU64Le(view, 16),
+      generation: getU64Le(view, 24),
+      timestampMicros: getU64Le(view, 32),
+      payloadCrc: view.getUint32(56, true),
+    };
+    this.logBytes = getU64Le(view, 40);
+    this.liveBytes = getU64Le(view, 48);
+    this.rows = view.getUint32(60, true);
+    this.#slots = view.getUint32(64, true);
+    this.#slotsAt = HEADER_BYTES + ROW_BYTES * this.rows;
+    this.#keysAt = this.#slotsAt + 4 * this.#slots;
+  }
+
+  /** `null`: the file is damaged, or of another version. */
+  static decode(file: Uint8Array): KeySnapshot | null {
+    const end = file.length - 4;
+    if (end < HEADER_BYTES) return null;
+    const view = new DataView(file.buffer, file.byteOffset, file.length);
+    if (view.getUint32(0, true) !== MAGIC || view.getUint32(4, true) !== VERSION) return null;
+    if (view.getUint32(end, true) !== crc32(file, 0, end)) return null;
+    const snapshot = new KeySnapshot(file, view);
+    const isWhole = snapshot.#slots === slotsFor(snapshot.rows) &&
+      snapshot.#keysAt + view.getUint32(68, true) === end;
+    return isWhole && snapshot.range.next > snapshot.range.base ? snapshot : null;
+  }
+
+  /** The row of a key; -1: there is none. */
+  find(key: string): number {
+    const hash = hashOf(key, this.range.payloadCrc);
+    for (let probe = 0; probe < MAX_PROBES; probe++) {
+      const slot = (hash + probe) & (this.#slots - 1);
+      const row = this.#view.getUint32(this.#slotsAt + 4 * slot, true) - 1;
+      if (row === -1 || this.#hasKey(row, key)) return row;
+    }
+    return -1;
+  }
+
+  keyAt(row: number): string {
+    return decodeUtf8(this.#file.subarray(this.#keyEnd(row - 1), this.#keyEnd(row)))!;
+  }
+
+  offsetAt(row: number): number {
+    return getU64Le(this.#view, HEADER_BYTES + ROW_BYTES * row);
+  }
+
+  versionAt(row: number): number {
+    return getU64Le(this.#view, HEADER_BYTES + ROW_BYTES * row + 8);
+  }
+
+  expiryAt(row: number): number {
+    return getU64Le(this.#view, HEADER_BYTES + ROW_BYTES * row + 16);
+  }
+
+  bytesAt(row: number): number {
+    return this.#view.getUint32(HEADER_BYTES + ROW_BYTES * row + 24, true);
+  }
+
+  #keyEnd(row: number): number {
+    if (row < 0) return this.#keysAt;
+    return this.#keysAt + this.#view.getUint32(HEADER_BYTES + ROW_BYTES * row + 28, true);
+  }
+
+  /** Compares ASCII without decoding. */
+  #hasKey(row: number, key: string): boolean {
+    const start = this.#keyEnd(row - 1);
+    for (let at = 0; at < key.length; at++) {
+      const unit = key.charCodeAt(at);
+      if (unit >= 0x80) return this.keyAt(row) === key;
+      if (unit !== this.#file[start + at]) return false;
+    }
+    return this.#keyEnd(row) === start + key.length;
+  }
+}
+
+/** The smallest power of two that leaves at least half of the slots empty. */
+function slotsFor(rows: number): number {
+  let slots = 2;
+  while (slots < 2 * rows) slots *= 2;
+  return slots;
+}
+
+/** FNV-1a over UTF-16 code units from `seed`, with the high bits folded into the low ones. */
+function hashOf(key: string, seed: number): number {
+  let hash = seed ^ 0x811C_9DC5;
+  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x0100_0193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x9E37_79B1);
+  return hash ^ (hash >>> 15);
+}
+
+function utf8Length(key: string): number {
+  let bytes = key.length;
+  for (let at = 0; at < key.length; at++) {
+    const unit = key.charCodeAt(at);
+    // Each half of a surrogate pair stands for two bytes.
+    if (unit >= 0x80) bytes += unit < 0x800 || (unit & 0xF800) === 0xD800 ? 1 : 2;
+  }
+  return bytes;
+}
+
+const ENCODER = new TextEncoder();
+
+/** Writes a key at `start` and returns its end. */
+function writeKey(file: Uint8Array, start: number, key: string): number {
+  for (let at = 0; at < key.length; at++) {
+    const unit = key.charCodeAt(at);
+    if (unit >= 0x80) return start + ENCODER.encodeInto(key, file.subarray(start)).written;
+    file[start + at] = unit;
+  }
+  return start + key.length;
+}
