@@ -43,6 +43,7 @@ export { StorageCounters } from "./log/storage_counters.ts";
 export { decodeUtf8 } from "./format/utf8.ts";
 export { decodeChange } from "./projections/cache_change.ts";
 export { CacheEntry } from "./projections/cache_entry.ts";
+export { keyHash } from "./projections/packed_entries.ts";
 export { CacheLog } from "./projections/cache_log.ts";
 export type { CacheEnvironment, VersionedValue } from "./projections/cache_log.ts";
 export type {

@@ -134,7 +134,7 @@ export const GROUP_SETTINGS = {
   },
   jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "536870912", {
     key: "groups.job_memory_bytes",
-    summary: "Memory for delayed jobs, job ids and schedules; each counts 300 bytes plus its name.",
+    summary: "Memory for delayed jobs, job ids and schedules; each counts 350 bytes.",
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {
     key: "groups.ack_fsync",

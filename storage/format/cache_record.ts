@@ -2,7 +2,7 @@
 // little-endian. Rule: a payload that is not exactly understood is refused by name, never guessed
 // at; the shard that holds it does not serve.
 
-import { getU64Le, setU64Le } from "./little_endian.ts";
+import { setU64Le } from "./little_endian.ts";
 import { decodeUtf8, encodeUtf8, isAscii } from "./utf8.ts";
 
 const HEADER_BYTES = 14;
@@ -79,14 +79,24 @@ export function decodeCacheRecord(bytes: Uint8Array): CacheRecord | CacheRecordF
   if (version === CARRIED && op === DELETE) return "delete_with_version";
   const keyAt = version === CARRIED ? CARRIED_HEADER_BYTES : HEADER_BYTES;
   if (bytes.length < keyAt) return "truncated";
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const keyEnd = keyAt + view.getUint32(10, true);
+  const keyEnd = keyAt + u32At(bytes, 10);
   if (keyEnd > bytes.length) return "key_beyond_record";
   const key = decodeUtf8(bytes.subarray(keyAt, keyEnd));
   if (key === null) return "key_not_utf8";
-  const expiresAtMs = getU64Le(view, 2);
+  const expiresAtMs = u64At(bytes, 2);
   if (op === DELETE) return { op: "delete", key, ...(expiresAtMs > 0 ? { expiresAtMs } : null) };
-  const carried = version === CARRIED ? getU64Le(view, HEADER_BYTES) : null;
+  const carried = version === CARRIED ? u64At(bytes, HEADER_BYTES) : null;
   if (expiresAtMs < 0 || (carried !== null && carried < 0)) return "number_too_large";
   return { op: "put", key, value: bytes.subarray(keyEnd), expiresAtMs, version: carried };
+}
+
+/** A `DataView` for each record would cost a tenth of a replay. */
+function u32At(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! | bytes[at + 1]! << 8 | bytes[at + 2]! << 16 | bytes[at + 3]! << 24) >>> 0;
+}
+
+/** -1 above 2^53 - 1. */
+function u64At(bytes: Uint8Array, at: number): number {
+  const high = u32At(bytes, at + 4);
+  return high >= 0x20_0000 ? -1 : high * 2 ** 32 + u32At(bytes, at);
 }

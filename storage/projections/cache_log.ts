@@ -3,6 +3,7 @@
 // reads and watches see what is kept and nothing else, in offset order; a compaction changes
 // neither a value nor a version, and no watch sees it.
 
+import type { Allocate } from "../format/cache_record.ts";
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError, TrimmedError } from "../storage_error.ts";
@@ -18,6 +19,7 @@ import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogKeeper } from "./ordered_writes.ts";
+import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "./projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
@@ -35,8 +37,11 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly values: ValueMemory;
   /** Milliseconds since the Unix epoch. */
   readonly nowMs: () => number;
-  /** Memory for records that are written, if `values` holds none; default: a buffer for each. */
-  readonly allocate?: (bytes: number) => Uint8Array;
+  /**
+   * For a log with many keys whose values are rarely read: it holds none in memory, packs its
+   * index, and encodes records in memory from `allocate`.
+   */
+  readonly packed?: { readonly allocate: Allocate };
   /** Logs with fewer records get no index snapshot; default 65 536. */
   readonly snapshotFloorRecords?: number;
 }
@@ -53,7 +58,9 @@ export interface VersionedValue {
 export class CacheLog implements CacheIndex, Compactable {
   readonly #log: SegmentLog;
   readonly #environment: CacheEnvironment;
-  readonly #entries = new CacheEntries((entry) => this.#watchExpiry(entry));
+  readonly #entries: CacheEntries | PackedEntries;
+  /** `#entries`, unless they are packed. */
+  readonly #objects: CacheEntries | null;
   /** `null` where the opener is told every change, which takes the whole log. */
   readonly snapshots: IndexSnapshots | null;
   readonly #expiry: ExpiryQueue;
@@ -68,10 +75,12 @@ export class CacheLog implements CacheIndex, Compactable {
   private constructor(log: SegmentLog, environment: CacheEnvironment, replayed?: Replayed) {
     this.#log = log;
     this.#environment = environment;
-    this.#expiry = new ExpiryQueue((entry) => this.#entries.get(entry.key) === entry);
+    this.#objects = environment.packed ? null : new CacheEntries((each) => this.#watchExpiry(each));
+    this.#entries = this.#objects ?? new PackedEntries();
+    this.#expiry = new ExpiryQueue((entry) => this.isCurrent(entry));
     this.#watchers = new CacheWatchers(this);
-    this.snapshots = replayed === undefined
-      ? new IndexSnapshots(log, this.#entries, environment.snapshotFloorRecords)
+    this.snapshots = replayed === undefined && this.#objects !== null
+      ? new IndexSnapshots(log, this.#objects, environment.snapshotFloorRecords)
       : null;
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#take(record, replayed),
@@ -152,6 +161,16 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries.get(key);
   }
 
+  /** Whether an entry is still that of its key. */
+  isCurrent({ key, offset }: CacheEntry): boolean {
+    return this.#entries.get(key)?.offset === offset;
+  }
+
+  /** Finds the entries of a packed log by version; `null` if it is not packed. */
+  get versions(): Pick<PackedEntries, "keyOf" | "hasVersion"> | null {
+    return this.#entries instanceof PackedEntries ? this.#entries : null;
+  }
+
   /** Every entry, in no particular order. */
   entries(): IterableIterator<CacheEntry> {
     return this.#entries.all();
@@ -176,7 +195,7 @@ export class CacheLog implements CacheIndex, Compactable {
         return { value: await this.valueOf(entry), version: entry.version };
       } catch (error) {
         // A compaction moved the record while it was looked for.
-        if (error instanceof TrimmedError && this.#entries.get(key) !== entry) continue;
+        if (error instanceof TrimmedError && !this.isCurrent(entry)) continue;
         throw error;
       }
     }
@@ -235,8 +254,8 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /** For the writes. */
-  get allocate(): CacheEnvironment["allocate"] {
-    return this.#environment.allocate;
+  get allocate(): Allocate | undefined {
+    return this.#environment.packed?.allocate;
   }
 
   /** Calls `observer` with every later change, as it is committed and before its write resolves. */
@@ -251,7 +270,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes the deletes of up to `max` entries whose time has passed; answers how many. */
   sweep(nowMs: number, max: number): number {
-    this.#entries.loadExpired(nowMs, max);
+    this.#objects?.loadExpired(nowMs, max);
     let found = 0;
     for (; found < max; found++) {
       const entry = this.#expiry.takeExpired(nowMs);
@@ -307,7 +326,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async close(): Promise<void> {
     this.#watchers.close();
     await this.projection.compactor.stop();
-    for (const entry of this.#entries.loaded()) this.#environment.values.drop(entry);
+    for (const entry of this.#objects?.loaded() ?? []) this.#environment.values.drop(entry);
   }
 
   /** Lets `entry`, whose put is kept, take its key's place; for the writes. */
@@ -315,7 +334,7 @@ export class CacheLog implements CacheIndex, Compactable {
     this.#forget(entry.key);
     this.projection.compactor.logBytes += entry.bytes;
     this.#index(entry);
-    this.#environment.values.hold(entry, value);
+    if (this.#objects !== null) this.#environment.values.hold(entry, value);
   }
 
   /** Takes a key out; its delete, of `bytes`, is kept; for the writes. */
@@ -377,7 +396,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** Ends an entry whose time has passed; what fails is tried again by a later sweep. */
   #expire(entry: CacheEntry): Promise<unknown> {
     return this.#write({ op: "expire", key: entry.key, entry }).catch(() => {
-      if (this.#entries.get(entry.key) === entry) this.#expiry.add(entry);
+      if (this.isCurrent(entry)) this.#expiry.add(entry);
     });
   }
 
@@ -388,7 +407,7 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   #clear(): void {
-    for (const entry of this.#entries.loaded()) this.#environment.values.drop(entry);
+    for (const entry of this.#objects?.loaded() ?? []) this.#environment.values.drop(entry);
     this.#entries.reset();
     this.projection.compactor.logBytes = 0;
     this.projection.compactor.liveBytes = 0;
@@ -470,7 +489,7 @@ export class CacheLog implements CacheIndex, Compactable {
     const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: bytes });
     // A copy: the view would keep the whole page that was read.
     const value = this.#valueIn(records[0], entry).slice();
-    const isCurrent = this.#entries.get(entry.key) === entry && entry.value === null;
+    const isCurrent = this.#objects?.get(entry.key) === entry && entry.value === null;
     if (isCurrent) this.#environment.values.hold(entry, value);
     return value;
   }

@@ -57,6 +57,7 @@ export interface CacheIndex {
   readonly staged: Map<string, CacheWrite>;
   readonly allocate?: Allocate | undefined;
   entryOf(key: string): CacheEntry | undefined;
+  isCurrent(entry: CacheEntry): boolean;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
   replace(entry: CacheEntry, value: Uint8Array): void;
   remove(key: string, bytes: number): void;
@@ -192,7 +193,7 @@ export class CacheWrite implements Write {
   }
 
   #holds(entry: CacheEntry): boolean {
-    return !this.#index.staged.has(this.key) && this.#index.entryOf(this.key) === entry;
+    return !this.#index.staged.has(this.key) && this.#index.isCurrent(entry);
   }
 
   /** What the key will hold when everything in the log is applied; `null`: nothing live. */

@@ -2,7 +2,7 @@
 // in call order and resolve when committed; reads see committed state only; one record decides each
 // operation, so every prefix of the log is valid; a conversion that has started is never undone.
 
-import { CacheLog, StorageError, ValueMemory } from "@felix/storage";
+import { CacheLog, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
 import { StoredJobs } from "../jobs/stored_jobs.ts";
 import { transientBytes } from "../slab.ts";
@@ -260,8 +260,7 @@ export class GroupJournal {
     // The state holds every value already.
     const environment = {
       ...this.#storage.environment,
-      values: new ValueMemory(0),
-      allocate: transientBytes,
+      packed: { allocate: transientBytes },
     };
     const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), keeper);
     this.#storage.opened?.(name, () => cache.projection.pause());

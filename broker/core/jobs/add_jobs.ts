@@ -90,14 +90,14 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       if (!isRepeated && isTaken && !body.replace) return true;
       seen.add(key);
       if (isRepeated) return false;
-      if (owner === undefined) newBytes += chargeOf(key);
+      if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
       else timers.set(key, { dueMs, request, dedupeMs, body });
       return false;
     });
 
     ledger.admit(newBytes);
-    if (!entries.has(producerKey)) ledger.admit(chargeOf(producerKey), PRODUCER_SHARE);
+    if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
     const writes = [...timers].map(([key, timer]) => ledger.putTimer(key, timer));
     if (appends.length > 0) writes.push(ledger.appender.append(appends));
     await allEnded(writes);

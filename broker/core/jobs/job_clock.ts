@@ -18,6 +18,11 @@ const GRACE_MS = 60_000;
 /** With `missed: "all"`, ticks in a row that are made up. */
 const MAX_MISSED = 1000;
 
+interface DueTimer {
+  readonly timer: TimerSlot;
+  readonly key: string;
+}
+
 /** Fires the timers and schedules of one shard. */
 export class JobClock {
   readonly #on: GroupShard;
@@ -85,22 +90,23 @@ export class JobClock {
   async #fireTimers(nowMs: number): Promise<void> {
     const ledger = this.#ledger;
     const { cache, jobs: { timers } } = this.#on.journal;
-    const due: TimerSlot[] = [];
+    const due: DueTimer[] = [];
     let bytes = 0;
     while (timers.nextMs <= nowMs && due.length < ROUND.timers && bytes < ROUND.bytes) {
       const timer = timers.pop();
-      if (!ledger.isCurrent(timer)) continue;
-      due.push(timer);
-      bytes += cache.entryOf(timer.key)!.bytes;
+      const key = ledger.keyOf(timer);
+      if (key === undefined) continue;
+      due.push({ timer, key });
+      bytes += cache.entryOf(key)!.bytes;
     }
     if (due.length === 0) return;
-    await ledger.locks.run(due.map(({ key }) => key), async () => {
-      const current = due.filter((timer) => ledger.isCurrent(timer));
+    await ledger.locks.run(due.map(({ key }) => key), async (hasWaited) => {
+      const current = hasWaited ? due.filter(({ timer }) => ledger.keyOf(timer)) : due;
       try {
         const values = await cache.valuesOf(current.map(({ key }) => key));
-        await this.#append(current.map((timer) => jobOf(timer, values.get(timer.key)!, nowMs)));
+        await this.#append(current.map((each) => jobOf(each, values.get(each.key)!, nowMs)));
       } catch (error) {
-        for (const timer of current) timers.push(timer);
+        for (const { timer } of current) timers.push(timer);
         throw error;
       }
     });
@@ -151,7 +157,11 @@ export class JobClock {
   }
 }
 
-function jobOf({ key, version }: TimerSlot, value: Uint8Array, nowMs: number): StampedJob {
+function jobOf(
+  { key, timer: { version } }: DueTimer,
+  value: Uint8Array,
+  nowMs: number,
+): StampedJob {
   const { request, dedupeMs, body, body: { priority, attempts } } = decodeTimer(value);
   const [kind, name, timeMs] = [StampKind.id, key.slice(PREFIX.id.length), nowMs + dedupeMs];
   const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1 };

@@ -3,7 +3,7 @@
 // the journal with the next checkpoint; a key is changed only under its lock; applying a stamp
 // again changes nothing.
 
-import { StorageError } from "@felix/storage";
+import { keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../event_of.ts";
 import { GroupRefused } from "../groups/group_refused.ts";
 import type { GroupShard } from "../groups/group_types.ts";
@@ -15,16 +15,16 @@ import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "./stored_jobs.ts";
 import type { TimerSlot } from "./timer_heap.ts";
 
-/** What an entry is charged beyond its key: its own memory and that of the journal's index. */
-const ENTRY_BYTES = 300;
+/** What an entry is charged for its key, itself and its place in the journal's index. */
+const ENTRY_BYTES = 350;
 /** Entries that a checkpoint writes in one turn. */
 const WRITES_PER_TURN = 1024;
 /** By `StampKind`. */
 const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
 
-/** The memory that a key is charged. */
-export function chargeOf(key: string, entry?: Entry): number {
-  return ENTRY_BYTES + key.length + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
+/** The memory that an entry is charged; without one, a timer. */
+export function chargeOf(entry?: Entry): number {
+  return ENTRY_BYTES + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
 }
 
 /** The job state of one shard. */
@@ -59,10 +59,11 @@ export class JobLedger {
     const { log, journal } = this.#on;
     const { timers, entries, checkpoint } = this.#stored;
     if (checkpoint === null) return;
-    timers.prune((timer) => this.isCurrent(timer));
-    for (let at = 0; at < timers.size; at++) this.#charge(chargeOf(timers.at(at).key));
+    const versions = journal.cache.versions!;
+    timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
+    this.#charge(timers.size * chargeOf());
     this.#timerCount = timers.size;
-    for (const [key, entry] of entries) this.#charge(chargeOf(key, entry));
+    for (const entry of entries.values()) this.#charge(chargeOf(entry));
     for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
       const { records, next } = await log.read(from, { until: log.tail });
       for (const record of records) {
@@ -85,10 +86,10 @@ export class JobLedger {
     return !this.#stored.entries.has(key) && this.#on.journal.cache.entryOf(key) !== undefined;
   }
 
-  /** Whether a timer of the heap has neither fired nor been replaced or cancelled. */
-  isCurrent({ key, version }: TimerSlot): boolean {
-    return this.#on.journal.cache.entryOf(key)?.version === version &&
-      !this.#stored.entries.has(key);
+  /** The key of a timer of the heap, unless it has fired or was replaced or cancelled. */
+  keyOf({ hash, version }: TimerSlot): string | undefined {
+    const key = this.#on.journal.cache.versions!.keyOf(hash, version);
+    return key === undefined || this.#stored.entries.has(key) ? undefined : key;
   }
 
   /**
@@ -111,10 +112,11 @@ export class JobLedger {
     await journal.write(key, encodeTimer(timer));
     this.#written(key, null, hadTimer);
     this.#timerCount++;
-    this.#charge(chargeOf(key));
+    this.#charge(chargeOf());
     const { timers } = this.#stored;
-    timers.push({ dueMs: timer.dueMs, version: journal.cache.entryOf(key)!.version, key });
-    if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => this.isCurrent(each));
+    const { version } = journal.cache.entryOf(key)!;
+    timers.push({ dueMs: timer.dueMs, version, hash: keyHash(key) });
+    if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.keyOf(each));
   }
 
   /** Journals or deletes an entry, under the key's lock. @throws {StorageError} */
@@ -172,7 +174,7 @@ export class JobLedger {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const hadTimer = stamp.kind === StampKind.id && this.hasTimer(key);
     // A timer other than the one that fired is newer than the stamp.
-    if (hadTimer && !this.isCurrent({ key, version: stamp.link - 1, dueMs: 0 })) return;
+    if (hadTimer && this.#on.journal.cache.entryOf(key)!.version !== stamp.link - 1) return;
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;
     this.#set(key, entry, hadTimer);
@@ -187,8 +189,8 @@ export class JobLedger {
 
   #set(key: string, entry: Entry | null, hadTimer: boolean): void {
     const before = this.#stored.entries.get(key);
-    if (hadTimer || before !== undefined) this.#charge(-chargeOf(key, before));
-    if (entry !== null) this.#charge(chargeOf(key, entry));
+    if (hadTimer || before !== undefined) this.#charge(-chargeOf(before));
+    if (entry !== null) this.#charge(chargeOf(entry));
     this.#stored.setEntry(key, entry);
     if (!hadTimer) return;
     this.#timerCount--;

@@ -12,7 +12,10 @@ export class KeyLocks {
   }
 
   /** Runs `work` with the keys held; synchronously if they are free. */
-  async run<Result>(keys: readonly string[], work: () => Promise<Result>): Promise<Result> {
+  async run<Result>(
+    keys: readonly string[],
+    work: (hasWaited: boolean) => Promise<Result>,
+  ): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const earlier = new Set<Promise<void>>();
     for (const key of keys) {
@@ -22,7 +25,7 @@ export class KeyLocks {
     }
     try {
       if (earlier.size > 0) await Promise.all(earlier);
-      return await work();
+      return await work(earlier.size > 0);
     } finally {
       for (const key of keys) if (this.#last.get(key) === promise) this.#last.delete(key);
       resolve();

@@ -42,7 +42,7 @@ Deno.test("a timer is read back as it was written", () => {
 
 Deno.test("timers leave the heap in order, and the smallest items are found", () => {
   fc.assert(fc.property(fc.array(fc.nat(20), { size: "medium" }), fc.nat(5), (times, pruned) => {
-    const timers = times.map((dueMs, version) => ({ dueMs, version, key: `${version}` }));
+    const timers = times.map((dueMs, version) => ({ dueMs, version, hash: -version }));
     const [heap, smallest] = [new TimerHeap(), new Smallest(3, compareTimers)];
     for (const timer of timers) {
       heap.push(timer);

@@ -112,7 +112,7 @@ export class ShardJobs {
       if (before === undefined) checkCount(schedules.size, MAX_SCHEDULES, "schedules");
       const own = { ...body, payload: body.payload.slice(), block: body.block.slice() };
       const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own };
-      const growth = chargeOf(key, schedule) - (before === undefined ? 0 : chargeOf(key, before));
+      const growth = chargeOf(schedule) - (before === undefined ? 0 : chargeOf(before));
       this.ledger.admit(Math.max(growth, 0));
       await this.enable(group);
       await this.ledger.put(key, schedule);

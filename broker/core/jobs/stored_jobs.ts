@@ -1,5 +1,6 @@
 // What a journal holds of jobs, in memory. Payloads of timers and outcomes stay on disk.
 
+import { keyHash } from "@felix/storage";
 import { SEPARATOR } from "../groups/journal_format.ts";
 import type { StoredRate } from "../groups/rate_window.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
@@ -28,7 +29,7 @@ export class StoredJobs {
     try {
       if (!isLedgerKey(key)) return this.apply(key, value);
       const dueMs = value !== null && key.startsWith(PREFIX.id) ? dueIn(value) : null;
-      if (dueMs !== null) this.timers.push({ dueMs, version, key });
+      if (dueMs !== null) this.timers.push({ dueMs, version, hash: keyHash(key) });
       this.setEntry(key, value === null || dueMs !== null ? null : decodeEntry(key, value));
       return true;
     } catch (error) {
@@ -56,7 +57,7 @@ export class StoredJobs {
   /** Sets or deletes an entry; schedules are also listed by themselves. */
   setEntry(key: string, entry: Entry | null): void {
     if (entry !== null) this.entries.set(key, entry);
-    else if (this.entries.delete(key)) this.schedules.delete(key);
+    else if (this.entries.size > 0 && this.entries.delete(key)) this.schedules.delete(key);
     if (entry?.type === "schedule") this.schedules.set(key, entry);
   }
 

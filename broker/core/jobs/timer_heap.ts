@@ -5,11 +5,15 @@
 export interface TimerSlot {
   readonly dueMs: number;
   readonly version: number;
-  readonly key: string;
+  /** `keyHash` of its key, which as a string would take more memory than all the rest. */
+  readonly hash: number;
 }
 
 /** Negative if `one` fires before `other`. */
-export function compareTimers(one: Omit<TimerSlot, "key">, other: Omit<TimerSlot, "key">): number {
+export function compareTimers(
+  one: Omit<TimerSlot, "hash">,
+  other: Omit<TimerSlot, "hash">,
+): number {
   return one.dueMs - other.dueMs || one.version - other.version;
 }
 
@@ -17,10 +21,10 @@ export function compareTimers(one: Omit<TimerSlot, "key">, other: Omit<TimerSlot
 export class TimerHeap {
   readonly #due: number[] = [];
   readonly #versions: number[] = [];
-  readonly #keys: string[] = [];
+  readonly #hashes: number[] = [];
 
   get size(): number {
-    return this.#keys.length;
+    return this.#hashes.length;
   }
 
   /** The earliest due time; `Infinity` if empty. */
@@ -30,7 +34,11 @@ export class TimerHeap {
 
   /** The timer at `index`, in no order. */
   at(index: number): TimerSlot {
-    return { dueMs: this.#due[index]!, version: this.#versions[index]!, key: this.#keys[index]! };
+    return {
+      dueMs: this.#due[index]!,
+      version: this.#versions[index]!,
+      hash: this.#hashes[index]!,
+    };
   }
 
   push(timer: TimerSlot): void {
@@ -72,13 +80,13 @@ export class TimerHeap {
     this.#set(at, timer);
   }
 
-  #set(at: number, { dueMs, version, key }: TimerSlot): void {
+  #set(at: number, { dueMs, version, hash }: TimerSlot): void {
     this.#due[at] = dueMs;
     this.#versions[at] = version;
-    this.#keys[at] = key;
+    this.#hashes[at] = hash;
   }
 
   #truncate(size: number): void {
-    this.#due.length = this.#versions.length = this.#keys.length = size;
+    this.#due.length = this.#versions.length = this.#hashes.length = size;
   }
 }

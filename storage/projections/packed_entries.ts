@@ -1,0 +1,208 @@
+// The index of a cache log that holds no values in memory, in two buffers outside the JavaScript
+// heap: a hash table with linear probing, and the bytes of the keys. A million entries as objects
+// would take several times the memory, and the collector's time. Rule: `get` makes a new entry each
+// time, so entries are compared by their offsets.
+
+import { CacheEntry } from "./cache_entry.ts";
+
+/** A slot is four 32-bit words and two doubles. It is empty while its `bytes` is 0. */
+const WORDS = 8;
+const [HASH, BYTES, KEY_AT, KEY_BYTES] = [0, 1, 2, 3];
+const [OFFSET, VERSION] = [2, 3];
+const MIN_SLOTS = 8;
+const MIN_KEY_BYTES = 256;
+/** Clients choose keys, and must not be able to choose collisions. */
+const SEED = Math.random() * 2 ** 32 | 0;
+
+/** With its version, this finds an entry without its key. It is valid within one process. */
+export function keyHash(key: string): number {
+  let hash = SEED;
+  for (let at = 0; at < key.length; at++) {
+    hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e37_79b1);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}
+
+/** A map of entries. */
+export class PackedEntries {
+  size = 0;
+  #words = new Int32Array(MIN_SLOTS * WORDS);
+  #doubles = new Float64Array(this.#words.buffer);
+  /** A UTF-16 unit below 0x80 is one byte here; any other is 0x80 and two more. */
+  #keys = new Uint8Array(MIN_KEY_BYTES);
+  #keysEnd = 0;
+  /** Those before `#keysEnd` that belong to an entry. */
+  #keyBytes = 0;
+  /** Few entries expire. */
+  readonly #expiries = new Map<string, number>();
+
+  get(key: string): CacheEntry | undefined {
+    const slot = this.#find(key, keyHash(key));
+    return this.#isUsed(slot) ? this.#entryAt(slot, key) : undefined;
+  }
+
+  /** The key whose entry has this `keyHash` and version. */
+  keyOf(hash: number, version: number): string | undefined {
+    const slot = this.#findVersion(hash, version);
+    return this.#isUsed(slot) ? this.#keyAt(slot) : undefined;
+  }
+
+  /** Whether `keyOf` would find a key. */
+  hasVersion(hash: number, version: number): boolean {
+    return this.#isUsed(this.#findVersion(hash, version));
+  }
+
+  /** Adds an entry whose key has none. */
+  add({ key, offset, version, expiresAtMs, bytes }: CacheEntry): void {
+    const isCrowded = 4 * ++this.size > 3 * this.#mask;
+    const keysEnd = this.#keysEnd + 3 * key.length;
+    const isFull = keysEnd > this.#keys.length;
+    if (isCrowded || isFull && 2 * this.#keyBytes < this.#keysEnd) this.#rebuild(3 * key.length);
+    else if (isFull) this.#keys = new Uint8Array(this.#keys.buffer.transfer(2 * keysEnd));
+    const hash = keyHash(key);
+    const slot = this.#find(key, hash);
+    const keys = this.#keys;
+    let end = this.#keysEnd;
+    for (let at = 0; at < key.length; at++) {
+      const unit = key.charCodeAt(at);
+      if (unit >= 0x80) {
+        keys[end++] = 0x80;
+        keys[end++] = unit >> 8;
+      }
+      keys[end++] = unit;
+    }
+    const words = this.#words;
+    words[slot * WORDS + HASH] = hash;
+    words[slot * WORDS + BYTES] = bytes;
+    words[slot * WORDS + KEY_AT] = this.#keysEnd;
+    words[slot * WORDS + KEY_BYTES] = end - this.#keysEnd;
+    this.#doubles[slot * WORDS / 2 + OFFSET] = offset;
+    this.#doubles[slot * WORDS / 2 + VERSION] = version;
+    this.#keyBytes += end - this.#keysEnd;
+    this.#keysEnd = end;
+    if (expiresAtMs !== 0) this.#expiries.set(key, expiresAtMs);
+  }
+
+  /** Removes and returns the entry of a key. */
+  take(key: string): CacheEntry | undefined {
+    let hole = this.#find(key, keyHash(key));
+    if (!this.#isUsed(hole)) return undefined;
+    const entry = this.#entryAt(hole, key);
+    const words = this.#words;
+    const mask = this.#mask;
+    this.#keyBytes -= words[hole * WORDS + KEY_BYTES]!;
+    // Later slots of the run move up, unless that would put them before their own place.
+    for (let slot = hole + 1 & mask; this.#isUsed(slot); slot = slot + 1 & mask) {
+      if ((slot - words[slot * WORDS + HASH]! & mask) < (slot - hole & mask)) continue;
+      words.copyWithin(hole * WORDS, slot * WORDS, (slot + 1) * WORDS);
+      hole = slot;
+    }
+    words[hole * WORDS + BYTES] = 0;
+    if (entry.expiresAtMs !== 0) this.#expiries.delete(key);
+    if (16 * --this.size < mask && mask >= 8 * MIN_SLOTS) this.#rebuild(0);
+    return entry;
+  }
+
+  /** Every entry, in no particular order. Nothing may change meanwhile. */
+  *all(): Generator<CacheEntry> {
+    for (let slot = 0; slot <= this.#mask; slot++) {
+      if (this.#isUsed(slot)) yield this.#entryAt(slot, this.#keyAt(slot));
+    }
+  }
+
+  /** Forgets everything. */
+  reset(): void {
+    this.#words.fill(0);
+    this.#expiries.clear();
+    this.size = this.#keyBytes = 0;
+    this.#rebuild(0);
+  }
+
+  get #mask(): number {
+    return this.#words.length / WORDS - 1;
+  }
+
+  #isUsed(slot: number): boolean {
+    return this.#words[slot * WORDS + BYTES] !== 0;
+  }
+
+  /** The slot that holds a key, or the empty one that would. */
+  #find(key: string, hash: number): number {
+    const mask = this.#mask;
+    let slot = hash & mask;
+    while (this.#isUsed(slot)) {
+      if (this.#words[slot * WORDS + HASH] === hash && this.#holds(slot, key)) break;
+      slot = slot + 1 & mask;
+    }
+    return slot;
+  }
+
+  #findVersion(hash: number, version: number): number {
+    let slot = hash & this.#mask;
+    while (this.#isUsed(slot) && this.#doubles[slot * WORDS / 2 + VERSION] !== version) {
+      slot = slot + 1 & this.#mask;
+    }
+    return slot;
+  }
+
+  #holds(slot: number, key: string): boolean {
+    const keys = this.#keys;
+    let at = this.#words[slot * WORDS + KEY_AT]!;
+    const end = at + this.#words[slot * WORDS + KEY_BYTES]!;
+    for (let index = 0; index < key.length; index++) {
+      const unit = keys[at] === 0x80 ? keys[++at]! << 8 | keys[++at]! : keys[at];
+      if (at++ >= end || unit !== key.charCodeAt(index)) return false;
+    }
+    return at === end;
+  }
+
+  #keyAt(slot: number): string {
+    const keys = this.#keys;
+    let text = "";
+    let units: number[] = [];
+    const start = this.#words[slot * WORDS + KEY_AT]!;
+    for (let at = start; at < start + this.#words[slot * WORDS + KEY_BYTES]!; at++) {
+      const count = units.push(keys[at] === 0x80 ? keys[++at]! << 8 | keys[++at]! : keys[at]!);
+      // A call takes only so many arguments.
+      if (count < 4096) continue;
+      text += String.fromCharCode.apply(null, units);
+      units = [];
+    }
+    return text + String.fromCharCode.apply(null, units);
+  }
+
+  #entryAt(slot: number, key: string): CacheEntry {
+    return new CacheEntry(
+      key,
+      this.#doubles[slot * WORDS / 2 + OFFSET]!,
+      this.#doubles[slot * WORDS / 2 + VERSION]!,
+      this.#expiries.size === 0 ? 0 : this.#expiries.get(key) ?? 0,
+      this.#words[slot * WORDS + BYTES]!,
+    );
+  }
+
+  /** Copies the entries into buffers that fit them, with room for more. */
+  #rebuild(moreKeyBytes: number): void {
+    const [old, oldKeys] = [this.#words, this.#keys];
+    const keyBytes = this.#keyBytes + moreKeyBytes;
+    let slots = MIN_SLOTS;
+    while (slots < 2 * this.size) slots *= 2;
+    const words = this.#words = new Int32Array(slots * WORDS);
+    const keys = this.#keys = new Uint8Array(Math.max(MIN_KEY_BYTES, 2 * keyBytes));
+    this.#doubles = new Float64Array(words.buffer);
+    let end = 0;
+    for (let at = 0; at < old.length; at += WORDS) {
+      if (old[at + BYTES] === 0) continue;
+      let slot = old[at + HASH]! & slots - 1;
+      while (this.#isUsed(slot)) slot = slot + 1 & slots - 1;
+      for (let word = 0; word < WORDS; word++) words[slot * WORDS + word] = old[at + word]!;
+      words[slot * WORDS + KEY_AT] = end;
+      const start = old[at + KEY_AT]!;
+      for (let from = start; from < start + old[at + KEY_BYTES]!;) keys[end++] = oldKeys[from++]!;
+    }
+    this.#keysEnd = end;
+    // Frees them now; the collector would wait until the JavaScript heap has grown.
+    for (const { buffer } of [old, oldKeys]) buffer.transfer(0);
+  }
+}

@@ -1,0 +1,40 @@
+// The packed index against a Map.
+
+import { assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { CacheEntry } from "./cache_entry.ts";
+import { keyHash, PackedEntries } from "./packed_entries.ts";
+
+Deno.test("packed entries behave like a map while they grow and shrink", () => {
+  const key = fc.oneof(fc.nat(300).map(String), fc.string({ unit: "binary", maxLength: 3 }));
+  const keys = fc.array(key, { maxLength: 600, size: "max" });
+  fc.assert(fc.property(keys, keys, (added, removed) => {
+    const [packed, model] = [new PackedEntries(), new Map<string, CacheEntry>()];
+    const take = (key: string) => {
+      const entry = model.get(key);
+      assertEquals(packed.take(key), entry);
+      if (entry !== undefined) assertEquals(packed.keyOf(keyHash(key), entry.version), undefined);
+      model.delete(key);
+    };
+    const check = () => {
+      const byOffset = [...packed.all()].sort((one, other) => one.offset - other.offset);
+      assertEquals([byOffset, packed.size], [[...model.values()], model.size]);
+      for (const [key, entry] of model) {
+        assertEquals([packed.get(key), packed.keyOf(keyHash(key), entry.version)], [entry, key]);
+      }
+    };
+    for (const [at, key] of [...added, "\x80".repeat(5000)].entries()) {
+      take(key);
+      model.set(key, new CacheEntry(key, 2 ** 40 + at, at, at % 3, 14 + at));
+      packed.add(model.get(key)!);
+    }
+    check();
+    removed.forEach(take);
+    check();
+    [...model.keys()].slice(2).forEach(take);
+    check();
+    packed.reset();
+    model.clear();
+    check();
+  }));
+});
