@@ -22,6 +22,7 @@ export const LATER_SETTINGS = {
   nodeId: null,
   nodeAdvertiseAddr: null,
   nodeZone: null,
+  nodeCredentialsFile: null,
   nodeToken: null,
   nodeTokenFile: null,
   nodeRefreshTokenFile: null,

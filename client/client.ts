@@ -21,6 +21,7 @@ import { inspectorOf } from "./inspect/inspector.ts";
 import { Jobs } from "./jobs/jobs.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
 import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
+import { withCredentials } from "./credential_options.ts";
 import * as known from "./known_options.ts";
 import type { Broker } from "./link/broker.ts";
 import type { ClientCore } from "./link/client_core.ts";
@@ -28,7 +29,7 @@ import { Fleet } from "./link/fleet.ts";
 import { withRetries } from "./link/retrier.ts";
 import { Counters } from "./metrics.ts";
 import type { ClientMetrics } from "./metrics.ts";
-import type { ConnectOptions } from "./options.ts";
+import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
 import { Producers } from "./publish/idempotent_producer.ts";
 import { Publisher } from "./publish/publisher.ts";
 import { Queries } from "./routing/queries.ts";
@@ -421,7 +422,10 @@ export class Client implements FelixClient {
  * @throws {ConnectionError} no broker could be reached, however often `reconnect` let it try
  * @throws {TimeoutError} nor within `timeoutMs`
  */
-export async function connect(options: ConnectOptions): Promise<FelixClient> {
+export async function connect(
+  options: ConnectOptions | CredentialConnectOptions,
+): Promise<FelixClient> {
+  if ("credentials" in options) options = await withCredentials(options);
   const settings = await resolveSettings(options);
   options.signal?.throwIfAborted();
   const client = new Client(settings, options);

@@ -5,6 +5,7 @@
 import type { QuicTransport } from "@felix/transport";
 import { connect } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";
+import { credentialOptions } from "./credential_options.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
 import { parseFlatYaml } from "./flat_yaml.ts";
 import type { ConnectOptions } from "./options.ts";
@@ -19,6 +20,7 @@ const SETTINGS = {
   FELIX_NAMESPACE: null,
   FELIX_AUTH_TOKEN: null,
   FELIX_AUTH_TOKEN_FILE: null,
+  FELIX_CREDENTIALS_FILE: null,
   FELIX_CA_FILE: null,
   FELIX_CLIENT_CERT_FILE: null,
   FELIX_CLIENT_KEY_FILE: null,
@@ -219,7 +221,7 @@ export function configFromEnv(
   for (const name of WITHOUT_EFFECT) source.count(name, 0);
   source.word("FELIX_BENCH_EMBED_TS", { true: true, false: false, "1": true, "0": false });
   const file = source.text("FELIX_AUTH_TOKEN_FILE");
-  return present<Partial<Omit<ConnectOptions, "transport">>>(
+  const given = present<Partial<Omit<ConnectOptions, "transport">>>(
     {
       addresses: source.text("FELIX_BROKERS"),
       tenant: source.text("FELIX_AUTH_TENANT"),
@@ -236,6 +238,10 @@ export function configFromEnv(
       idleTimeoutMs: source.count("FELIX_MAX_IDLE_TIMEOUT_MS"),
     } as { [K in keyof Partial<ConnectOptions>]: Partial<ConnectOptions>[K] | undefined },
   );
+  const credentials = source.text("FELIX_CREDENTIALS_FILE");
+  if (credentials === undefined) return given;
+  const { transport: _, ...own } = credentialOptions(credentials);
+  return { ...own, ...given, tls: { ...own.tls, ...given.tls } };
 }
 
 /**

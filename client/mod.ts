@@ -56,7 +56,14 @@ export type {
   WorkerStats,
 } from "./groups/worker_types.ts";
 export type * from "./jobs/queue_types.ts";
-export type { ConnectOptions, FlowLimits, PoolOptions, TlsOptions } from "./options.ts";
+export type {
+  ConnectOptions,
+  CredentialConnectOptions,
+  FlowLimits,
+  PoolOptions,
+  TlsOptions,
+} from "./options.ts";
+export type { Credentials, CredentialsSource } from "./token/credentials.ts";
 export type { ReconnectPolicy } from "./retry_policy.ts";
 export type { PublishOptions, PublishResult } from "./publish/publish_options.ts";
 export type {

@@ -5,6 +5,7 @@ import type { Transport } from "@felix/transport";
 import type { ClientHooks, FelixLogger } from "./hooks.ts";
 import type { ReconnectPolicy } from "./retry_policy.ts";
 import type { SubscribeOptions } from "./subscribe/subscribe_options.ts";
+import type { CredentialsSource } from "./token/credentials.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
 import type { AckMode } from "./types.ts";
 
@@ -134,4 +135,13 @@ export interface ConnectOptions {
   readonly signal?: AbortSignal;
   /** Milliseconds for connecting, retries included. Default none: `reconnect` says when it ends. */
   readonly timeoutMs?: number;
+}
+
+/** Settings of {@link connect} with a credential in place of addresses, tenant, CA and token. */
+export interface CredentialConnectOptions extends Partial<Omit<ConnectOptions, "token">> {
+  /**
+   * Path of a file that `felix credential create` wrote, or its parsed contents. Other options win
+   * over it. The file is read again for each token, so it can be replaced while the client runs.
+   */
+  readonly credentials: CredentialsSource;
 }

@@ -94,8 +94,12 @@ function checkMembership(settings: ResolvedSettings): void {
   };
   if (!isSet("FELIX_CONTROLPLANE_URL")) needs("FELIX_CONTROLPLANE_URL must be set");
   if (!isSet("FELIX_NODE_ADVERTISE_ADDR")) needs("FELIX_NODE_ADVERTISE_ADDR must be set");
-  if (!isSet("FELIX_NODE_TOKEN") && !isSet("FELIX_NODE_TOKEN_FILE")) {
-    needs("FELIX_NODE_TOKEN or FELIX_NODE_TOKEN_FILE must be set");
+  if (isSet("FELIX_NODE_CREDENTIALS_FILE")) {
+    const other = ["FELIX_NODE_TOKEN", "FELIX_NODE_TOKEN_FILE", "FELIX_NODE_REFRESH_TOKEN_FILE"]
+      .find(isSet);
+    if (other) throw conflict(`FELIX_NODE_CREDENTIALS_FILE replaces ${other}: unset one of them`);
+  } else if (!isSet("FELIX_NODE_TOKEN") && !isSet("FELIX_NODE_TOKEN_FILE")) {
+    needs("FELIX_NODE_CREDENTIALS_FILE, FELIX_NODE_TOKEN or FELIX_NODE_TOKEN_FILE must be set");
   }
   if (isSet("FELIX_CATALOG_FILE")) {
     throw conflict(

@@ -31,6 +31,11 @@ export const CLUSTER_SETTINGS = {
     key: "node.zone",
     summary: "What fails together with this broker; copies of a shard are spread over zones.",
   }),
+  nodeCredentialsFile: setting("FELIX_NODE_CREDENTIALS_FILE", PATH, null, {
+    key: "node.credentials_file",
+    summary: "A file from `felix credential create NAME --node ID`, whose secret the broker " +
+      "exchanges for tokens. It replaces the three token settings and is never written.",
+  }),
   nodeToken: setting("FELIX_NODE_TOKEN", TEXT, null, {
     secret: true,
     summary: "Token for the control plane: `node.manage` for this node and `node.view`.",

@@ -13,11 +13,12 @@ import { ClusterMember } from "../routing/cluster_member.ts";
 import { ClusterMemory } from "../routing/cluster_memory.ts";
 import type { MemoryFile } from "../routing/cluster_memory.ts";
 import { ControlPlane } from "../routing/control_plane.ts";
+import { ExchangedCredential, parseCredentialSecret } from "../routing/exchanged_credential.ts";
 import { keyFailover } from "../routing/key_failover.ts";
 import { LogCollector } from "../routing/log_collector.ts";
 import { Membership } from "../routing/membership.ts";
 import { NodeCredential } from "../routing/node_credential.ts";
-import type { RefreshTokenFile } from "../routing/node_credential.ts";
+import type { NodeCredentialOptions, RefreshTokenFile } from "../routing/node_credential.ts";
 import { RECORD_FORMS } from "../server/record_forms.ts";
 import { applyCatalog } from "./catalog_reload.ts";
 import type { PeerIdentity } from "./certificates.ts";
@@ -59,7 +60,7 @@ export class ClusterLink {
   readonly #host: BrokerHost;
   readonly #log: Logger;
   readonly #memory: ClusterMemory;
-  readonly #credential: NodeCredential;
+  readonly #credential: NodeCredential | ExchangedCredential;
   readonly #controlPlane: ControlPlane;
   readonly #storeId: string | null;
   /** Ends the membership, and then everything else. */
@@ -84,17 +85,18 @@ export class ClusterLink {
     const urls = settings.controlplaneUrl!.split(",");
     const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
     this.#memory = new ClusterMemory(file === null ? null : memoryFile(host, file, log));
-    this.#credential = new NodeCredential({
-      given: tokenOf(settings),
-      refreshFile: refreshFileOf(settings),
+    const credential = this.#credential = credentialOf(settings, {
       controlPlane: new ControlPlane({ urls, token: null, fetch }),
       counters: this.metrics,
       log,
       nowMs: () => Date.now(),
-      sleep: interruptibleSleep,
     });
-    const token = () => this.#credential.token();
-    this.#controlPlane = new ControlPlane({ urls, token, fetch });
+    this.#controlPlane = new ControlPlane({
+      urls,
+      token: (signal) => credential.token(signal),
+      refused: () => credential instanceof ExchangedCredential && credential.refused(),
+      fetch,
+    });
     this.fetchKeys = keyFailover({
       urls,
       fetch,
@@ -206,10 +208,12 @@ export class ClusterLink {
       nowMs: () => performance.now(),
       sleep: interruptibleSleep,
     });
-    // After a long rest the token may have to be renewed before anything else is answered.
-    await this.#credential.renewIfDue();
     const ending = this.#ending.signal;
-    this.#running = this.#credential.run(ending);
+    if (this.#credential instanceof NodeCredential) {
+      // After a long rest the token may have to be renewed before anything else is answered.
+      await this.#credential.renewIfDue();
+      this.#running = this.#credential.run(ending);
+    }
     await member.start(giveUp);
     this.#running = Promise.all([this.#running, member.run(ending), this.#collect(ending)]);
   }
@@ -333,6 +337,19 @@ export function peerAddressOf(
   const said = nodeAdvertiseAddr!;
   const isOther = peerPort !== internal.bind.port || said.endsWith(`:${clientPort}`);
   return peerPort !== null && isOther ? said.replace(/:\d+$/, `:${peerPort}`) : said;
+}
+
+function credentialOf(
+  settings: BrokerSettings,
+  common: Pick<NodeCredentialOptions, "controlPlane" | "counters" | "log" | "nowMs">,
+): NodeCredential | ExchangedCredential {
+  const path = settings.nodeCredentialsFile;
+  if (path !== null) {
+    const read = () => parseCredentialSecret(path, Deno.readTextFileSync(path));
+    return new ExchangedCredential({ ...common, read });
+  }
+  const [given, refreshFile] = [tokenOf(settings), refreshFileOf(settings)];
+  return new NodeCredential({ ...common, given, refreshFile, sleep: interruptibleSleep });
 }
 
 function refreshFileOf({ nodeRefreshTokenFile: path }: BrokerSettings): RefreshTokenFile | null {

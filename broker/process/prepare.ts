@@ -7,6 +7,7 @@ import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { parseKeySet } from "../auth/key_set.ts";
 import type { KeySourceConfig } from "../auth/token_verifier.ts";
 import type { BrokerSettings } from "../config/settings.ts";
+import { parseCredentialSecret } from "../routing/exchanged_credential.ts";
 import { factsOf } from "../routing/node_credential.ts";
 import { readPeerFiles, readTlsFiles } from "./certificates.ts";
 import type { PeerIdentity } from "./certificates.ts";
@@ -49,6 +50,10 @@ export async function prepare(settings: BrokerSettings, isStart = false): Promis
 async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promise<void> {
   const { nodeId, nodeToken, nodeTokenFile, nodeRefreshTokenFile: refreshFile } = settings;
   if (nodeId === null) return;
+  const path = settings.nodeCredentialsFile;
+  if (path !== null) {
+    return void parseCredentialSecret(path, readText("FELIX_NODE_CREDENTIALS_FILE", path));
+  }
   if (refreshFile === null) {
     if (nodeTokenFile !== null || factsOf(nodeToken!).expiresMs === Infinity) return;
     throw new ConfigError(

@@ -22,7 +22,9 @@ export interface ControlPlaneOptions {
   /** Base URLs of the instances. */
   readonly urls: readonly string[];
   /** The broker's own token, as it is now; `null`: requests show none. */
-  readonly token: (() => string) | null;
+  readonly token: ((signal: AbortSignal) => string | Promise<string>) | null;
+  /** Called when the token was answered with 401. */
+  readonly refused?: () => void;
   readonly fetch: typeof fetch;
 }
 
@@ -51,6 +53,8 @@ export class ControlPlane {
   ): Promise<Answer> {
     const { urls, token, fetch } = this.#options;
     let why = "";
+    const given = token?.(signal);
+    const bearer = given instanceof Promise ? await given : given;
     for (let attempt = 0; attempt < urls.length && !signal.aborted; attempt++) {
       const base = urls[this.#at]!.replace(/\/+$/, "");
       try {
@@ -58,7 +62,7 @@ export class ControlPlane {
           method,
           headers: {
             "content-type": "application/json",
-            ...(token === null ? {} : { authorization: `Bearer ${token()}` }),
+            ...(bearer === undefined ? {} : { authorization: `Bearer ${bearer}` }),
           },
           signal: AbortSignal.any([
             signal,
@@ -69,6 +73,7 @@ export class ControlPlane {
         const text = await response.text();
         if (response.ok) return JSON.parse(text) as Answer;
         why = `${method} ${path}: ${response.status} ${text.slice(0, 200)}`;
+        if (response.status === 401) this.#options.refused?.();
         if (response.status < 500) throw new ControlPlaneError(why, response.status);
       } catch (error) {
         if (error instanceof ControlPlaneError) throw error;

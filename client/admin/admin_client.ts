@@ -5,11 +5,15 @@ import { fetchTrusting } from "../runtime/fetch.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
 import { printWarning } from "../option_names.ts";
 import type { Known } from "../option_names.ts";
+import { credentialTokens, readCredentials } from "../token/credentials.ts";
+import type { CredentialsSource } from "../token/credentials.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
 import { cachesOver } from "./caches.ts";
 import type { Caches } from "./caches.ts";
+import { credentialsOver } from "./credentials.ts";
+import type { CredentialAdmin } from "./credentials.ts";
 import { featuresOver } from "./features.ts";
 import type { Features } from "./features.ts";
 import { nodesOver } from "./nodes.ts";
@@ -40,7 +44,7 @@ export interface AdminOptions {
   readonly tenant?: string;
   /** Default `default`. */
   readonly namespace?: string;
-  /** Root certificates of a private control plane, in PEM; Deno only. */
+  /** Root certificates of a private control plane, in PEM; not in browsers. */
   readonly caCerts?: readonly string[];
   /** Milliseconds that one request may take; default 10 000. */
   readonly timeoutMs?: number;
@@ -50,6 +54,26 @@ export interface AdminOptions {
   readonly fetch?: typeof fetch;
   /** Receives warnings about settings that have no effect; default `process.emitWarning`. */
   readonly onWarning?: (message: string) => void;
+}
+
+/** Options of an admin client with a credential in place of address, tenant, CA and token. */
+export interface CredentialAdminOptions extends Partial<Omit<AdminOptions, "token">> {
+  /** Path of a file that `felix credential create` wrote, or its parsed contents. */
+  readonly credentials: CredentialsSource;
+}
+
+/** The options that a credential stands for; those that are passed win. */
+export function adminOptionsOf({ credentials, ...given }: CredentialAdminOptions): AdminOptions {
+  const { controlPlanes: url, tenant, namespace = "default", ca } = readCredentials(credentials);
+  const caCerts = [...ca === undefined ? [] : [ca], ...given.caCerts ?? []];
+  return {
+    url,
+    tenant,
+    namespace,
+    token: credentialTokens(credentials, "felix-controlplane", given.fetch),
+    ...given,
+    ...(caCerts.length === 0 || given.fetch !== undefined ? {} : { caCerts }),
+  };
 }
 
 const OPTIONS: Known<AdminOptions> = {
@@ -95,6 +119,8 @@ export class AdminClient implements Disposable {
   readonly placement: Placement;
   /** Who may do what in the tenant. */
   readonly rbac: Rights;
+  /** Credentials of the tenant. */
+  readonly credentials: CredentialAdmin;
   /** Identity providers that the tenant trusts. */
   readonly idp: Issuers;
   /** Keys that sign the tenant's tokens. */
@@ -107,7 +133,8 @@ export class AdminClient implements Disposable {
   readonly #trusting: TrustingFetch | null;
 
   /** Asks nobody yet. @throws {InvalidArgumentError} an address is none */
-  constructor(options: AdminOptions) {
+  constructor(options: AdminOptions | CredentialAdminOptions) {
+    if ("credentials" in options) options = adminOptionsOf(options);
     const { url, token, tenant, namespace = "default", caCerts } = options;
     this.#trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
     const rest = new Rest({
@@ -130,6 +157,7 @@ export class AdminClient implements Disposable {
     this.shards = shardsOver(rest, namespace);
     this.placement = placementOver(rest);
     this.rbac = rightsOver(rest);
+    this.credentials = credentialsOver(rest);
     this.idp = issuersOver(rest);
     this.keys = keysOver(rest);
     this.tokens = tokensOver(rest);

@@ -13,11 +13,12 @@
  * @module
  */
 export { AdminClient } from "./admin_client.ts";
-export type { AdminOptions } from "./admin_client.ts";
+export type { AdminOptions, CredentialAdminOptions } from "./admin_client.ts";
 export { AdminError } from "./admin_error.ts";
 export { bootstrap, devToken } from "./bootstrap.ts";
 export type { BootstrapAccess, BootstrapSpec } from "./bootstrap.ts";
 export type { CacheInfo, CachePatch, Caches, CacheSpec } from "./caches.ts";
+export type { CredentialAdmin, CredentialInfo, IssuedCredential } from "./credentials.ts";
 export type { Features, FinalizeReport, FleetFeature } from "./features.ts";
 export type { Lifecycle, NodeInfo, Nodes, NodeSpec } from "./nodes.ts";
 export type { Move, Placement, PlanEntry, ReplicationReport, ShardCopies } from "./placement.ts";
@@ -53,4 +54,5 @@ export type {
 export type { Audience, DelegatedToken, ExchangeOptions, TokenPair, Tokens } from "./tokens.ts";
 export type { IdpIssuer, Issuers, Keys, SigningKey } from "./trust.ts";
 export * from "../failure/felix_error.ts";
+export type { Credentials, CredentialsSource } from "../token/credentials.ts";
 export type { TokenProvider } from "../token/token_provider.ts";

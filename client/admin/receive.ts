@@ -14,6 +14,8 @@ export interface Sending {
   /** Until the whole answer is there. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** It changes nothing, although it is no GET. */
+  readonly isRepeatable?: boolean;
   /** Receives each warning of the response. */
   readonly warn?: ((message: string) => void) | undefined;
 }
@@ -57,7 +59,7 @@ async function exchange(
       ? `did not answer within ${timeoutMs} ms`
       : `cannot be reached: ${reasonOf(cause)}`;
     const init = { ...about(sending), message: `${url.origin} ${reason}`, cause };
-    if (request.method !== "GET") {
+    if (request.method !== "GET" && !sending.isRepeatable) {
       const message = `${init.message}; the change may have been made`;
       throw new OutcomeUnknownError({ ...init, message });
     }

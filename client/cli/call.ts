@@ -1,14 +1,14 @@
 // One call of a command: its arguments, its connection, and how it prints and asks. Rule: a command
 // understands its arguments before it connects, so that a mistake never depends on a broker.
 
+import { join } from "node:path";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import { FelixError } from "../failure/felix_error.ts";
 import { connectionOptions, DEVELOPMENT_FILE } from "./connection.ts";
-import { chosenContext, contextsPath, readContexts } from "./contexts.ts";
+import { chosenContext, CONTEXT_CREDENTIALS, contextsPath, readContexts } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
-import { misused } from "./flags.ts";
-import type { FlagValues } from "./flags.ts";
+import { FlagValues, misused } from "./flags.ts";
 import type { CommandHost } from "./host.ts";
 import { bytesMember, joinBytes, jsonLine, printable } from "./text.ts";
 import { visible } from "./visible_text.ts";
@@ -43,7 +43,17 @@ export class Call {
   /** The context that counts: the one that is named, else the current one. */
   async context(): Promise<{ readonly isNamed: boolean; readonly flags: FlagValues }> {
     const name = this.flags.text("context") || this.host.environment["FELIX_CONTEXT"] || null;
-    return { isNamed: name !== null, flags: chosenContext(await this.contexts(), name) };
+    const contexts = await this.contexts();
+    if (name !== null && !contexts.named.has(name)) {
+      const file = join(name, CONTEXT_CREDENTIALS);
+      if (await this.textOf(file).catch(() => null) !== null) {
+        return { isNamed: true, flags: new FlagValues([["credentials", file]]) };
+      }
+      if (/[\\/.]/.test(name)) {
+        misused(`${file} cannot be read: give a directory such as admin/ of felix cluster init`);
+      }
+    }
+    return { isNamed: name !== null, flags: chosenContext(contexts, name) };
   }
 
   /** Connects; the command closes. */

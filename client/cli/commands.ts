@@ -2,6 +2,7 @@
 
 import { BOOTSTRAP_COMMANDS } from "./admin/bootstrap_commands.ts";
 import { CACHE_ADMIN_COMMANDS, STREAM_ADMIN_COMMANDS } from "./admin/catalog_commands.ts";
+import { CREDENTIAL_COMMANDS } from "./admin/credential_commands.ts";
 import { FEATURE_COMMANDS } from "./admin/feature_commands.ts";
 import { NODE_COMMANDS } from "./admin/node_commands.ts";
 import { RIGHTS_COMMANDS } from "./admin/rights_commands.ts";
@@ -33,6 +34,7 @@ const ADMIN: readonly Command[] = [
   ...NODE_COMMANDS,
   INSPECT_COMMAND,
   ...PLACEMENT_ADMIN_COMMANDS,
+  ...CREDENTIAL_COMMANDS,
   ...RIGHTS_COMMANDS,
   ...TRUST_COMMANDS,
   ...TOKEN_COMMANDS,
@@ -77,6 +79,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   node: "the cluster's brokers",
   shard: "who serves what",
   placement: "how shards are spread",
+  credential: "access without an identity provider",
   rbac: "who may do what",
   "rbac policy": "what a role may do",
   "rbac grouping": "who has a role",

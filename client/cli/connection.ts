@@ -5,6 +5,7 @@
 
 import { isLocal, parseAddresses } from "../address.ts";
 import { configFromEnv, present } from "../configuration.ts";
+import { credentialOptions } from "../credential_options.ts";
 import type { ConnectOptions } from "../options.ts";
 import { tokenFile } from "../token/token_file.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
@@ -29,7 +30,8 @@ export function connectionOptions(
   { development, context }: Fallbacks,
 ): ConnectOptions {
   const given = merged(configFromEnv(environment), optionsOf(flags));
-  const local = developmentOptions(development, given.addresses);
+  const hasCredentials = flags.has("credentials") || environment["FELIX_CREDENTIALS_FILE"];
+  const local = hasCredentials ? {} : developmentOptions(development, given.addresses);
   const { addresses, tenant, token, ...rest } = merged(local ?? optionsOf(context), given);
   if (addresses === undefined) {
     return misused(
@@ -57,7 +59,8 @@ export function tokenOf(flags: FlagValues): string | TokenProvider | undefined {
 }
 
 function optionsOf(flags: FlagValues): Partial<ConnectOptions> {
-  return {
+  const credentials = flags.text("credentials");
+  return merged(credentials === undefined ? {} : credentialOptions(credentials), {
     ...present({
       addresses: flags.text("brokers"),
       tenant: flags.text("tenant"),
@@ -70,7 +73,7 @@ function optionsOf(flags: FlagValues): Partial<ConnectOptions> {
       ...present({ caFile: flags.text("ca-file") }) as ConnectOptions["tls"],
       ...(flags.has("alpn") ? { offerAlpn: true } : {}),
     },
-  };
+  });
 }
 
 function developmentOptions(

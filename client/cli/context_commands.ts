@@ -32,7 +32,7 @@ async function add(call: Call): Promise<void> {
   if (named.has(name) && !flags.has("replace")) misused(`${name} is there already: --replace it`);
   const values = CONTEXT_FLAGS.filter((flag) => flags.has(flag)).map((flag) => {
     const text = flags.text(flag)!;
-    return [flag, flag.endsWith("-file") ? resolve(text) : text] as const;
+    return [flag, flag.endsWith("-file") || flag === "credentials" ? resolve(text) : text] as const;
   });
   if (values.length === 0) misused("give the flags that the context is to hold, as --brokers");
   const isCurrent = current === null || flags.has("use");

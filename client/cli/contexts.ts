@@ -11,6 +11,7 @@ export const CONTEXT_FLAGS = [
   "controlplane",
   "tenant",
   "namespace",
+  "credentials",
   "token",
   "token-file",
   "ca-file",
@@ -18,6 +19,9 @@ export const CONTEXT_FLAGS = [
   "alpn",
   "transport",
 ] as const;
+
+/** The file that makes a directory a context. */
+export const CONTEXT_CREDENTIALS = "credentials.json";
 
 /** What the file holds. */
 export interface Contexts {

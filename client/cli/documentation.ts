@@ -22,6 +22,10 @@ alias felix='deno task --quiet --config /path/to/felix/deno.json felix'
 eval "$(felix completions bash)"
 \`\`\`
 
+A file from \`felix credential create\` holds addresses, CA and secret: name it with
+\`--credentials FILE\` or \`FELIX_CREDENTIALS_FILE\`, or with \`--context DIR\` if it is
+\`DIR/credentials.json\`.
+
 Where it connects is said by flags, else by the environment (\`FELIX_BROKERS\`,
 \`FELIX_AUTH_TENANT\`, \`FELIX_NAMESPACE\`, \`FELIX_AUTH_TOKEN\` or \`FELIX_AUTH_TOKEN_FILE\`,
 \`FELIX_CA_FILE\`, \`FELIX_SERVER_NAME\`), else by \`.felix/dev.json\`, which \`deno task dev\`

@@ -22,6 +22,7 @@ const CONNECTING = `
 Beside \`deno task dev\`, or \`deno task controlplane\` for commands about the cluster, nothing has
 to be said about the connection. Elsewhere FELIX_BROKERS or FELIX_CONTROLPLANE_URL,
 FELIX_AUTH_TENANT, FELIX_AUTH_TOKEN_FILE and FELIX_CA_FILE say it, or flags, which win.
+A credentials file says all of it: --credentials FILE, or --context DIR for DIR/credentials.json.
 `;
 
 /** Help about the commands that begin with `topic`; all of them when it is empty. */

@@ -1,5 +1,5 @@
-// `fetch` with root certificates of one's own, which only Deno has. Apart from `runtime.ts`, so
-// that who needs no QUIC loads none.
+// `fetch` with root certificates of one's own, and reading a file. Apart from `runtime.ts`, so that
+// a program that needs no QUIC loads none. Rule: nothing of Node is imported, so browsers load it.
 
 import { UnsupportedError } from "../failure/classes.ts";
 
@@ -10,22 +10,68 @@ export interface TrustingFetch {
   close(): void;
 }
 
+interface Builtins {
+  "node:fs": typeof import("node:fs");
+  "node:https": typeof import("node:https");
+  "node:tls": typeof import("node:tls");
+}
+
+function builtin<Name extends keyof Builtins>(name: Name, advice: string): Builtins[Name] {
+  const runtime = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
+  const module = runtime.process?.getBuiltinModule?.(name);
+  if (module !== undefined) return module as Builtins[Name];
+  const message = `${name} needs Deno, Bun, or Node 20.16 or later: ${advice}`;
+  throw new UnsupportedError({ message, operation: "admin", feature: name }, "runtime_unsupported");
+}
+
+/** Reads a text file. @throws {UnsupportedError} `runtime_unsupported` in browsers */
+export function readLocalFile(path: string | URL): string {
+  if ("Deno" in globalThis) return Deno.readTextFileSync(path);
+  return builtin("node:fs", "pass a token instead of a file").readFileSync(path, "utf8");
+}
+
 /**
  * A `fetch` that trusts these certificates, in PEM, beside the usual ones.
- * @throws {UnsupportedError} `runtime_unsupported` outside Deno
+ * @throws {UnsupportedError} `runtime_unsupported` in browsers
  */
 export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
-  if (!("Deno" in globalThis)) {
-    throw new UnsupportedError({
-      message: "only Deno's fetch takes certificates: name the file in NODE_EXTRA_CA_CERTS " +
-        "instead of giving caCerts, or give a fetch of your own",
-      operation: "admin",
-      feature: "Deno.createHttpClient",
-    }, "runtime_unsupported");
-  }
+  if (!("Deno" in globalThis)) return fetchOverHttps(caCerts);
   const client = Deno.createHttpClient({ caCerts: [...caCerts] });
   return {
     fetch: (input, init) => fetch(input, { ...init, client }),
     close: () => client.close(),
+  };
+}
+
+/** As much of `fetch` as the control plane's API needs: text bodies, and no redirects. */
+export function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
+  const advice = "leave out the CA certificates, or pass a fetch of your own";
+  const https = builtin("node:https", advice);
+  const ca = [...caCerts, ...builtin("node:tls", advice).rootCertificates];
+  const agent = new https.Agent({ ca });
+  const send = (url: URL, { method = "GET", headers, body, signal }: RequestInit) =>
+    new Promise<Response>((resolve, reject) => {
+      const options = { method, agent, headers: Object.fromEntries(new Headers(headers)) };
+      const request = https.request(url, { ...options, ...(signal && { signal }) }, (response) => {
+        let text = "";
+        response.setEncoding("utf8").on("data", (piece) => text += piece).on("error", reject);
+        response.on("end", () => {
+          const pairs = Object.entries(response.headers).map(([name, value]) => [name, `${value}`]);
+          const init = { status: response.statusCode!, headers: Object.fromEntries(pairs) };
+          resolve(new Response(text === "" ? null : text, init));
+        });
+      });
+      // Node frames the body of a DELETE only when it is given the length.
+      if (typeof body === "string") {
+        request.setHeader("content-length", new TextEncoder().encode(body).length);
+      }
+      request.on("error", reject).end(body ?? undefined);
+    });
+  return {
+    fetch: (input, init = {}) => {
+      const url = new URL(String(input));
+      return url.protocol === "https:" ? send(url, init) : fetch(url, init);
+    },
+    close: () => agent.destroy(),
   };
 }

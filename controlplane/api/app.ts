@@ -6,6 +6,7 @@ import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { addAssignmentRoute } from "./assignment_routes.ts";
 import { createBaseApp } from "./base_app.ts";
 import type { BaseOptions } from "./base_app.ts";
+import { addCredentialRoutes } from "./credential_routes.ts";
 import { docsPage } from "./docs_page.ts";
 import type { ApiDocument } from "./docs_page.ts";
 import { addFeedRoutes } from "./feed_routes.ts";
@@ -43,6 +44,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addPlacementRoutes(app, options);
   addFleetRoutes(app, options);
   addTokenRoutes(app, options);
+  addCredentialRoutes(app, options);
   addKeyRoutes(app, options);
   addIssuerRoutes(app, options);
   addRbacRoutes(app, options);

@@ -4,7 +4,8 @@
 export type AuditEventName =
   | `${"tenant" | "namespace" | "stream" | "cache"}.${"create" | "delete"}`
   | `${"stream" | "cache" | "node"}.patch`
-  | `token.${"exchange" | "refresh" | "replay" | "delegate" | "dev"}`
+  | `token.${"exchange" | "refresh" | "replay" | "delegate" | "dev" | "credential"}`
+  | `credential.${"create" | "rotate" | "delete"}`
   | `rbac.${"policy" | "grouping"}.${"add" | "remove"}`
   | `idp.${"upsert" | "delete"}`
   | `key.${"stage" | "activate" | "retire"}`

@@ -292,6 +292,32 @@ const TOKENS: readonly ContractRow[] = [
   },
 ];
 
+const GRANTOR = ["t1", "rbac.policy.manage:tenant:t1"] as const;
+const READER = ["t1", "rbac.view:tenant:t1"] as const;
+const SHOP = { names: { credential: "shop" }, missing: { credential: "none" } };
+
+const CREDENTIALS: readonly ContractRow[] = [
+  {
+    route: `POST ${T}/credentials`,
+    rights: GRANTOR,
+    body: { name: "shop", permissions: ["stream.publish:stream:t1/ns/orders"] },
+    status: 201,
+  },
+  { route: `GET ${T}/credentials`, rights: READER, status: 200 },
+  { route: `GET ${T}/credentials/{credential}`, rights: READER, ...SHOP, status: 200 },
+  { route: `POST ${T}/credentials/{credential}/rotate`, rights: GRANTOR, ...SHOP, status: 200 },
+  {
+    route: `POST ${T}/token/credential`,
+    rights: null,
+    body: (answers: Answers) => ({
+      name: "shop",
+      secret: answers.get(`POST ${T}/credentials/{credential}/rotate`)!.body.secret,
+    }),
+    status: 200,
+  },
+  { route: `DELETE ${T}/credentials/{credential}`, rights: GRANTOR, ...SHOP, status: 204 },
+];
+
 /** The whole table but the status of the consensus, which only some stores have. */
 export const ROWS: readonly ContractRow[] = [
   ...SYSTEM,
@@ -299,6 +325,7 @@ export const ROWS: readonly ContractRow[] = [
   ...CLUSTER,
   ...RIGHTS,
   ...TOKENS,
+  ...CREDENTIALS,
 ];
 
 /** The status of the consensus. */

@@ -48,7 +48,8 @@ export function isOneOfSecrets(presented: string, accepted: readonly string[]): 
   return accepted.map((each) => sameSecret(presented, each)).includes(true);
 }
 
-function hashSecret(secret: string): string {
+/** Hex SHA-256 of a secret, as it is stored. */
+export function hashSecret(secret: string): string {
   return digest(secret).toHex();
 }
 

@@ -140,6 +140,24 @@ export class TokenExchange {
     return this.#answer(felixToken, token);
   }
 
+  /**
+   * An access token with the given permissions and no refresh token: nothing is stored.
+   *
+   * @throws {Refused}
+   */
+  async grant(
+    tenant: string,
+    subject: string,
+    granted: readonly Permission[],
+    request: Pick<Narrowing, "audience">,
+  ): Promise<Pick<IssuedTokens, "felix_token" | "expires_in" | "token_type">> {
+    const audience = audienceOf(request);
+    const permissions = audience === "felix-broker" ? forBrokers(granted) : granted;
+    if (permissions.length === 0) throw nothingLeft();
+    const felix_token = await this.#mint(tenant, subject, { audience }, permissions);
+    return { felix_token, expires_in: this.#options.accessTtlSeconds, token_type: "Bearer" };
+  }
+
   /** Spends `token`; answers what takes its place. */
   async #rotate(tenant: string, token: string): Promise<{ record: RefreshToken; token: string }> {
     const { state, events, nowSeconds, refreshTtlSeconds } = this.#options;

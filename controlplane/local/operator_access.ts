@@ -123,6 +123,10 @@ export class OperatorAccess {
       object: OVER_CLUSTER.includes(action) ? "cluster:*" : `tenant:${TENANT}`,
       action,
     }));
+    // For credentials of brokers.
+    for (const action of ["rbac.view", "rbac.policy.manage"] as const) {
+      policies.push({ subject: "role:tenant-admin", object: "cluster:*", action });
+    }
     for (const { bootstrap } of this.#options.group.members) {
       const url = `http://127.0.0.1:${bootstrap}/internal/bootstrap/tenants/${TENANT}`;
       const initialized = await this.#ask(`${url}/initialize`, {

@@ -153,3 +153,19 @@ export interface RefreshToken {
     readonly spent_at_millis: number;
   };
 }
+
+/** A secret that is exchanged for tokens with fixed permissions (spec/auth.md §15). */
+export interface Credential {
+  readonly tenant_id: string;
+  readonly name: string;
+  /** Each `action:object`; sorted. */
+  readonly permissions: readonly string[];
+  /** Hex SHA-256 of the secret. */
+  readonly secret_hash: string;
+  /** The `sub` of the token that created it. */
+  readonly created_by: string;
+  readonly created_at_millis: number;
+  readonly rotated_at_millis?: number;
+  /** The secret before the last rotation, if that had a grace period. */
+  readonly previous?: { readonly secret_hash: string; readonly expires_at_millis: number };
+}

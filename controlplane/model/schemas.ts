@@ -5,8 +5,8 @@ import { z } from "@hono/zod-openapi";
 
 const SAFE = Number.MAX_SAFE_INTEGER;
 
-/** Name of a tenant, namespace, stream or cache. */
-const Name = z.string().regex(
+/** Name of a tenant, namespace, stream, cache or credential. */
+export const Name = z.string().regex(
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/,
   "1 to 128 letters, digits, '-', '_' and '.', the first a letter or digit",
 ).openapi({ example: "orders" });

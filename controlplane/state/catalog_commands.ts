@@ -121,7 +121,8 @@ function deleteTenant(state: Metadata, tenant_id: string): null {
     state.namespaceFeed.add((seq) => ({ seq, op: "deleted", key, namespace: null }));
   }
   dropResources(state, tenant_id);
-  for (const table of [state.issuers, state.policies, state.groupings, state.refreshTokens]) {
+  const { issuers, policies, groupings, refreshTokens, credentials } = state;
+  for (const table of [issuers, policies, groupings, refreshTokens, credentials]) {
     for (const [key] of [...table.entries()]) {
       if (key.startsWith(keyOf(tenant_id, ""))) table.delete(key);
     }

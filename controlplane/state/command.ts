@@ -4,6 +4,7 @@
 
 import type {
   Cache,
+  Credential,
   Grouping,
   IdpIssuer,
   Lifecycle,
@@ -189,6 +190,30 @@ export type RefreshCommand =
   }
   | { readonly op: "purge_expired_refresh_tokens" };
 
+/** A credential before it is stored. */
+export type NewCredential = Pick<
+  Credential,
+  "tenant_id" | "name" | "permissions" | "secret_hash" | "created_by"
+>;
+
+/** Credentials. */
+export type CredentialCommand =
+  & Pick<Credential, "tenant_id" | "name">
+  & {
+    /** Objects that the caller manages policies of. */
+    readonly scopes: readonly string[];
+  }
+  & (
+    | ({ readonly op: "create_credential" } & NewCredential)
+    | {
+      readonly op: "rotate_credential";
+      readonly secret_hash: string;
+      /** How long the old secret stays valid. */
+      readonly grace_secs: number;
+    }
+    | { readonly op: "delete_credential" }
+  );
+
 /** Everything that can be asked. */
 export type Command =
   | CatalogCommand
@@ -196,7 +221,8 @@ export type Command =
   | ShardCommand
   | BootstrapCommand
   | AuthCommand
-  | RefreshCommand;
+  | RefreshCommand
+  | CredentialCommand;
 
 /** What a command may know besides itself and the state. */
 export interface Moment {

@@ -12,3 +12,10 @@ Deno.test("rights over keys wait for members that can read them", () => {
   assertEquals(level("cache:t1/ns/c/key", "tenant:t1"), 4);
   assertEquals(level("cache:t1/ns/c", "cache:t1/ns/c/k*"), 4);
 });
+
+Deno.test("credentials wait for members that can store them", () => {
+  const target = { tenant_id: "t1", name: "shop", scopes: [], secret_hash: "" };
+  assertEquals(levelOf({ op: "create_credential", ...target, permissions: [], created_by: "" }), 5);
+  assertEquals(levelOf({ op: "rotate_credential", ...target, grace_secs: 0 }), 5);
+  assertEquals(levelOf({ op: "delete_credential", ...target }), 5);
+});

@@ -3,6 +3,7 @@
 
 import type {
   Cache,
+  Credential,
   Grouping,
   IdpIssuer,
   Namespace,
@@ -113,6 +114,7 @@ export class Metadata {
   readonly policies: Table<Policy> = new Table();
   readonly groupings: Table<Grouping> = new Table();
   readonly refreshTokens: Table<RefreshToken> = new Table();
+  readonly credentials: Table<Credential> = new Table();
   /** Features of the fleet that are in use for good. */
   readonly features: Table<true> = new Table();
   placement: Placement = { token: 0, holder: null, paused: false };

@@ -8,6 +8,7 @@ import { applyCatalog } from "./catalog_commands.ts";
 import type { Command, Moment } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";
+import { applyCredential } from "./credential_commands.ts";
 import { Metadata } from "./metadata.ts";
 import { applyNode } from "./node_commands.ts";
 import { applyRefresh } from "./refresh_commands.ts";
@@ -57,6 +58,9 @@ const APPLIERS = {
   revoke_refresh_family: applyRefresh,
   revoke_refresh_tokens_for_principal: applyRefresh,
   purge_expired_refresh_tokens: applyRefresh,
+  create_credential: applyCredential,
+  rotate_credential: applyCredential,
+  delete_credential: applyCredential,
 } as const satisfies Record<Command["op"], unknown>;
 
 /** The bytes of a command. */
@@ -73,9 +77,9 @@ export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
 export class MetadataMachine implements StateMachine {
   /**
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
-   * administrators has had a token. 4: policies may name keys of a cache.
+   * administrators has had a token. 4: policies may name keys of a cache. 5: credentials.
    */
-  readonly level = 4;
+  readonly level = 5;
   /** What has been applied. Another object after a snapshot was restored. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();

@@ -15,6 +15,7 @@ const TABLES: Readonly<Tables> = {
   assignments: 1,
   auth: 1,
   caches: 1,
+  credentials: 1,
   features: 1,
   generations: 1,
   groupings: 1,

@@ -3,11 +3,13 @@
 // file that was not named counts only while it leads to this machine, so that a folder from
 // elsewhere can send no token away.
 
+import { adminOptionsOf } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { BootstrapAccess } from "../../admin/bootstrap.ts";
 import { tokenFile } from "../../token/token_file.ts";
 import type { Call } from "../call.ts";
 import { isLocal } from "../../address.ts";
+import { present } from "../../configuration.ts";
 import { tokenOf } from "../connection.ts";
 import { FlagValues, misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
@@ -23,6 +25,9 @@ const VARIABLES = {
   token: "FELIX_AUTH_TOKEN",
   "token-file": "FELIX_AUTH_TOKEN_FILE",
   "ca-file": "FELIX_CA_FILE",
+  credentials: "FELIX_CREDENTIALS_FILE",
+  brokers: "FELIX_BROKERS",
+  "server-name": "FELIX_SERVER_NAME",
 };
 
 /** Whom to ask, with what a file says besides. */
@@ -64,11 +69,59 @@ export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   };
 }
 
+/** A general flag's value: from the command line, else the environment, else the context. */
+export async function setting(call: Call, flag: string): Promise<string | undefined> {
+  return call.flags.text(flag) || flagsOf(call.host.environment).text(flag) ||
+    (await call.context()).flags.text(flag) || undefined;
+}
+
+/**
+ * The credentials file that this call uses. That of a context that was not named yields to any
+ * other control plane, as the rest of such a context does.
+ */
+export async function credentialsFile(call: Call): Promise<string | undefined> {
+  const environment = flagsOf(call.host.environment);
+  const given = call.flags.text("credentials") ?? environment.text("credentials");
+  if (given !== undefined) return given;
+  const { isNamed, flags: context } = await call.context();
+  const file = context.text("credentials");
+  if (file === undefined || isNamed) return file;
+  const isElsewhere = call.flags.has("controlplane") || environment.has("controlplane") ||
+    await placeIn(call, environment, false) !== null;
+  return isElsewhere ? undefined : file;
+}
+
+/** The options of a credentials file, under those of flags and variables. */
+async function credentialAccess(call: Call, credentials: string): Promise<AdminOptions> {
+  const { flags, host } = call;
+  const environment = flagsOf(host.environment);
+  // What stands beside the file, or before it, wins over it.
+  const sources = flags.has("credentials")
+    ? [flags]
+    : environment.has("credentials")
+    ? [flags, environment]
+    : [flags, environment, (await call.context()).flags];
+  const said = (flag: string) => sources.map((each) => each.text(flag)).find((text) => text);
+  const [url, caFile] = [said("controlplane"), said("ca-file")];
+  const given = present<Partial<AdminOptions>>({
+    url: url && addresses(url),
+    tenant: said("tenant"),
+    namespace: said("namespace"),
+    token: sources.map(tokenOf).find((token) => token !== undefined),
+    caCerts: caFile === undefined
+      ? undefined
+      : [new TextDecoder().decode(await host.readFile(caFile))],
+  });
+  return adminOptionsOf({ ...given, credentials });
+}
+
 /**
  * Everything that an admin client needs. `isOpen`: the command needs no token.
  * @throws {InvalidArgumentError} something is set nowhere
  */
 export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOptions> {
+  const credentials = await credentialsFile(call);
+  if (credentials !== undefined) return await credentialAccess(call, credentials);
   const { flags, host } = call;
   const { isNamed, flags: context } = await call.context();
   const environment = flagsOf(host.environment);

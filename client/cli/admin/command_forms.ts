@@ -43,7 +43,7 @@ export interface Doing extends Described {
 }
 
 /** The control plane; asks nobody yet. */
-async function adminClient(call: Call, isOpen = false): Promise<AdminClient> {
+export async function adminClient(call: Call, isOpen = false): Promise<AdminClient> {
   const onWarning = (message: string) => call.host.err(`warning: ${visible(message)}\n`);
   return new AdminClient({ ...await adminOptions(call, isOpen), onWarning });
 }

@@ -1,0 +1,68 @@
+// Credentials of a tenant: secrets that are exchanged for tokens (spec/auth.md §15).
+
+import { pathOf } from "./rest.ts";
+import type { Rest } from "./rest.ts";
+
+/** A credential, without its secret. */
+export interface CredentialInfo {
+  /** Its name; its tokens have the subject `credential:NAME`. */
+  readonly name: string;
+  /** What it allows, as `stream.publish:stream:t1/default/orders`. */
+  readonly permissions: readonly string[];
+  /** Subject of the token that created it. */
+  readonly createdBy: string;
+  /** Milliseconds since 1970. */
+  readonly createdAtMillis: number;
+  /** When its secret was last replaced. */
+  readonly rotatedAtMillis?: number;
+  /** When the secret before that stops working. */
+  readonly previousExpiresAtMillis?: number;
+}
+
+/** A credential with a new secret. */
+export interface IssuedCredential {
+  /** The credential. */
+  readonly credential: CredentialInfo;
+  /** Its secret, which cannot be read again. */
+  readonly secret: string;
+  /** Client addresses of the cluster's brokers. */
+  readonly brokers: readonly string[];
+}
+
+/**
+ * Credentials of the tenant. Reading one needs `rbac.view`, and changing one `rbac.policy.manage`,
+ * over everything that it allows.
+ */
+export interface CredentialAdmin {
+  /** All that the token may see, by name. */
+  list(): AsyncIterable<CredentialInfo>;
+  /** One credential. @throws {AdminError} `not_found` */
+  get(name: string): Promise<CredentialInfo>;
+  /** Creates a credential. @throws {AdminError} `already_exists`, `forbidden` */
+  create(
+    spec: { readonly name: string; readonly permissions: readonly string[] },
+  ): Promise<IssuedCredential>;
+  /** Replaces the secret. The old one works for `graceSeconds` more; default 0. */
+  rotate(name: string, options?: { readonly graceSeconds?: number }): Promise<IssuedCredential>;
+  /** Revokes a credential. Its tokens last until they expire. @throws {AdminError} `not_found` */
+  delete(name: string): Promise<void>;
+}
+
+const ALL = "/v1/tenants/{tenant}/credentials";
+
+/** Credentials over `rest`. */
+export function credentialsOver(rest: Rest): CredentialAdmin {
+  return {
+    list: () => rest.pages(ALL),
+    get: async (name) => await rest.get(pathOf(ALL, name)),
+    create: (body) => {
+      rest.optionNames.check("credentials.create", body, { name: true, permissions: true });
+      return rest.change("POST", ALL, { body });
+    },
+    rotate: async (name, body = {}) => {
+      rest.optionNames.check("credentials.rotate", body, { graceSeconds: true });
+      return await rest.change("POST", pathOf(ALL, name, "rotate"), { body });
+    },
+    delete: async (name) => await rest.change("DELETE", pathOf(ALL, name)),
+  };
+}

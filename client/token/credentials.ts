@@ -1,0 +1,184 @@
+// The file that `felix credential create` writes, and the tokens that it is exchanged for
+// (spec/auth.md §15). Rule: the secret goes only to the file's own control planes, and never
+// appears in an error.
+
+import { AdminError } from "../admin/admin_error.ts";
+import { receive } from "../admin/receive.ts";
+import { AuthError, ConnectionError, InvalidArgumentError } from "../failure/classes.ts";
+import { fetchTrusting, readLocalFile } from "../runtime/fetch.ts";
+import { refreshingToken } from "./refreshing_token.ts";
+import type { TokenProvider } from "./token_provider.ts";
+
+/** The contents of a credentials file. */
+export interface Credentials {
+  /** Name of the credential. */
+  readonly name: string;
+  /** The tenant that it belongs to. */
+  readonly tenant: string;
+  /** Default namespace. */
+  readonly namespace?: string;
+  /** What is exchanged for tokens. */
+  readonly secret: string;
+  /** URLs of the control plane's members. */
+  readonly controlPlanes: readonly string[];
+  /** `host:port` of brokers. */
+  readonly brokers: readonly string[];
+  /** Name on the brokers' certificates. */
+  readonly serverName?: string;
+  /** The cluster's CA certificate, in PEM. */
+  readonly ca?: string;
+}
+
+/** The path of a credentials file, or its parsed contents. */
+export type CredentialsSource = string | URL | Credentials;
+
+const MEMBER_TIMEOUT_MS = 3000;
+/** Pauses between rounds over all members, until the first token: the cluster may be starting. */
+const FIRST_PAUSES_MS = [250, 500, 1000, 2000];
+
+function refuse(problem: string): never {
+  const message = `${problem}: use a file that \`felix credential create\` wrote`;
+  throw new InvalidArgumentError({ message, operation: "credentials" });
+}
+
+/** Reads and checks credentials. @throws {InvalidArgumentError} */
+export function readCredentials(source: CredentialsSource): Credentials {
+  if (typeof source !== "string" && !(source instanceof URL)) return checked(source, "credentials");
+  // Contents passed in place of a path must not be repeated in the error.
+  if (/^\s*(\{|felix_[0-9a-f]{64})/.test(String(source))) {
+    refuse("credentials is a path or a parsed object, not the text of the file or its secret");
+  }
+  let text: string;
+  try {
+    text = readLocalFile(source);
+  } catch (error) {
+    const { code } = error as { code?: unknown };
+    if (typeof code !== "string" || !/^E[A-Z]+$/.test(code)) throw error;
+    return refuse(`${source} cannot be read (${code})`);
+  }
+  try {
+    return checked(JSON.parse(text), String(source));
+  } catch (error) {
+    // The parser's message quotes the text.
+    if (error instanceof SyntaxError) refuse(`${source} is not JSON`);
+    throw error;
+  }
+}
+
+function checked(value: unknown, what: string): Credentials {
+  const isText = (member: unknown) => typeof member === "string" && member !== "";
+  const isOptional = (member: unknown) => member === undefined || isText(member);
+  const isUrl = (url: unknown) => isText(url) && /^https?:\/\//.test(`${url}`);
+  const checks: Record<keyof Credentials, (member: unknown) => boolean> = {
+    name: isText,
+    tenant: isText,
+    namespace: isOptional,
+    secret: isText,
+    controlPlanes: (urls) =>
+      Array.isArray(urls) && urls.length > 0 &&
+      urls.every((url) => isUrl(url) && URL.canParse(url)),
+    brokers: (addresses) => Array.isArray(addresses) && addresses.every(isText),
+    serverName: isOptional,
+    ca: isOptional,
+  };
+  for (const [name, isValid] of Object.entries(checks)) {
+    if (!isValid((value as Record<string, unknown> | null)?.[name])) {
+      refuse(`${what} has no valid "${name}"`);
+    }
+  }
+  return value as Credentials;
+}
+
+/** The text of a credentials file. */
+export function credentialsText(credentials: Credentials): string {
+  return `${JSON.stringify(credentials, null, 2)}\n`;
+}
+
+/**
+ * Tokens for a credential, renewed before they expire. A file is read again for each exchange, so
+ * a rotated secret needs no restart. `send` replaces the `fetch` that trusts the file's CA.
+ */
+export function credentialTokens(
+  source: CredentialsSource,
+  audience: "felix-broker" | "felix-controlplane",
+  send?: typeof fetch,
+): TokenProvider {
+  /** Index of the member that answered last. */
+  const member = { at: 0 };
+  let pauses = FIRST_PAUSES_MS;
+  return refreshingToken({
+    async fetch({ signal }) {
+      for (let round = 0;; round++) {
+        try {
+          const token = await exchange(readCredentials(source), { audience, member, signal, send });
+          pauses = [];
+          return token;
+        } catch (error) {
+          if (!(error instanceof ConnectionError) || round >= pauses.length) throw error;
+        }
+        await pause(pauses[round]!, signal);
+      }
+    },
+  });
+}
+
+interface Exchange {
+  readonly audience: string;
+  readonly member: { at: number };
+  readonly signal: AbortSignal;
+  readonly send: typeof fetch | undefined;
+}
+
+/** Asks each member once. An exchange changes nothing, so it is safe to repeat. */
+async function exchange(
+  { name, secret, tenant, controlPlanes, ca }: Credentials,
+  { audience, member, signal, send }: Exchange,
+): Promise<string> {
+  const trusting = ca === undefined || send !== undefined ? null : fetchTrusting([ca]);
+  const path = `/v1/tenants/${encodeURIComponent(tenant)}/token/credential`;
+  const request: RequestInit = {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ name, secret, audience }),
+    redirect: "manual",
+  };
+  const reasons: string[] = [];
+  try {
+    for (; reasons.length < controlPlanes.length; member.at++) {
+      const url = new URL(
+        controlPlanes[member.at % controlPlanes.length]!.replace(/\/+$/, "") + path,
+      );
+      const sending = { url, request, signal, timeoutMs: MEMBER_TIMEOUT_MS, isRepeatable: true };
+      try {
+        const answer = await receive({ ...sending, fetch: send ?? trusting?.fetch ?? fetch });
+        return (answer as { readonly felix_token: string }).felix_token;
+      } catch (error) {
+        signal.throwIfAborted();
+        if (error instanceof AdminError && error.status < 500) throw refusal(name, error);
+        reasons.push((error as Error).message);
+      }
+    }
+  } finally {
+    trusting?.close();
+  }
+  const message = `no control plane gave a token for credential ${name}: ${reasons.join("; ")}`;
+  throw new ConnectionError("auth", { message, operation: "credentials" });
+}
+
+function refusal(name: string, cause: AdminError): Error {
+  if (cause.status !== 401 && cause.status !== 403) return cause;
+  const init = { message: `${name}: ${cause.message}`, operation: "credentials", cause };
+  return new AuthError(cause.status === 401 ? "unauthenticated" : "forbidden", init);
+}
+
+function pause(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, ms);
+    signal.addEventListener("abort", end);
+  });
+}

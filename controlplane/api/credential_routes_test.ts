@@ -1,0 +1,95 @@
+// Credentials: who may manage one, what its tokens allow, and when its secret stops working.
+
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { readUnverified } from "../auth/jws.ts";
+import { NOW } from "../auth/testing/token_lab.ts";
+import { Metadata } from "../state/metadata.ts";
+import { restoreMetadata, saveMetadata } from "../state/snapshot.ts";
+import { MemoryStore } from "../store/memory_store.ts";
+import { TestApi } from "./api_fixture.ts";
+
+const ALL = "/v1/tenants/t1/credentials";
+const PUBLISH = "stream.publish:stream:t1/shop/orders";
+
+async function open(store?: MemoryStore) {
+  const api = await TestApi.open(store);
+  const admin = await api.token("t1", "rbac.policy.manage:tenant:t1", "rbac.view:tenant:t1");
+  const create = (name: string, permissions: string[], token = admin) =>
+    api.ask(`POST ${ALL}`, token, { name, permissions });
+  const exchange = (name: string, secret: string, audience?: string, tenant = "t1") =>
+    api.ask(`POST /v1/tenants/${tenant}/token/credential`, null, { name, secret, audience });
+  return { api, admin, create, exchange };
+}
+
+Deno.test("fifty holders share a secret, which is stored and shown nowhere", async () => {
+  const { api, admin, create, exchange } = await open();
+  const { secret } = (await create("shop", [PUBLISH])).body;
+  // A policy for its subject adds nothing.
+  const policy = { subject: "credential:shop", action: "tenant.manage", object: "tenant:t1" };
+  await api.ask("POST /v1/tenants/t1/rbac/policies", admin, policy);
+  const answers = await Promise.all(Array.from({ length: 50 }, () => exchange("shop", secret)));
+  for (const { body } of answers) {
+    const { sub, aud, perms } = readUnverified(body.felix_token).payload;
+    assertEquals([sub, aud, perms], ["credential:shop", "felix-broker", [PUBLISH]]);
+  }
+  const snapshot = await new Blob([...saveMetadata(api.store.state)] as BlobPart[]).text();
+  const restored = new Metadata();
+  restoreMetadata(restored, new TextEncoder().encode(snapshot));
+  const { secret_hash } = [...restored.credentials.values()][0]!;
+  const reads = [await api.ask(`GET ${ALL}`, admin), await api.ask(`GET ${ALL}/shop`, admin)];
+  const shown = JSON.stringify([reads, api.audited]);
+  assertStringIncludes(shown, "token.credential");
+  assert(!snapshot.includes(secret) && !shown.includes(secret) && !shown.includes(secret_hash));
+  for (const wrong of [exchange("shop", secret_hash), exchange("shop", secret, undefined, "ops")]) {
+    assertEquals((await wrong).status, 401);
+  }
+});
+
+Deno.test("a credential is out of reach of a caller who may not grant all of it", async () => {
+  const { api, admin, create } = await open();
+  const scope = "namespace:t1/shop";
+  const team = await api.token("t1", `rbac.policy.manage:${scope}`, `rbac.view:${scope}`);
+  const other = "stream.publish:stream:t1/bank/orders";
+  assertEquals((await create("own", [PUBLISH], team)).status, 201);
+  assertEquals((await create("own", [PUBLISH], team)).body.code, "already_exists");
+  assertEquals((await create("wide", [PUBLISH, other], team)).status, 403);
+  assertEquals((await create("node", ["node.view:cluster:*"])).status, 403);
+  for (const wrong of ["publish:orders", "stream.publish:stream:ops/shop/orders"]) {
+    assertEquals((await create("wrong", [wrong])).body.code, "validation_error");
+  }
+  await create("wide", [PUBLISH, other]);
+  assertEquals((await api.ask(`POST ${ALL}/wide/rotate`, team)).status, 403);
+  assertEquals((await api.ask(`DELETE ${ALL}/wide`, team)).status, 403);
+  assertEquals((await api.ask(`GET ${ALL}/wide`, team)).status, 404);
+  assertEquals((await api.ask(`GET ${ALL}`, team)).body.items.length, 1);
+  assertEquals((await api.ask(`GET ${ALL}`, admin)).body.items.length, 2);
+});
+
+Deno.test("a secret ends with its grace period, its credential or its tenant", async () => {
+  const { api, admin, create, exchange } = await open();
+  const statuses = (...secrets: string[]) =>
+    Promise.all(secrets.map(async (secret) => (await exchange("shop", secret)).status));
+  const rotate = async (grace_seconds: number): Promise<string> =>
+    (await api.ask(`POST ${ALL}/shop/rotate`, admin, { grace_seconds })).body.secret;
+  const first = (await create("shop", [PUBLISH])).body.secret;
+  const second = await rotate(60);
+  assertEquals(await statuses(first, second), [200, 200]);
+  api.nowMs += 60_000;
+  assertEquals(await statuses(first, second), [401, 200]);
+  const [third, fourth] = [await rotate(600), await rotate(0)];
+  assertEquals(await statuses(second, third, fourth), [401, 401, 200]);
+  await api.ask(`DELETE ${ALL}/shop`, admin);
+  assertEquals(await statuses(fourth), [401]);
+  await create("shop", [PUBLISH]);
+  await api.store.write({ op: "delete_tenant", tenant_id: "t1" });
+  assertEquals(api.store.state.credentials.size, 0);
+});
+
+Deno.test("a member without a majority accepts known secrets, and refuses none", async () => {
+  const store = new MemoryStore(() => NOW * 1000);
+  const { create, exchange } = await open(store);
+  const { secret } = (await create("shop", [PUBLISH])).body;
+  Object.assign(store, { notReady: "no leader is known" });
+  assertEquals((await exchange("shop", secret, "felix-controlplane")).status, 200);
+  assertEquals((await exchange("newer", secret)).body.code, "cannot_verify");
+});

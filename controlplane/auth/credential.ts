@@ -1,0 +1,42 @@
+// What a credential allows and which secrets open it (spec/auth.md §15). Rule: its permissions are
+// the ones stored with it; no policy or role adds to them.
+
+import type { Credential } from "../model/records.ts";
+import { effectivePermissions } from "./effective_permissions.ts";
+import { parsePermission } from "./permissions.ts";
+import type { Permission } from "./permissions.ts";
+import { mayWritePolicy } from "./rbac_administration.ts";
+import { formatObject } from "./rbac_object.ts";
+import type { RbacObject } from "./rbac_object.ts";
+
+type Grant = Pick<Credential, "tenant_id" | "permissions">;
+
+/** The `sub` of a credential's tokens. */
+export function credentialSubject(name: string): string {
+  return `credential:${name}`;
+}
+
+/** Whether every permission of a credential is valid and lies within `scopes`. */
+export function coversCredential(
+  scopes: readonly RbacObject[],
+  { tenant_id, permissions }: Grant,
+): boolean {
+  return permissions.every((text) => {
+    const permission = parsePermission(tenant_id, text);
+    return permission !== null && mayWritePolicy(scopes, permission.object);
+  });
+}
+
+/** The permissions of a credential, expanded like those of policies (spec/auth.md §8.5). */
+export function credentialPermissions({ tenant_id, permissions }: Grant): Permission[] {
+  const subject = "credential";
+  const policies = permissions.flatMap((text) => parsePermission(tenant_id, text) ?? [])
+    .map(({ action, object }) => ({ subject, action, object: formatObject(object) }));
+  return effectivePermissions(tenant_id, { id: subject, groups: [] }, { policies, groupings: [] });
+}
+
+/** The hashes of the secrets that are valid at `nowMs`. */
+export function validHashes({ secret_hash, previous }: Credential, nowMs: number): string[] {
+  const isInGrace = previous !== undefined && nowMs < previous.expires_at_millis;
+  return isInGrace ? [secret_hash, previous.secret_hash] : [secret_hash];
+}

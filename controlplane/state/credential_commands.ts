@@ -1,0 +1,77 @@
+// Credentials of a tenant (spec/auth.md §15). Rule: creating, rotating or deleting one takes
+// `rbac.policy.manage` over everything that it allows, checked here against the stored record.
+
+import { coversCredential } from "../auth/credential.ts";
+import { parseObject } from "../auth/rbac_object.ts";
+import type { Credential } from "../model/records.ts";
+import type { CredentialCommand, Moment, NewCredential } from "./command.ts";
+import { CommandRefused } from "./command_refused.ts";
+import type { Metadata } from "./metadata.ts";
+import { keyOf } from "./table.ts";
+
+/** Applies a command and returns the credential. @throws {CommandRefused} nothing has changed */
+export function applyCredential(
+  state: Metadata,
+  command: CredentialCommand,
+  { nowMs }: Moment,
+): Credential {
+  const { tenant_id, name } = command;
+  const key = keyOf(tenant_id, name);
+  const existing = state.credentials.get(key);
+  if (command.op === "create_credential") {
+    if (!state.tenants.has(tenant_id)) {
+      throw new CommandRefused("not_found", `there is no tenant ${tenant_id}`);
+    }
+    requireScopes(command, command.permissions);
+    if (existing === undefined) return addCredential(state, command, nowMs);
+    const advice = "rotate it for a new secret, or delete it first";
+    throw new CommandRefused("already_exists", `credential ${name} exists: ${advice}`);
+  }
+  if (existing === undefined) {
+    throw new CommandRefused("not_found", `there is no credential ${name}`);
+  }
+  requireScopes(command, existing.permissions);
+  if (command.op === "delete_credential") return state.credentials.delete(key)!;
+  const { previous: _, ...current } = existing;
+  const { secret_hash, grace_secs } = command;
+  const previous = {
+    secret_hash: current.secret_hash,
+    expires_at_millis: nowMs + grace_secs * 1000,
+  };
+  const rotated = {
+    ...current,
+    secret_hash,
+    rotated_at_millis: nowMs,
+    ...(grace_secs > 0 ? { previous } : {}),
+  };
+  state.credentials.set(key, rotated);
+  return rotated;
+}
+
+/** Stores a new credential, without any check. */
+export function addCredential(
+  state: Metadata,
+  { tenant_id, name, permissions, secret_hash, created_by }: NewCredential,
+  nowMs: number,
+): Credential {
+  const credential = {
+    tenant_id,
+    name,
+    permissions,
+    secret_hash,
+    created_by,
+    created_at_millis: nowMs,
+  };
+  state.credentials.set(keyOf(tenant_id, name), credential);
+  return credential;
+}
+
+function requireScopes(
+  { tenant_id, name, scopes }: CredentialCommand,
+  permissions: readonly string[],
+): void {
+  const objects = scopes.map(parseObject).filter((object) => object !== null);
+  if (coversCredential(objects, { tenant_id, permissions })) return;
+  const needed = "rbac.policy.manage over everything that it allows";
+  throw new CommandRefused("forbidden", `credential ${name} needs ${needed}`);
+}
