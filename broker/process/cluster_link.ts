@@ -153,6 +153,7 @@ export class ClusterLink {
         settings,
         identity,
         transport: this.#host.peerTransport,
+        tcpTransport: this.#host.tcpTransport,
         storage,
         map,
         catalog,
