@@ -30,6 +30,8 @@ const THING = {
   ),
   shard: 0,
   shards: 1,
+  created_at_millis: 0,
+  permissions: [HOSTILE],
   replicas: [HOSTILE],
   audiences: [HOSTILE],
   halted: [{ node_id: HOSTILE, reason: HOSTILE }],

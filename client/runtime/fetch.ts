@@ -1,5 +1,5 @@
 // `fetch` with root certificates of one's own, and reading a file. Apart from `runtime.ts`, so that
-// a program that needs no QUIC loads none. Rule: nothing of Node is imported, so browsers load it.
+// a program that needs no QUIC loads none. Browser bundles have `browser_fetch.ts` instead.
 
 import { UnsupportedError } from "../failure/classes.ts";
 
@@ -44,7 +44,7 @@ export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
 }
 
 /** As much of `fetch` as the control plane's API needs: text bodies, and no redirects. */
-export function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
+function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
   const advice = "leave out the CA certificates, or pass a fetch of your own";
   const https = builtin("node:https", advice);
   const ca = [...caCerts, ...builtin("node:tls", advice).rootCertificates];

@@ -56,6 +56,7 @@ Deno.test("a broker and its clients need only credentials files", async () => {
   const page = await (await fetch(`http://127.0.0.1:${metrics}/metrics`)).text();
   assertEquals(metricIn(page, "felix_broker_credential_refreshes_total", 'outcome="ok"'), 1);
 
+  await done(felix, "namespace create default");
   await credential("create", "shop", "--allow stream.manage,stream.publish:orders");
   const credentials = fileOf("shop");
   using admin = new AdminClient({ credentials });

@@ -1,0 +1,20 @@
+// What a bundler puts in place of `fetch.ts` for browsers (spec/client.md §1), which have neither
+// files nor root certificates of a page's own.
+
+import { UnsupportedError } from "../failure/classes.ts";
+import type { TrustingFetch } from "./fetch.ts";
+
+function unsupported(feature: string): UnsupportedError {
+  const message = `browsers have no ${feature}: pass a short-lived token, and no CA certificates`;
+  return new UnsupportedError({ message, operation: "connect", feature }, "runtime_unsupported");
+}
+
+/** @throws {UnsupportedError} `runtime_unsupported` */
+export function readLocalFile(_path: string | URL): string {
+  throw unsupported("files");
+}
+
+/** @throws {UnsupportedError} `runtime_unsupported` */
+export function fetchTrusting(_caCerts: readonly string[]): TrustingFetch {
+  throw unsupported("custom root certificates");
+}
