@@ -7,6 +7,7 @@ import manifest from "./package.json" with { type: "json" };
 /** What an installation starts by itself, each with permissions of its own. */
 const SERVERS = {
   dev: "start a broker for development on this machine",
+  server: "start one machine of a cluster that `cluster init` prepared",
   broker: "start a broker with the settings you give it",
   controlplane: "start a member of a control plane",
 };

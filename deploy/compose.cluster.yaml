@@ -1,4 +1,4 @@
-# The three machines of docs/cluster.md as containers: a control plane and a broker each, with the
+# The three machines of docs/cluster-manual.md as containers: a control plane and a broker each, with the
 # folders machine-1 to machine-3 that its steps 1 and 2 make, put beside this file. Control planes
 # have the addresses that the page gives to the machines, brokers 10.0.0.11 to 10.0.0.13.
 

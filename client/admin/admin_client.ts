@@ -56,6 +56,20 @@ export interface AdminOptions {
   readonly onWarning?: (message: string) => void;
 }
 
+/** The control plane's Raft group, as one member sees it. */
+export interface ConsensusStatus {
+  /** Id of that member. */
+  readonly id: number;
+  /** Its role, as `leader` or `follower`. */
+  readonly role: string;
+  /** Id of the leader; 0: none is known. */
+  readonly leader: number;
+  /** Members that vote, with the addresses of their peer listeners. */
+  readonly voters: readonly { readonly id: number; readonly address: string }[];
+  /** Members that follow without a vote. */
+  readonly learners: readonly { readonly id: number; readonly address: string }[];
+}
+
 /** Options of an admin client with a credential in place of address, tenant, CA and token. */
 export interface CredentialAdminOptions extends Partial<Omit<AdminOptions, "token">> {
   /** Path of a file that `felix credential create` wrote, or its parsed contents. */
@@ -173,6 +187,11 @@ export class AdminClient implements Disposable {
       if (!(error instanceof Error)) throw error;
       return { live: error instanceof AdminError, ready: false, reason: error.message };
     }
+  }
+
+  /** How the member that answers sees the Raft group. Needs `node.view` over the cluster. */
+  consensus(): Promise<ConsensusStatus> {
+    return this.#rest.get("/v1/system/raft");
   }
 
   /** Gives back connections; only a client with `caCerts` has any of its own. */

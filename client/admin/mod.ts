@@ -13,7 +13,7 @@
  * @module
  */
 export { AdminClient } from "./admin_client.ts";
-export type { AdminOptions, CredentialAdminOptions } from "./admin_client.ts";
+export type { AdminOptions, ConsensusStatus, CredentialAdminOptions } from "./admin_client.ts";
 export { AdminError } from "./admin_error.ts";
 export { bootstrap, devToken } from "./bootstrap.ts";
 export type { BootstrapAccess, BootstrapSpec } from "./bootstrap.ts";

@@ -2,9 +2,12 @@
 
 import type { Query } from "./rest.ts";
 
-/** Lets the control plane choose the consistency of three or more replicas, unless one is given. */
+/**
+ * Lets the control plane choose the consistency, unless one is given, of three or more replicas or
+ * of the cluster's default number.
+ */
 export function createQuery(
-  { consistency, replicationFactor = 1 }: {
+  { consistency, replicationFactor = Infinity }: {
     readonly consistency?: string;
     readonly replicationFactor?: number;
   },

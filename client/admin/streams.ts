@@ -35,7 +35,7 @@ export interface StreamSpec {
   readonly kind?: "stream" | "queue";
   /** 1 to 1024; default 1. */
   readonly shards?: number;
-  /** Copies of each shard, its leader's included, 1 to 9; default 1. */
+  /** Copies of each shard, its leader's included, 1 to 9; default 1, with `felix server` 3. */
   readonly replicationFactor?: number;
   /** Default `quorum` for three or more replicas if the cluster replicates, else `leader`. */
   readonly consistency?: Consistency;

@@ -11,6 +11,7 @@ import { TENANCY_COMMANDS } from "./admin/tenant_commands.ts";
 import { TOKEN_COMMANDS } from "./admin/token_commands.ts";
 import { TRUST_COMMANDS } from "./admin/trust_commands.ts";
 import { CACHE_COMMANDS } from "./cache_commands.ts";
+import { CLUSTER_COMMANDS } from "./cluster/cluster_commands.ts";
 import type { Command } from "./command.ts";
 import { COMMIT_COMMANDS } from "./commit_commands.ts";
 import { completionsCommand } from "./completions.ts";
@@ -29,6 +30,7 @@ import { TRIM_COMMAND } from "./trim_command.ts";
 
 /** Commands that ask the control plane. */
 const ADMIN: readonly Command[] = [
+  ...CLUSTER_COMMANDS,
   ...TENANCY_COMMANDS,
   ...STREAM_ADMIN_COMMANDS,
   ...NODE_COMMANDS,
@@ -73,6 +75,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   cache: "keys and values",
   context: "connections with a name",
   counter: "sums that many may add to",
+  cluster: "setting up machines",
   tenant: "who shares the cluster",
   namespace: "groups of streams and caches",
   stream: "streams and their settings",

@@ -22,6 +22,10 @@ export interface ApiContext {
   readonly regionId: string;
   /** Whether brokers may forward to another region. */
   readonly hasBridges: boolean;
+  /** Replicas of a durable stream or cache that is created without a number. */
+  readonly defaultReplicationFactor: number;
+  /** Brokers that must have registered before the first stream or cache is created. */
+  readonly initialBrokers: number;
   /** Aborted once this instance is on its way out; it still answers. */
   readonly draining: AbortSignal;
   /** Aborted when nobody may wait here any longer. */

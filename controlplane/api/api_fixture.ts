@@ -105,6 +105,8 @@ export class TestApi {
       providers: providers.providers,
       regionId: "local",
       hasBridges: false,
+      defaultReplicationFactor: 1,
+      initialBrokers: 0,
       draining: this.draining.signal,
       closing: this.closing.signal,
       nowMs: () => this.nowMs,

@@ -17,6 +17,7 @@ import { demand, overPath, withinNamespace } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { defaultConsistency, patchWarnings, settingWarnings } from "./resource_settings.ts";
 import { json, routesOf } from "./route.ts";
+import { StateWaiters } from "./state_waiters.ts";
 import {
   CacheBody,
   CachePatch,
@@ -60,6 +61,14 @@ const KINDS = {
   },
 } as const;
 
+/** Longest wait for a new cluster's brokers; below the admin client's timeout. */
+const INITIAL_BROKERS_MS = 8000;
+
+type NewResource = (Pick<Stream, "stream"> | Pick<Cache, "cache">) & {
+  readonly durable?: boolean;
+  readonly replication_factor?: number;
+};
+
 type Settings = readonly object[];
 
 const Status = z.enum(["created", "unchanged"]);
@@ -93,7 +102,11 @@ export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCo
       201: json(Resources, "What became of each, in the order of the request"),
     },
   }, async ({ path, body: { streams, caches }, request }) => {
-    const made = await create(context, request, path, { streams, caches });
+    await awaitInitialBrokers(context, request);
+    const made = await create(context, request, path, {
+      streams: streams.map((stream) => withFactor(context, path, stream)),
+      caches: caches.map((cache) => withFactor(context, path, cache)),
+    });
     return {
       streams: made.streams.map(({ status, resource }) => ({ status, stream: resource })),
       caches: made.caches.map(({ status, resource }) => ({ status, cache: resource })),
@@ -135,7 +148,9 @@ function addKind(
     query: CreateQuery,
     body: created,
     answers: { 200: json(kept, `The ${kind} was there`), 201: json(kept, `The ${kind}`) },
-  }, async ({ path, query, body, request }) => {
+  }, async ({ path, query, body: given, request }) => {
+    await awaitInitialBrokers(context, request);
+    const body = withFactor(context, path, given);
     let { consistency } = body;
     if (query.consistency === "auto") {
       await store.barrier();
@@ -182,6 +197,35 @@ function addKind(
   }, async ({ path: { tenant: tenant_id, ...names } }) => {
     await store.write({ op: `delete_${kind}`, key: { tenant_id, ...names } });
   });
+}
+
+/** Settings with a replication factor: the requested one, else the cluster's default. */
+function withFactor<Given extends NewResource>(
+  { store: { state }, defaultReplicationFactor }: ApiContext,
+  { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
+  given: Given,
+): Given {
+  const table = "stream" in given ? state.streams : state.caches;
+  const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
+  // Repeating a request from before the default was raised is no conflict.
+  const isSingle = given.durable === false || existing?.replication_factor === 1;
+  const factor = given.replication_factor ?? (isSingle ? 1 : defaultReplicationFactor);
+  return { ...given, replication_factor: factor };
+}
+
+/** The first shards of a cluster would otherwise start on whichever broker registered first. */
+async function awaitInitialBrokers(
+  { store, closing, initialBrokers }: ApiContext,
+  request: Context<ApiVariables>,
+): Promise<void> {
+  const isComplete = () =>
+    store.state.nodes.size >= initialBrokers || store.state.generations.size > 0;
+  const { signal } = request.req.raw;
+  await new StateWaiters(store, closing).until(isComplete, INITIAL_BROKERS_MS, signal);
+  if (isComplete()) return;
+  const message = `only ${store.state.nodes.size} of the first ${initialBrokers} brokers have ` +
+    "registered: try again when `felix cluster status` shows them all";
+  throw new ApiError(503, "not_ready", message);
 }
 
 /** Creates what is not there; demands the right to each first. */

@@ -13,6 +13,8 @@ export const Name = z.string().regex(
 
 const Shards = z.number().int().min(1).max(1024);
 const Factor = z.number().int().min(1).max(9);
+const NewFactor = Factor.optional()
+  .openapi({ description: "Default 1, or the cluster's FELIX_DEFAULT_REPLICATION_FACTOR" });
 const Bound = z.number().int().min(1).max(SAFE).nullable();
 
 const Retention = z.object({
@@ -63,7 +65,7 @@ const GIVEN = { tenant_id: true, namespace: true, incarnation: true } as const;
 
 /** A stream to be made. */
 export const NewStream = StreamBody.omit(GIVEN).extend({
-  replication_factor: Factor.default(1),
+  replication_factor: NewFactor,
   retention: Retention.default({ max_age_seconds: null, max_size_bytes: null }),
 }).openapi("NewStream");
 
@@ -91,7 +93,7 @@ export const CacheBody = z.object({
 export const NewCache = CacheBody.omit(GIVEN).extend({
   display_name: z.string().max(1024).default(""),
   shards: Shards.default(1),
-  replication_factor: Factor.default(1),
+  replication_factor: NewFactor,
   consistency: Consistency.default("Leader"),
 }).openapi("NewCache");
 

@@ -98,6 +98,8 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     operators: new OperatorRequests(desk, placement),
     regionId: settings.regionId,
     hasBridges: settings.regionBridges.length > 0,
+    defaultReplicationFactor: settings.defaultReplicationFactor,
+    initialBrokers: settings.initialBrokers,
     changesPerPage: CHANGES_PER_PAGE,
     version: VERSION,
   });

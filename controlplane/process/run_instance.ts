@@ -24,6 +24,7 @@ import type { MetadataStore } from "../store/metadata_store.ts";
 import { RaftStore } from "../store/raft_store.ts";
 import { AuditFile } from "./audit_file.ts";
 import { Instance } from "./instance.ts";
+import { parseSeed } from "./seed_file.ts";
 import { ineffectiveVariables, readSettings } from "./settings.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
@@ -52,7 +53,7 @@ export async function runInstance(options: RunOptions): Promise<number> {
     requests = new ProcessRequests(settings.stopWithStdin);
     const { auditLogFile } = settings;
     const audit = auditLogFile === null ? null : new AuditFile(auditLogFile);
-    const store = await openStore(options, log);
+    const store = await openStore(options, settings, log);
     const certificates = new CertificateWatch(log);
     const told = audit?.write ?? out;
     const instance = await startInstance(settings, store, certificates, log, told);
@@ -82,8 +83,12 @@ function isTaken(error: unknown): boolean {
 
 async function openStore(
   { read, isInMemory }: RunOptions,
+  { seedFile }: ControlPlaneSettings,
   log: Logger,
 ): Promise<MetadataStore> {
+  if (isInMemory && seedFile !== null) {
+    throw new ConfigError("conflict", "FELIX_CONTROLPLANE_SEED_FILE does not work with --memory");
+  }
   if (isInMemory) return new MemoryStore(() => Date.now());
   const paths = readTls(read, (path) => path);
   const readPeers = paths === null ? null : () => readPeerTls(paths);
@@ -92,6 +97,7 @@ async function openStore(
   return await RaftStore.start({
     settings: { ...readMemberSettings(read, readText), tls },
     disk: new RealDisk(),
+    seed: seedFile === null ? null : parseSeed(seedFile, readFileOrNull(seedFile)),
     readTls: readPeers,
     tell: (event, details) => log.info(event, details),
     failed: (error) => {

@@ -69,6 +69,7 @@ function checkTogether(settings: ControlPlaneSettings): void {
   if (regrantMarginMs !== null && regrantMarginMs < expiryTimeoutMs / 4) {
     refuse("FELIX_NODE_REGRANT_MARGIN_MS has to be a quarter of the expiry timeout or more");
   }
+  if (settings.defaultReplicationFactor > 9) refuse("FELIX_DEFAULT_REPLICATION_FACTOR is 1 to 9");
   if ((settings.tlsCert === null) !== (settings.tlsKey === null)) {
     refuse("FELIX_CONTROLPLANE_TLS_CERT and FELIX_CONTROLPLANE_TLS_KEY need each other");
   }

@@ -71,6 +71,18 @@ export const TABLE = {
     derive: () => [],
     summary: "`source>destination,...`: regions whose streams may use each other's brokers",
   }),
+  seedFile: setting("FELIX_CONTROLPLANE_SEED_FILE", PATH, null, {
+    key: "seed_file",
+    summary: "first tenant, namespace and credentials of a cluster that never had a tenant",
+  }),
+  initialBrokers: setting("FELIX_INITIAL_BROKERS", COUNT_OR_ZERO, "0", {
+    key: "initial_brokers",
+    summary: "brokers that must have registered before a cluster's first stream or cache",
+  }),
+  defaultReplicationFactor: setting("FELIX_DEFAULT_REPLICATION_FACTOR", COUNT, "1", {
+    key: "default_replication_factor",
+    summary: "replicas of a durable stream or cache that is created without a number; 1 to 9",
+  }),
   heartbeatIntervalMs: setting("FELIX_NODE_HEARTBEAT_INTERVAL_MS", MILLISECONDS, "5000", {
     key: "node_liveness.heartbeat_interval_ms",
     summary: "how often brokers say that they are there",

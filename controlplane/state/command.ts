@@ -214,6 +214,19 @@ export type CredentialCommand =
     | { readonly op: "delete_credential" }
   );
 
+/** The first tenant of a cluster, with a namespace and credentials. */
+export interface Seed {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly credentials: readonly Omit<NewCredential, "tenant_id" | "created_by">[];
+}
+
+/** Gives blank metadata its seed. */
+export interface SeedCommand extends Seed {
+  readonly op: "seed_cluster";
+  readonly signing_key: SigningKey;
+}
+
 /** Everything that can be asked. */
 export type Command =
   | CatalogCommand
@@ -222,7 +235,8 @@ export type Command =
   | BootstrapCommand
   | AuthCommand
   | RefreshCommand
-  | CredentialCommand;
+  | CredentialCommand
+  | SeedCommand;
 
 /** What a command may know besides itself and the state. */
 export interface Moment {

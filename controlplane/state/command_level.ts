@@ -6,7 +6,7 @@ import type { Command } from "./command.ts";
 
 /** The lowest level at which every member reads `command` alike. */
 export function levelOf(command: Command): number {
-  if (command.op.endsWith("_credential")) return 5;
+  if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   const objects = [
     ...("policy" in command ? [command.policy.object] : []),
     ...("policies" in command ? command.policies.map(({ object }) => object) : []),

@@ -12,6 +12,7 @@ import { applyCredential } from "./credential_commands.ts";
 import { Metadata } from "./metadata.ts";
 import { applyNode } from "./node_commands.ts";
 import { applyRefresh } from "./refresh_commands.ts";
+import { applySeed } from "./seed_command.ts";
 import { applyShard } from "./shard_commands.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 
@@ -61,6 +62,7 @@ const APPLIERS = {
   create_credential: applyCredential,
   rotate_credential: applyCredential,
   delete_credential: applyCredential,
+  seed_cluster: applySeed,
 } as const satisfies Record<Command["op"], unknown>;
 
 /** The bytes of a command. */

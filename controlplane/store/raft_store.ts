@@ -5,15 +5,21 @@ import { RaftError, RaftMember } from "@felix/raft";
 import type { MemberSettings, MemberStatus } from "@felix/raft";
 import type { CertifiedListener } from "@felix/service";
 import type { Disk } from "@felix/storage";
-import type { Command } from "../state/command.ts";
+import { createSigningKey } from "../auth/signing_keys.ts";
+import type { Command, Seed } from "../state/command.ts";
 import { levelOf } from "../state/command_level.ts";
+import { CommandRefused } from "../state/command_refused.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
+import { isBlank } from "../state/seed_command.ts";
 import { answerOf } from "./answer.ts";
 import { StoreUnavailable } from "./metadata_store.ts";
 import type { MetadataStore } from "./metadata_store.ts";
 
 type PeerTls = NonNullable<MemberSettings["tls"]>;
+
+/** Between two attempts to seed blank metadata. */
+const SEED_MS = 100;
 
 /** What a member needs besides its settings. */
 export interface RaftStoreOptions {
@@ -21,6 +27,8 @@ export interface RaftStoreOptions {
   readonly disk: Disk;
   /** Reads again what members show each other; `null`: it stays what `settings` say. */
   readonly readTls: (() => PeerTls) | null;
+  /** What blank metadata starts with; the store is not ready before that is written. */
+  readonly seed?: Seed | null;
   /** Something worth a line in the log. */
   readonly tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
   /** The member cannot go on: the process has to end. */
@@ -32,6 +40,8 @@ export class RaftStore implements MetadataStore {
   answerAsLeader: MetadataStore["answerAsLeader"] = null;
   readonly #machine = new MetadataMachine();
   #member!: RaftMember;
+  /** Set while blank metadata waits for its seed. */
+  #seedTimer: ReturnType<typeof setTimeout> | null = null;
   readonly certified?: CertifiedListener;
 
   private constructor({ settings: { tls }, readTls }: RaftStoreOptions) {
@@ -57,7 +67,22 @@ export class RaftStore implements MetadataStore {
         return await store.answerAsLeader(question);
       },
     });
+    if (options.seed) store.#seed(options.seed, options.failed);
     return store;
+  }
+
+  /** Writes the seed if this member leads, until some member has; level 5 may come later. */
+  #seed(seed: Seed, failed: RaftStoreOptions["failed"]): void {
+    this.#seedTimer = !isBlank(this.state) ? null : setTimeout(async () => {
+      try {
+        if (this.leads) {
+          await this.write({ op: "seed_cluster", ...seed, signing_key: createSigningKey() });
+        }
+      } catch (error) {
+        if (!(error instanceof StoreUnavailable || error instanceof CommandRefused)) failed(error);
+      }
+      if (this.#seedTimer !== null) this.#seed(seed, failed);
+    }, SEED_MS);
   }
 
   get state(): Metadata {
@@ -78,7 +103,8 @@ export class RaftStore implements MetadataStore {
   }
 
   get notReady(): string | null {
-    return this.#member.notReady;
+    const isUnseeded = this.#seedTimer !== null && isBlank(this.state);
+    return this.#member.notReady ?? (isUnseeded ? "the cluster is being initialized" : null);
   }
 
   get consensus(): MemberStatus {
@@ -107,6 +133,8 @@ export class RaftStore implements MetadataStore {
   }
 
   close(): Promise<void> {
+    if (this.#seedTimer !== null) clearTimeout(this.#seedTimer);
+    this.#seedTimer = null;
     return this.#member.close();
   }
 }

@@ -11,10 +11,11 @@ const SOURCES: Readonly<Record<string, string>> = {
   controlplane: "controlplane/main.ts",
   dev: "broker/dev/dev.ts",
   felix: "felix.ts",
+  server: "broker/machine/main.ts",
   worker: "broker/process/worker.ts",
 };
 /** What a person starts, by the name of its task. */
-const COMMANDS = ["broker", "controlplane", "dev", "felix"];
+const COMMANDS = ["broker", "controlplane", "dev", "felix", "server"];
 /** Where a bundle says that a package's file comes from: the cache of the machine that made it. */
 const PACKAGE_PATH = /(?:\.\.\/)*[^"'\s]*?\/npm\/[^/"'\s]+\/((?:@[^/]+\/)?[^/]+\/\d[^/]*)\//g;
 
@@ -54,7 +55,7 @@ function portable(text: string, packages: Set<string>): string {
       return `npm/${name}/`;
     })
     .replace(
-      /deno task (?:felix|(?=dev|broker|controlplane))/g,
+      /deno task (?:felix|(?=dev|broker|controlplane|server))/g,
       (task) => task.endsWith("felix") ? "felix" : "felix ",
     );
 }

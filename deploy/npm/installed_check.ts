@@ -2,10 +2,11 @@
 // package` makes, and the one that npm makes from a repository. Needs npm. Also the client alone in
 // common build tools, and the libraries under a strict compiler.
 
-import { assert, assertEquals, assertExists } from "@std/assert";
+import { assert, assertEquals, assertExists, assertMatch } from "@std/assert";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { freePorts, freeUdpPort } from "../../tests/support/free_ports.ts";
+import { foundAndReplace, Machines } from "../../tests/support/machines.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
@@ -175,6 +176,28 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
       "@felix/felix/client": folder.path,
     });
   });
+});
+
+const WITH_CREDENTIALS = `
+import { connect } from "@felix/felix/client";
+import { AdminClient } from "@felix/felix/client/admin";
+
+const admin = new AdminClient({ credentials: "prod/admin/credentials.json" });
+const policy = { subject: "role:app", action: "stream.publish", object: "stream:default/*/*" };
+await admin.rbac.addPolicy(policy);
+const client = await connect({ credentials: "shop.credentials.json" });
+const subscription = await client.stream("orders").subscribe({ start: "earliest" });
+console.log(await admin.rbac.removePolicy(policy), (await subscription.next()).text());
+await client.close();
+`;
+
+Deno.test("the package: a cluster in four commands, and Node with credentials", async () => {
+  await using folder = await temporaryFolder();
+  await run("npm", ["install", "--prefix", ".", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
+  await using machines = new Machines(folder.path, `${folder.path}/node_modules/.bin`);
+  await foundAndReplace(machines);
+  await Deno.writeTextFile(`${folder.path}/program.mjs`, WITH_CREDENTIALS);
+  assertMatch(await run("node", ["program.mjs"], folder.path), /true.* hello\n/);
 });
 
 Deno.test("the README's first command, in an empty folder, and its tour", async (context) => {

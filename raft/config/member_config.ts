@@ -75,6 +75,8 @@ export function readMemberSettings(
     token: readToken(read, readFile),
     tls: readTls(read, readFile),
     initialState,
+    ...(flag(read, "FELIX_RAFT_FOUND_WITH_ALL") ? { foundsWithAll: true } : {}),
+    ...(flag(read, "FELIX_RAFT_JOIN") ? { joins: true } : {}),
     timing: readTiming(read),
     snapshots: {
       everyEntries: whole(read, "FELIX_RAFT_SNAPSHOT_LOGS_SINCE_LAST", everyEntries, 1),

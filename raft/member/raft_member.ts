@@ -28,6 +28,7 @@ import type { ProposalResult, WriteResult } from "./proposal_result.ts";
 import { Proposer } from "./proposer.ts";
 import { ReplicaLoop } from "./replica_loop.ts";
 import { answerRequest } from "./routes.ts";
+import { nextAdmissionStep } from "./self_admission.ts";
 import type { MemberOptions } from "./settings.ts";
 import { statusOf, whyNotReady } from "./status.ts";
 import type { MemberStatus } from "./status.ts";
@@ -58,6 +59,9 @@ export class RaftMember {
   #loop: ReplicaLoop | null = null;
   #proposer: Proposer | null = null;
   #closed = false;
+  /** Whether a running group has sent this member a message. */
+  #isExpected = false;
+  #joining: Promise<void> = Promise.resolve();
   #findingOut: Promise<void> = Promise.resolve();
   /** Resolves when the member knows what it belongs to. */
   readonly #started = Promise.withResolvers<void>();
@@ -94,7 +98,10 @@ export class RaftMember {
       else member.#run(restored);
       const { settings: { hostname, port } } = options;
       const handler = {
-        message: (message: Message) => member.#loop?.receive(message),
+        message: (message: Message) => {
+          member.#isExpected = true;
+          member.#loop?.receive(message);
+        },
         request: (route: string, body: Uint8Array) => answerRequest(member, route, body),
       };
       const refused = (reason: AccessReason) => {
@@ -104,6 +111,7 @@ export class RaftMember {
       const listening = { identity: member.#identity, tls: member.#tls, handler, refused };
       member.#listener = await PeerListener.open(listening, hostname, port);
       if (empty) member.#findingOut = member.#findOut().catch((error) => options.failed(error));
+      if (options.settings.joins) member.#joining = member.#join().catch(options.failed);
       return member;
     } catch (error) {
       await member.close();
@@ -273,6 +281,7 @@ export class RaftMember {
     }
     this.#peers.close();
     await this.#findingOut;
+    await this.#joining;
     await this.#loop?.stop();
     await this.#listener?.close();
     await this.#journal.close();
@@ -306,12 +315,17 @@ export class RaftMember {
   /** An empty member asks the others until it is clear whether there is a group. */
   async #findOut(): Promise<void> {
     const { settings, tell } = this.#options;
-    const { members, memberId, initialState, clusterId } = settings;
+    const { members, memberId, initialState, clusterId, foundsWithAll = false } = settings;
     const others = members.filter(({ id }) => id !== memberId);
     for (let asked = 0; !this.#closed; asked++) {
       const standings = await Promise.all(others.map(({ id }) => this.#standingOf(id)));
       if (this.#closed) return;
-      const verdict = judgeStandings(standings, initialState, asked < PATIENCE);
+      // A sole founder has nobody to ask, so it listens for a group that has grown around it.
+      const isListening = foundsWithAll && others.length === 0 &&
+        (asked < PATIENCE || this.#isExpected);
+      const verdict = isListening
+        ? "wait"
+        : judgeStandings(standings, initialState, foundsWithAll || asked < PATIENCE);
       if (verdict === "found") await this.#journal.write(foundingRecords(clusterId, members));
       if (verdict !== "wait") {
         tell(verdict === "found" ? "group_founded" : "group_joined", { memberId });
@@ -320,6 +334,28 @@ export class RaftMember {
         return this.#run(this.#journal.restored);
       }
       if (asked % 50 === 0) tell("waiting_for_members", { initialState });
+      if (isListening && asked % 50 === PATIENCE) {
+        tell("group_exists", { hint: "other members run: update this member's list of peers" });
+      }
+      await pause(FORM_MS);
+    }
+  }
+
+  /** Asks the leader for one change of membership after another, until this member votes. */
+  async #join(): Promise<void> {
+    const { members, memberId } = this.#options.settings;
+    const others = members.filter(({ id }) => id !== memberId);
+    while (!this.#closed && this.status.role !== "leader" && others.length > 0) {
+      for (const { id } of others) {
+        const answer = await this.request(id, "status", new Uint8Array(0));
+        if (answer?.status !== 200) continue;
+        const theirs = JSON.parse(new TextDecoder().decode(answer.body)) as MemberStatus;
+        if (theirs.role !== "leader") continue;
+        const step = nextAdmissionStep(this.status, this.#addressOf(memberId)!, theirs);
+        if (step === "done") return;
+        if (step === "wait") continue;
+        await this.request(id, "membership", new TextEncoder().encode(JSON.stringify(step)));
+      }
       await pause(FORM_MS);
     }
   }

@@ -78,6 +78,14 @@ Deno.test("raft bug 18: a majority without a memory founds no second group", asy
   }
 });
 
+Deno.test("raft member: told to found with all, an empty majority waits for the rest", async () => {
+  await using group = await TestGroup.of(3, { foundsWithAll: true });
+  const members = [await group.start(1), await group.start(2)];
+  await pause(3000);
+  assertEquals(members.map(({ status }) => status.role), ["waiting", "waiting"]);
+  await ready([...members, await group.start(3)]);
+});
+
 Deno.test("raft member: a process that the group has forgotten still writes", async () => {
   await using group = await TestGroup.of(1);
   const member = await group.start(1);

@@ -25,6 +25,10 @@ export interface MemberSettings {
   readonly token: string | null;
   readonly tls: PeerTls | null;
   readonly initialState: InitialState;
+  /** A majority of empty members is not enough to found the group (spec/raft.md §10.2). */
+  readonly foundsWithAll?: boolean;
+  /** The member asks the leader to add and promote it (spec/raft.md §10.5). */
+  readonly joins?: boolean;
   readonly timing: Timing;
   readonly snapshots: SnapshotPolicy;
   /** A write that cannot be committed fails after this. */

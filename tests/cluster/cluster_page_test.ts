@@ -1,4 +1,4 @@
-// docs/cluster.md does what it says: typed block by block, it leads from an empty folder to a
+// docs/cluster-manual.md works: typed block by block, it leads from an empty folder to a
 // record that was published and read through three brokers. Its machines are addresses of this one.
 
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
@@ -56,7 +56,7 @@ function bindings(machine: number, ports: readonly number[]): Record<string, str
   };
 }
 
-Deno.test("a cluster is set up by following docs/cluster.md", async () => {
+Deno.test("a cluster is set up by following docs/cluster-manual.md", async () => {
   await using folder = await temporaryFolder();
   await using provider = await IdentityProvider.start();
   const { path } = folder;
@@ -68,7 +68,7 @@ Deno.test("a cluster is set up by following docs/cluster.md", async () => {
     await Deno.writeTextFile(`${path}/operator/${name}.jwt`, await provider.token(name));
   }
   const ports = await freePorts(PORTS.length);
-  const page = await Deno.readTextFile(new URL("docs/cluster.md", REPOSITORY_ROOT));
+  const page = await Deno.readTextFile(new URL("docs/cluster-manual.md", REPOSITORY_ROOT));
   const operator = new Shell(`${path}/operator`, `${path}/bin`);
   const machines = MACHINES.map((n) =>
     new Shell(`${path}/${n}`, `${path}/bin`, bindings(n, ports))

@@ -78,9 +78,9 @@ interface ClusterService {
   readonly networks: { readonly felix: { readonly ipv4_address: string } };
 }
 
-Deno.test("the cluster in Docker has the machines of docs/cluster.md", async () => {
+Deno.test("the cluster in Docker has the machines of docs/cluster-manual.md", async () => {
   const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
-  const page = await read("docs/cluster.md");
+  const page = await read("docs/cluster-manual.md");
   const { services } = parse(await read("deploy/compose.cluster.yaml"), { merge: true });
   const named = Object.entries(services as Record<string, ClusterService>);
   assertEquals(named.length, 6);

@@ -1,4 +1,4 @@
-// The units for systemd start what docs/cluster.md sets up, and systemd takes them.
+// The units for systemd start what docs/cluster-manual.md sets up, and systemd takes them.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -11,8 +11,8 @@ function read(path: string): Promise<string> {
   return Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
 }
 
-Deno.test("units start the commands of docs/cluster.md with its settings", async () => {
-  const page = await read("docs/cluster.md");
+Deno.test("units start the commands of docs/cluster-manual.md with its settings", async () => {
+  const page = await read("docs/cluster-manual.md");
   for (const server of SERVERS) {
     const unit = await read(`deploy/felix-${server}.service`);
     const [, command] = /^ExecStart=(.+)$/m.exec(unit)!;

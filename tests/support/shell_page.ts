@@ -24,7 +24,11 @@ export function shellBlocks(text: string): Block[] {
 }
 
 /** The modules behind the commands that have processes of their own. */
-const SERVERS = { broker: "broker/main.ts", controlplane: "controlplane/main.ts" };
+const SERVERS = {
+  broker: "broker/main.ts",
+  controlplane: "controlplane/main.ts",
+  server: "broker/machine/main.ts",
+};
 
 /**
  * Puts the command `felix` into `folder`, as an installation has it. Servers write their process id

@@ -11,7 +11,7 @@ export const SPREAD: FlagTable = {
   shards: { takes: "N", summary: "how many shards; default 1" },
   "replication-factor": {
     takes: "N",
-    summary: "copies of each shard, its leader's too; default 1",
+    summary: "copies of each shard, its leader's too; default 1, with felix server 3",
   },
 };
 

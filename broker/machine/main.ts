@@ -1,0 +1,90 @@
+// `felix server DIR`: one machine of a cluster. Exit codes are those of the broker and the control
+// plane: 0 clean, 1 a runtime failure, 2 settings refused.
+
+import { ConfigError, EXIT, lineWriter, readArguments, readFileOrNull } from "@felix/service";
+import { lookup } from "node:dns/promises";
+import { existsSync } from "node:fs";
+import { isIP } from "node:net";
+import { join, resolve } from "node:path";
+import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
+import type { Machine } from "./plan.ts";
+import { supervise } from "./supervisor.ts";
+
+const USAGE = `usage: deno task server DIR [--data DIR] [--bind IP]
+
+Runs the control-plane member and the broker of one machine. DIR is a directory that
+\`felix cluster init\` or \`felix cluster add\` wrote, such as prod/node-1.
+
+  --data DIR   where metadata and records are stored; default DIR/data
+  --bind IP    address to listen on, as behind NAT; default the machine's host
+
+FELIX_* variables reach both processes, except those for identity, addresses and TLS.
+`;
+
+const err = lineWriter(Deno.stderr);
+
+async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> {
+  if (given === undefined || given.startsWith("-")) {
+    throw new ConfigError("bad_argument", "name the machine's directory first; see --help");
+  }
+  const flags = readArguments(rest, { data: { type: "string" }, bind: { type: "string" } });
+  // A task runs in the project's directory, and says here where it was called.
+  const here = Deno.env.get("INIT_CWD") ?? ".";
+  const directory = resolve(here, given);
+  const cluster = parseClusterFile(given, readFileOrNull(join(directory, "cluster.json")));
+  const dataDirectory = resolve(here, flags.data ?? join(directory, "data"));
+  const mayFound = existsSync(join(directory, FOUNDING_FILE));
+  if (!mayFound && cluster.machines.length === 1 && !existsSync(join(dataDirectory, "metadata"))) {
+    throw new ConfigError(
+      "missing",
+      `${dataDirectory} has no data, and the cluster has started before. Give the right --data ` +
+        "or restore a backup; if the cluster has grown, copy its current cluster.json here",
+    );
+  }
+  const address = await addressOf(ownHost(cluster));
+  const { bind = address } = flags;
+  checkBind(bind, cluster.ports.api);
+  return { cluster, directory, dataDirectory, address, bind, mayFound };
+}
+
+async function addressOf(host: string): Promise<string> {
+  if (isIP(host) !== 0) return host;
+  try {
+    return (await lookup(host, { order: "ipv4first" })).address;
+  } catch (cause) {
+    throw new ConfigError("bad_value", `${host} does not resolve: add it to DNS`, { cause });
+  }
+}
+
+function checkBind(hostname: string, port: number): void {
+  if (isIP(hostname) === 0) throw new ConfigError("bad_argument", "--bind takes an IP address");
+  try {
+    Deno.listen({ hostname, port }).close();
+  } catch (cause) {
+    if (cause instanceof Deno.errors.AddrInUse) {
+      const message = `port ${port} of ${hostname} is in use: is this server running already?`;
+      throw new ConfigError("conflict", message, { cause });
+    }
+    const advice = "use this machine's own directory, or give --bind IP";
+    throw new ConfigError("bad_value", `cannot listen on ${hostname} port ${port}: ${advice}`, {
+      cause,
+    });
+  }
+}
+
+async function main(args: readonly string[]): Promise<number> {
+  if (args.includes("--help") || args.includes("-h")) {
+    lineWriter(Deno.stdout)(USAGE);
+    return EXIT.clean;
+  }
+  const say = (line: string) => err(`server: ${line}\n`);
+  try {
+    return await supervise(await machineOf(args), Deno.env.toObject(), say);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    say(error.message);
+    return EXIT.configuration;
+  }
+}
+
+if (import.meta.main) Deno.exit(await main(Deno.args));

@@ -1,0 +1,122 @@
+// The settings of a machine's control-plane member and broker, from the directory that
+// `felix cluster init` wrote (spec/operations.md §16). Pure. Rule: the environment can tune both,
+// but cannot change their identity, their addresses or TLS.
+
+import { ConfigError, formatAddress } from "@felix/service";
+import { join } from "node:path";
+import { z } from "zod";
+
+const Port = z.number().int().min(1).max(65_535);
+
+const ClusterFile = z.object({
+  id: z.number().int(),
+  clusterId: z.string().min(1),
+  ports: z.object({
+    client: Port,
+    peer: Port,
+    api: Port,
+    raft: Port,
+    brokerMetrics: Port,
+    controlPlaneMetrics: Port,
+  }),
+  machines: z.array(z.object({ id: z.number().int().min(1), host: z.string().min(1) })),
+}).refine(({ id, machines }) => machines.some((machine) => machine.id === id));
+
+/** `cluster.json` of a machine. */
+export type ClusterFile = z.infer<typeof ClusterFile>;
+
+/** One machine, about to start. */
+export interface Machine {
+  readonly cluster: ClusterFile;
+  readonly directory: string;
+  readonly dataDirectory: string;
+  /** The IP address that its host has for the others. */
+  readonly address: string;
+  /** The IP address to listen on. */
+  readonly bind: string;
+  /** Whether its directory still has `FOUNDING_FILE`. */
+  readonly mayFound: boolean;
+}
+
+type Variables = Record<string, string>;
+
+/** Permits the founding of the cluster, and holds its first tenant. Removed once that is done. */
+export const FOUNDING_FILE = "founding.json";
+
+/** Parses `cluster.json`; `text` is `null` if there is none. @throws {ConfigError} `bad_file` */
+export function parseClusterFile(directory: string, text: string | null): ClusterFile {
+  try {
+    return ClusterFile.parse(JSON.parse(text ?? ""));
+  } catch (cause) {
+    const advice = "give one that `felix cluster init` or `add` wrote, such as prod/node-1";
+    throw new ConfigError("bad_file", `${directory} is not a machine's directory: ${advice}`, {
+      cause,
+    });
+  }
+}
+
+/** The host of this machine. */
+export function ownHost({ id, machines }: ClusterFile): string {
+  return machines.find((machine) => machine.id === id)!.host;
+}
+
+function at(hostname: string, port: number): string {
+  return formatAddress({ hostname, port });
+}
+
+function tls(prefix: string, directory: string): Variables {
+  return {
+    [`${prefix}_CERT`]: join(directory, "cert.pem"),
+    [`${prefix}_KEY`]: join(directory, "key.pem"),
+  };
+}
+
+/** The variables of the control-plane member; `env`: those of `felix server`. */
+export function memberVariables(machine: Machine, env: Readonly<Variables>): Variables {
+  const { cluster: { id, clusterId, ports, machines }, directory, bind, mayFound } = machine;
+  return {
+    FELIX_DEFAULT_REPLICATION_FACTOR: "3",
+    FELIX_CONTROLPLANE_METRICS_BIND: at(bind, ports.controlPlaneMetrics),
+    ...env,
+    // Its broker has drained by then, and clients try the other members.
+    FELIX_SHUTDOWN_PREDRAIN_MS: "0",
+    FELIX_CONTROLPLANE_BIND: at(bind, ports.api),
+    ...tls("FELIX_CONTROLPLANE_TLS", directory),
+    FELIX_CONTROLPLANE_SEED_FILE: mayFound ? join(directory, FOUNDING_FILE) : "",
+    FELIX_INITIAL_BROKERS: `${mayFound ? machines.length : 0}`,
+    FELIX_RAFT_NODE_ID: `${id}`,
+    FELIX_RAFT_CLUSTER_ID: clusterId,
+    FELIX_RAFT_PEERS: machines.map(({ id, host }) => `${id}=${at(host, ports.raft)}`).join(","),
+    FELIX_RAFT_BIND_ADDR: at(bind, ports.raft),
+    FELIX_RAFT_DATA_DIR: join(machine.dataDirectory, "metadata"),
+    FELIX_RAFT_PEER_TOKEN_FILE: join(directory, "peer.token"),
+    ...tls("FELIX_RAFT_TLS", directory),
+    FELIX_RAFT_TLS_CA: join(directory, "ca.pem"),
+    FELIX_RAFT_INITIAL_CLUSTER_STATE: mayFound ? "new" : "existing",
+    FELIX_RAFT_FOUND_WITH_ALL: "true",
+    FELIX_RAFT_JOIN: "true",
+  };
+}
+
+/** The variables of the broker; `env`: those of `felix server`. */
+export function brokerVariables(machine: Machine, env: Readonly<Variables>): Variables {
+  const { cluster, directory, address, bind } = machine;
+  const { id, ports, machines } = cluster;
+  const hosts = new Set([ownHost(cluster), ...machines.map(({ host }) => host)]);
+  return {
+    FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),
+    FELIX_CLIENT_ADVERTISE_ADDR: at(ownHost(cluster), ports.client),
+    ...env,
+    FELIX_NODE_ID: `node-${id}`,
+    FELIX_NODE_ADVERTISE_ADDR: at(address, ports.peer),
+    FELIX_NODE_CREDENTIALS_FILE: join(directory, "broker.credentials.json"),
+    FELIX_CONTROLPLANE_URL: [...hosts].map((host) => `https://${at(host, ports.api)}`).join(","),
+    FELIX_CONTROLPLANE_CA: join(directory, "ca.pem"),
+    FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, "broker"),
+    FELIX_QUIC_BIND: at(bind, ports.client),
+    ...tls("FELIX_TLS", directory),
+    FELIX_INTERNAL_BIND: at(bind, ports.peer),
+    ...tls("FELIX_INTERNAL_TLS", directory),
+    FELIX_INTERNAL_TLS_CA: join(directory, "ca.pem"),
+  };
+}

@@ -1,0 +1,234 @@
+// `felix cluster`: prepares the machines that `felix server` runs on (spec/operations.md §16).
+// Rule: the keys of an existing cluster are never overwritten by accident.
+
+import { createHash, randomBytes } from "node:crypto";
+import { isIP } from "node:net";
+import { dirname, join } from "node:path";
+import type { AdminClient } from "../../admin/admin_client.ts";
+import { AdminError } from "../../admin/admin_error.ts";
+import { readCredentials } from "../../token/credentials.ts";
+import { credentialsFile } from "../admin/access.ts";
+import { adminClient } from "../admin/command_forms.ts";
+import { brokerPermissions } from "../admin/credential_commands.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { misused } from "../flags.ts";
+import {
+  credentialsOf,
+  nodeName,
+  readAdmin,
+  writeAdmin,
+  writeClusterFile,
+  writeMachine,
+} from "./directories.ts";
+import type { Cluster, Machine, Ports } from "./directories.ts";
+import { showStatus } from "./status.ts";
+
+const DEFAULT_PORTS: Ports = {
+  client: 5000,
+  peer: 5001,
+  api: 8443,
+  raft: 8444,
+  brokerMetrics: 8080,
+  controlPlaneMetrics: 8081,
+};
+/** Every machine is a Raft voter, and more voters only slow a group down. */
+const MAX_MACHINES = 7;
+const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, with commas" };
+
+function hostsOf({ flags }: Call): string[] {
+  const hosts = flags.all("hosts").flatMap((text) => text.split(","))
+    .map((host) => host.trim().toLowerCase());
+  if (hosts.length === 0) misused("name the machines, as --hosts 10.0.0.1,10.0.0.2,10.0.0.3");
+  for (const [at, host] of hosts.entries()) {
+    const isName = /^([a-z\d]([a-z\d-]*[a-z\d])?\.)*[a-z]([a-z\d-]*[a-z\d])?$/.test(host);
+    if ((isIP(host) === 0 && !isName) || /^[0.:]+$/.test(host)) {
+      misused(`--hosts takes addresses that others can reach, without ports, not "${host}"`);
+    }
+    if (hosts.indexOf(host) < at) misused(`--hosts names ${host} twice`);
+  }
+  return hosts;
+}
+
+function portsOf({ flags }: Call): Ports {
+  const first = flags.count("base-port");
+  if (first === undefined) return DEFAULT_PORTS;
+  if (first < 1 || first > 65_530) misused("--base-port is from 1 to 65530");
+  const entries = Object.keys(DEFAULT_PORTS).map((name, at) => [name, first + at]);
+  return Object.fromEntries(entries);
+}
+
+function checkSize(machines: readonly Machine[]): void {
+  if (machines.length <= MAX_MACHINES) return;
+  misused(`a cluster has at most ${MAX_MACHINES} servers; add more brokers with felix broker`);
+}
+
+function adminPermissions(tenant: string): string[] {
+  const both = ["tenant.manage", "rbac.view", "rbac.policy.manage", "rbac.assignment.manage"];
+  return [
+    ...both.map((action) => `${action}:tenant:${tenant}`),
+    ...[...both, "node.view", "node.manage"].map((action) => `${action}:cluster:*`),
+  ].sort();
+}
+
+function startLines(parent: string, machines: readonly Machine[]): string {
+  return machines.map((machine) =>
+    `  felix server ${join(parent, nodeName(machine))}    # on ${machine.host}\n`
+  ).join("");
+}
+
+function toleranceNote({ length }: readonly Machine[]): string {
+  return length >= 3 ? "" : "With fewer than three machines, every one of them has to be up.\n";
+}
+
+async function init(call: Call): Promise<void> {
+  const { flags, host } = call;
+  const machines = hostsOf(call).map((host, at) => ({ id: at + 1, host }));
+  checkSize(machines);
+  const out = flags.text("out") || misused("say where the files go, as --out prod");
+  const tenant = flags.text("tenant") ?? "default";
+  if (!/^(?!snapshot$|changes$)[A-Za-z\d][\w.-]{0,127}$/.test(tenant)) {
+    misused(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
+  }
+  const ports = portsOf(call);
+  for (const name of ["admin", ...machines.map(nodeName)]) {
+    if (await call.textOf(join(out, name, "cluster.json")) === null) continue;
+    misused(`${out} holds a cluster already: give another --out, or use felix cluster add`);
+  }
+  const { createCertificateAuthority } = await import("@felix/transport/certificates");
+  const clusterId = `felix-${randomBytes(8).toString("hex")}`;
+  const ca = await createCertificateAuthority(clusterId);
+  const peerToken = randomBytes(32).toString("hex");
+  const cluster: Cluster = { clusterId, tenant, ports, machines, ca, peerToken };
+  const credential = (name: string, permissions: readonly string[]) => {
+    return { name, permissions, secret: `felix_${randomBytes(32).toString("hex")}` };
+  };
+  const admin = credential("admin", adminPermissions(tenant));
+  const brokers = machines.map(nodeName).map((name) => credential(name, brokerPermissions(name)));
+  const credentials = [admin, ...brokers].map(({ secret, ...rest }) => {
+    return { ...rest, secret_hash: createHash("sha256").update(secret).digest("hex") };
+  });
+  const seed = JSON.stringify({ tenant_id: tenant, namespace: "default", credentials }, null, 2);
+  await writeAdmin(
+    call,
+    join(out, "admin"),
+    cluster,
+    credentialsOf(cluster, "admin", admin.secret),
+  );
+  for (const [at, machine] of machines.entries()) {
+    await host.writePrivateFile(join(out, nodeName(machine), "founding.json"), `${seed}\n`);
+    await writeMachine(call, out, cluster, machine, brokers[at]!.secret);
+  }
+  const context = join(out, "admin");
+  call.print(
+    { admin: context, machines: machines.map((one) => describe(out, one)) },
+    `Copy each directory to its machine, and start it there:\n\n${startLines(out, machines)}\n` +
+      `Then:\n\n  felix --context ${context} cluster status\n\n` +
+      `${context} holds the CA's key and the administrator's secret: back it up, and keep it ` +
+      `private.\n${toleranceNote(machines)}`,
+  );
+}
+
+function describe(parent: string, machine: Machine): object {
+  return { ...machine, directory: join(parent, nodeName(machine)) };
+}
+
+/** A new secret for a machine's broker, whether or not an earlier attempt left a credential. */
+async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
+  const permissions = brokerPermissions(name);
+  try {
+    return (await admin.credentials.create({ name, permissions })).secret;
+  } catch (error) {
+    if (!(error instanceof AdminError) || error.code !== "already_exists") throw error;
+  }
+  if (`${(await admin.credentials.get(name)).permissions}` !== `${permissions}`) {
+    misused(`the credential ${name} is not that broker's: delete it first`);
+  }
+  return (await admin.credentials.rotate(name)).secret;
+}
+
+async function add(call: Call): Promise<void> {
+  const hosts = hostsOf(call);
+  const file = await credentialsFile(call) ??
+    misused("give --context the admin/ directory of felix cluster init");
+  const [directory, parent] = [dirname(file), join(dirname(file), "..")];
+  const before = await readAdmin(call, directory);
+  const machines = [...before.machines];
+  const added = hosts.map((host) => {
+    const known = machines.find((machine) => machine.host === host);
+    if (known !== undefined && !call.flags.has("replace")) {
+      misused(`${host} is ${nodeName(known)} already; --replace writes its directory again`);
+    }
+    if (known === undefined) machines.push({ id: machines.at(-1)!.id + 1, host });
+    return known ?? machines.at(-1)!;
+  });
+  checkSize(machines);
+  const cluster = { ...before, machines };
+  using admin = await adminClient(call);
+  for (const machine of added) {
+    await writeMachine(
+      call,
+      parent,
+      cluster,
+      machine,
+      await brokerSecret(admin, nodeName(machine)),
+    );
+  }
+  const others = machines.filter((machine) => !added.includes(machine));
+  for (const machine of others) {
+    const own = join(parent, nodeName(machine));
+    if (await call.textOf(join(own, "cluster.json")) === null) continue;
+    await writeClusterFile(call, own, cluster, machine.id);
+  }
+  const own = readCredentials(file);
+  const credentials = { ...own, ...credentialsOf(cluster, own.name, own.secret) };
+  await writeAdmin(call, directory, cluster, credentials);
+  const copies = machines.length === before.machines.length
+    ? []
+    : others.map((machine) =>
+      `Copy ${join(parent, nodeName(machine), "cluster.json")} to ${machine.host} as well; ` +
+      "it is read at the next start.\n"
+    );
+  call.print(
+    { machines: added.map((one) => describe(parent, one)) },
+    `Copy each directory to its machine, and start it there:\n\n${startLines(parent, added)}\n` +
+      copies.join("") + toleranceNote(machines),
+  );
+}
+
+/** Commands about a cluster as a whole. */
+export const CLUSTER_COMMANDS: readonly Command[] = [
+  {
+    name: "cluster init",
+    takes: "",
+    summary: "write a directory for each machine of a new cluster, and one for its administrator",
+    flags: {
+      hosts: HOSTS,
+      out: { takes: "PATH", summary: "directory to write them to" },
+      "base-port": {
+        takes: "N",
+        summary: "use six ports from N on, instead of 5000, 5001, 8443, 8444, 8080 and 8081",
+      },
+    },
+    examples: ["cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --out prod"],
+    run: init,
+  },
+  {
+    name: "cluster add",
+    takes: "",
+    summary: "write directories for more machines, beside the administrator's",
+    flags: {
+      hosts: HOSTS,
+      replace: { summary: "for a host of the cluster: a new certificate and secret" },
+    },
+    examples: ["cluster add --hosts 10.0.0.2,10.0.0.3 --context prod/admin"],
+    run: add,
+  },
+  {
+    name: "cluster status",
+    takes: "",
+    summary: "whether all is well, and what to do if not; exit code 1 then",
+    examples: ["cluster status --context prod/admin"],
+    run: showStatus,
+  },
+];

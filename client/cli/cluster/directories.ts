@@ -1,0 +1,137 @@
+// The directories that `felix cluster init` and `add` write (spec/operations.md §16): one for each
+// machine, and `admin`. Rule: the CA's key is in `admin` alone.
+
+import { join } from "node:path";
+import { formatAddress } from "../../address.ts";
+import { credentialsText } from "../../token/credentials.ts";
+import type { Credentials } from "../../token/credentials.ts";
+import type { Call } from "../call.ts";
+import { CONTEXT_CREDENTIALS } from "../contexts.ts";
+import { misused } from "../flags.ts";
+
+/** The ports of every machine. */
+export interface Ports {
+  readonly client: number;
+  readonly peer: number;
+  readonly api: number;
+  readonly raft: number;
+  readonly brokerMetrics: number;
+  readonly controlPlaneMetrics: number;
+}
+
+/** A machine; its broker and its directory are called `node-ID`. */
+export interface Machine {
+  readonly id: number;
+  readonly host: string;
+}
+
+/** `cluster.json`; in a machine's directory it also has that machine's `id`. */
+export interface ClusterFile {
+  readonly clusterId: string;
+  readonly tenant: string;
+  readonly ports: Ports;
+  readonly machines: readonly Machine[];
+}
+
+/** A cluster with the secrets that a machine's directory is made from. */
+export interface Cluster extends ClusterFile {
+  readonly ca: { readonly cert: string; readonly key: string };
+  readonly peerToken: string;
+}
+
+/** The name on every broker's certificate that clients check. It needs no DNS entry. */
+const SERVER_NAME = "brokers.felix.internal";
+const CERTIFICATE_MS = 5 * 365 * 24 * 3600 * 1000;
+
+/** The name of a machine's broker, directory and credential. */
+export function nodeName({ id }: Pick<Machine, "id">): string {
+  return `node-${id}`;
+}
+
+/** The credentials file for one of the cluster's secrets. */
+export function credentialsOf(cluster: Cluster, name: string, secret: string): Credentials {
+  const { tenant, machines, ports, ca } = cluster;
+  return {
+    name,
+    secret,
+    tenant,
+    controlPlanes: machines.map(({ host }) => `https://${formatAddress(host, ports.api)}`),
+    brokers: machines.map(({ host }) => formatAddress(host, ports.client)),
+    serverName: SERVER_NAME,
+    ca: ca.cert,
+  };
+}
+
+/** Writes `cluster.json`; `id`: of the machine whose directory it is. */
+export async function writeClusterFile(
+  call: Call,
+  directory: string,
+  { clusterId, tenant, ports, machines }: ClusterFile,
+  id?: number,
+): Promise<void> {
+  const text = JSON.stringify({ id, clusterId, tenant, ports, machines }, null, 2);
+  await call.host.writePrivateFile(join(directory, "cluster.json"), `${text}\n`);
+}
+
+/** Writes a machine's directory below `parent`, with a new certificate. */
+export async function writeMachine(
+  call: Call,
+  parent: string,
+  cluster: Cluster,
+  machine: Machine,
+  secret: string,
+): Promise<void> {
+  const name = nodeName(machine);
+  const { issueCertificate } = await import("@felix/transport/certificates");
+  const { cert, key } = await issueCertificate(cluster.ca, {
+    names: [name, machine.host, SERVER_NAME],
+    validUntil: new Date(Date.now() + CERTIFICATE_MS),
+  });
+  await writeFiles(call, join(parent, name), {
+    "ca.pem": cluster.ca.cert,
+    "cert.pem": cert,
+    "key.pem": key,
+    "peer.token": `${cluster.peerToken}\n`,
+    // Not `credentials.json`, which would make the directory a context.
+    "broker.credentials.json": credentialsText(credentialsOf(cluster, name, secret)),
+  });
+  await writeClusterFile(call, join(parent, name), cluster, machine.id);
+}
+
+/** Writes the administrator's directory. */
+export async function writeAdmin(
+  call: Call,
+  directory: string,
+  cluster: Cluster,
+  credentials: Credentials,
+): Promise<void> {
+  await writeFiles(call, directory, {
+    "ca.pem": cluster.ca.cert,
+    "ca_key.pem": cluster.ca.key,
+    "peer.token": `${cluster.peerToken}\n`,
+    [CONTEXT_CREDENTIALS]: credentialsText(credentials),
+  });
+  await writeClusterFile(call, directory, cluster);
+}
+
+/** Reads the administrator's directory. @throws {InvalidArgumentError} it is none */
+export async function readAdmin(call: Call, directory: string): Promise<Cluster> {
+  const read = async (name: string) =>
+    await call.textOf(join(directory, name)) ??
+      misused(`${directory} has no ${name}: give --context the admin/ of felix cluster init`);
+  const ca = { cert: await read("ca.pem"), key: await read("ca_key.pem") };
+  const [peerToken, text] = [(await read("peer.token")).trim(), await read("cluster.json")];
+  try {
+    const file: ClusterFile = JSON.parse(text);
+    if (file.machines.length > 0 && file.ports.api > 0) return { ...file, ca, peerToken };
+  } catch {
+    // Reported below.
+  }
+  return misused(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
+}
+
+async function writeFiles(call: Call, directory: string, files: Readonly<Record<string, string>>) {
+  for (const [name, text] of Object.entries({ ".gitignore": "*\n", ...files })) {
+    await call.host.writePrivateFile(join(directory, name), text);
+  }
+}

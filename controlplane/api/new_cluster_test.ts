@@ -1,0 +1,59 @@
+// What a cluster of `felix server` starts with: its seed, its brokers, and its default replicas.
+
+import { assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { ConfigError } from "@felix/service";
+import { createSigningKey } from "../auth/signing_keys.ts";
+import { parseSeed } from "../process/seed_file.ts";
+import { levelOf } from "../state/command_level.ts";
+import { CommandRefused } from "../state/command_refused.ts";
+import { MemoryStore } from "../store/memory_store.ts";
+import { ask, TestApi } from "./api_fixture.ts";
+import { createApp } from "./app.ts";
+
+Deno.test("a seed applies once, and never brings back what was deleted", async () => {
+  const text = (permission: string) => {
+    const admin = { name: "admin", permissions: [permission], secret_hash: "0".repeat(64) };
+    return JSON.stringify({ tenant_id: "t1", namespace: "default", credentials: [admin] });
+  };
+  for (const wrong of [null, "{", text("everything")]) {
+    assertThrows(() => parseSeed("seed.json", wrong), ConfigError, "seed.json");
+  }
+  const seed = parseSeed("seed.json", text("tenant.manage:tenant:t1"));
+  const command = { op: "seed_cluster", ...seed, signing_key: createSigningKey() } as const;
+  assertEquals(levelOf(command), 5);
+  const store = new MemoryStore(() => 0);
+  await store.write(command);
+  assertEquals([store.state.namespaces.size, store.state.credentials.size], [1, 1]);
+  await store.write({ op: "delete_tenant", tenant_id: "t1" });
+  await assertRejects(() => store.write(command), CommandRefused);
+});
+
+Deno.test("a first stream waits for the brokers, and gets the default replicas", async () => {
+  const api = await TestApi.open();
+  const namespace = { tenant_id: "t1", namespace: "ns", display_name: "" };
+  await api.store.write({ op: "create_namespace", namespace });
+  const closing = AbortSignal.abort();
+  const app = createApp({
+    ...api.options,
+    closing,
+    defaultReplicationFactor: 3,
+    initialBrokers: 1,
+  });
+  const authorization = `Bearer ${await api.token("t1", "stream.manage:tenant:t1")}`;
+  const create = async (stream: string, more = {}) => {
+    const fixed = { kind: "Stream", shards: 1, consistency: "Leader", delivery: "AtLeastOnce" };
+    const request = "POST /v1/tenants/t1/namespaces/ns/streams?consistency=auto";
+    const asked = { stream, ...fixed, durable: true, ...more };
+    const { body } = await ask(app, request, { authorization }, asked);
+    return body.code ?? `${body.replication_factor} ${body.consistency}`;
+  };
+  assertEquals(await create("a"), "not_ready");
+  const capacity = { max_shards: null, weight: 1 };
+  const spec = { advertise_addr: "127.0.0.1:5001", region: "local", labels: {}, capacity };
+  const features = ["replicated_streams"];
+  await api.store.write({ op: "register_node", node_id: "n1", features, spec });
+  assertEquals(await create("a"), "3 Quorum");
+  assertEquals(await create("b", { durable: false }), "1 Leader");
+  assertEquals(await create("c", { replication_factor: 1 }), "1 Leader");
+  assertEquals(await create("c"), "1 Leader");
+});

@@ -1,0 +1,21 @@
+// A new member asks the leader to add it, and then to promote it (spec/raft.md §10.5). Rule: only a
+// member with an empty log asks to be added, so one that was removed stays out.
+
+import type { MembershipChange } from "../core/membership.ts";
+import type { MemberStatus } from "./status.ts";
+
+type Membership = Pick<MemberStatus, "voters" | "learners">;
+
+/** What a member at `address` asks of a leader with this membership next. */
+export function nextAdmissionStep(
+  { id, lastIndex, voteWithheld }: Pick<MemberStatus, "id" | "lastIndex" | "voteWithheld">,
+  address: string,
+  { voters, learners }: Membership,
+): MembershipChange | "wait" | "done" {
+  if (voters.some((voter) => voter.id === id)) return "done";
+  if (learners.some((learner) => learner.id === id)) {
+    // A voter that may not vote yet would leave a group of two without a majority.
+    return voteWithheld ? "wait" : { kind: "promote", id };
+  }
+  return lastIndex === 0 ? { kind: "add_learner", member: { id, address } } : "done";
+}

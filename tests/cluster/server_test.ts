@@ -1,0 +1,52 @@
+// `felix cluster` and `felix server`, as docs/cluster.md describes them, on loopback addresses.
+
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { foundAndReplace, freeBasePort, Machines } from "../support/machines.ts";
+import { poll } from "../support/poll.ts";
+import { installFelix } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+Deno.test("four commands make a cluster that loses a machine and no record", async () => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  await foundAndReplace(machines);
+});
+
+Deno.test("one machine grows to three with its data, and never founds again", async () => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  const { shell } = machines;
+  const felix = (line: string) => shell.type(`felix --context prod/admin ${line}`);
+  await shell.type(
+    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${await freeBasePort()}
+     cp -r prod/node-1 original`,
+  );
+  await machines.install(1);
+  machines.start(1);
+  assertMatch(await machines.status(), /felix cluster add/);
+  await felix("stream create orders");
+  await felix("pub orders alone");
+  const withoutData = "felix server machines/1/prod/node-1 --data empty";
+  await assertRejects(() => shell.type(withoutData), Error, "the cluster has started before");
+  await assertRejects(() => shell.type("felix server original"), Error, "running already");
+
+  await felix("cluster add --hosts 127.0.0.2,127.0.0.3");
+  await assertRejects(() => felix("cluster add --hosts 127.0.0.2"), Error, "--replace");
+  // Its first secret stops working; the directory gets the next.
+  await felix("cluster add --hosts 127.0.0.2 --replace");
+  for (const id of [2, 3]) {
+    await machines.install(id);
+    machines.start(id);
+  }
+  assertEquals((await machines.status()).match(/(leader|follower) +node-\d live/g)?.length, 3);
+
+  await machines.kill(1);
+  await machines.install(1, "original");
+  machines.start(1);
+  await poll(() => machines.log(1).includes("group_exists"), { what: "the refusal to found" });
+  assert(!machines.log(1).includes("group_founded"));
+  await machines.expectRecords(["alone"]);
+  assertEquals(await machines.stop(1), 0);
+});
