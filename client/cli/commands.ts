@@ -2,6 +2,7 @@
 
 import { BOOTSTRAP_COMMANDS } from "./admin/bootstrap_commands.ts";
 import { CACHE_ADMIN_COMMANDS, STREAM_ADMIN_COMMANDS } from "./admin/catalog_commands.ts";
+import { CREDENTIAL_COMMANDS } from "./admin/credential_commands.ts";
 import { FEATURE_COMMANDS } from "./admin/feature_commands.ts";
 import { NODE_COMMANDS } from "./admin/node_commands.ts";
 import { RIGHTS_COMMANDS } from "./admin/rights_commands.ts";
@@ -10,6 +11,7 @@ import { TENANCY_COMMANDS } from "./admin/tenant_commands.ts";
 import { TOKEN_COMMANDS } from "./admin/token_commands.ts";
 import { TRUST_COMMANDS } from "./admin/trust_commands.ts";
 import { CACHE_COMMANDS } from "./cache_commands.ts";
+import { CLUSTER_COMMANDS } from "./cluster/cluster_commands.ts";
 import type { Command } from "./command.ts";
 import { COMMIT_COMMANDS } from "./commit_commands.ts";
 import { completionsCommand } from "./completions.ts";
@@ -28,11 +30,13 @@ import { TRIM_COMMAND } from "./trim_command.ts";
 
 /** Commands that ask the control plane. */
 const ADMIN: readonly Command[] = [
+  ...CLUSTER_COMMANDS,
   ...TENANCY_COMMANDS,
   ...STREAM_ADMIN_COMMANDS,
   ...NODE_COMMANDS,
   INSPECT_COMMAND,
   ...PLACEMENT_ADMIN_COMMANDS,
+  ...CREDENTIAL_COMMANDS,
   ...RIGHTS_COMMANDS,
   ...TRUST_COMMANDS,
   ...TOKEN_COMMANDS,
@@ -71,12 +75,14 @@ export const TOPICS: Readonly<Record<string, string>> = {
   cache: "keys and values",
   context: "connections with a name",
   counter: "sums that many may add to",
+  cluster: "setting up machines",
   tenant: "who shares the cluster",
   namespace: "groups of streams and caches",
   stream: "streams and their settings",
   node: "the cluster's brokers",
   shard: "who serves what",
   placement: "how shards are spread",
+  credential: "access without an identity provider",
   rbac: "who may do what",
   "rbac policy": "what a role may do",
   "rbac grouping": "who has a role",

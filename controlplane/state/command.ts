@@ -4,6 +4,7 @@
 
 import type {
   Cache,
+  Credential,
   Grouping,
   IdpIssuer,
   Lifecycle,
@@ -189,6 +190,43 @@ export type RefreshCommand =
   }
   | { readonly op: "purge_expired_refresh_tokens" };
 
+/** A credential before it is stored. */
+export type NewCredential = Pick<
+  Credential,
+  "tenant_id" | "name" | "permissions" | "secret_hash" | "created_by"
+>;
+
+/** Credentials. */
+export type CredentialCommand =
+  & Pick<Credential, "tenant_id" | "name">
+  & {
+    /** Objects that the caller manages policies of. */
+    readonly scopes: readonly string[];
+  }
+  & (
+    | ({ readonly op: "create_credential" } & NewCredential)
+    | {
+      readonly op: "rotate_credential";
+      readonly secret_hash: string;
+      /** How long the old secret stays valid. */
+      readonly grace_secs: number;
+    }
+    | { readonly op: "delete_credential" }
+  );
+
+/** The first tenant of a cluster, with a namespace and credentials. */
+export interface Seed {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly credentials: readonly Omit<NewCredential, "tenant_id" | "created_by">[];
+}
+
+/** Gives blank metadata its seed. */
+export interface SeedCommand extends Seed {
+  readonly op: "seed_cluster";
+  readonly signing_key: SigningKey;
+}
+
 /** Everything that can be asked. */
 export type Command =
   | CatalogCommand
@@ -196,7 +234,9 @@ export type Command =
   | ShardCommand
   | BootstrapCommand
   | AuthCommand
-  | RefreshCommand;
+  | RefreshCommand
+  | CredentialCommand
+  | SeedCommand;
 
 /** What a command may know besides itself and the state. */
 export interface Moment {
