@@ -13,7 +13,7 @@ groups:
         for: 10m
         labels: { severity: warning }
       - alert: FelixShardsUnplaceable
-        expr: felix_shards_unplaceable > 0
+        expr: felix_shards_unplaceable > 0 and felix_placement_lease_held == 1
         for: 1m
         labels: { severity: critical }
       - alert: FelixReplicasHalted
@@ -47,6 +47,9 @@ groups:
       - alert: FelixLogFailed
         expr: felix_storage_failed_logs > 0
         labels: { severity: critical }
+      - alert: FelixDiskFull
+        expr: increase(felix_storage_full_total[5m]) > 0
+        labels: { severity: critical }
       - alert: FelixJobsWaiting
         expr: felix_jobs_oldest_waiting_seconds > 900
         for: 5m
@@ -62,6 +65,6 @@ groups:
         expr: felix_broker_heartbeat_age_seconds > 30
         labels: { severity: warning }
       - alert: FelixNoLeader
-        expr: sum(felix_placement_lease_held) == 0
+        expr: count(last_over_time(felix_placement_lease_held[1h]) or felix_broker_heartbeat_age_seconds) unless count(felix_placement_lease_held == 1)
         for: 1m
         labels: { severity: critical }

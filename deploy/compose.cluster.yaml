@@ -4,6 +4,8 @@
 
 x-server: &server
   user: ${FELIX_USER:-1000:1000}
+  # The first service of each kind builds the image that all three run.
+  pull_policy: never
   restart: unless-stopped
   # Longer than FELIX_SHUTDOWN_PREDRAIN_MS and FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS together.
   stop_grace_period: 40s
@@ -11,16 +13,15 @@ x-server: &server
 x-controlplane: &controlplane
   <<: *server
   image: felix-controlplane
-  build: { context: .., dockerfile: deploy/Dockerfile, target: controlplane }
 
 x-broker: &broker
   <<: *server
   image: felix-broker
-  build: { context: .., dockerfile: deploy/Dockerfile }
 
 services:
   controlplane-1:
     <<: *controlplane
+    build: { context: .., dockerfile: deploy/Dockerfile, target: controlplane }
     env_file: [machine-1/controlplane.env]
     volumes: ["./machine-1:/etc/felix:ro", "./machine-1/controlplane:/var/lib/felix"]
     networks: { felix: { ipv4_address: 10.0.0.1 } }
@@ -36,6 +37,7 @@ services:
     networks: { felix: { ipv4_address: 10.0.0.3 } }
   broker-1:
     <<: *broker
+    build: { context: .., dockerfile: deploy/Dockerfile }
     env_file: [machine-1/broker.env]
     environment: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.11:5001" }
     volumes: ["./machine-1:/etc/felix:ro", "./machine-1/broker:/var/lib/felix"]

@@ -174,13 +174,15 @@ function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[
       () => Object.entries(placement.steps),
       "gauge",
     );
+  // A former leader's last plan is out of date.
+  const ofLeader = (name: "unplaceable" | "waiting") => () => store.leads ? placement[name] : 0;
   // Found out once for each scrape, by the family that is read first.
   let now: ShardsLacking;
   return [
     gauge("felix_shard_assignments", "Shards with a place", () => store.state.assignments.size),
     ...renamed("felix_shards_placed_total", "Assignments written here", () => placement.written),
-    gauge("felix_shards_unplaceable", "Shards without a place", () => placement.unplaceable),
-    gauge("felix_shard_moves_waiting", "Shards that wait to be moved", () => placement.waiting),
+    gauge("felix_shards_unplaceable", "Shards without a place", ofLeader("unplaceable")),
+    gauge("felix_shard_moves_waiting", "Shards that wait to be moved", ofLeader("waiting")),
     ...renamed(late, "Assignments that came too late", () => placement.conflicts),
     ...renamed(fenced, "Writes that another instance's ended", () => placement.fenced),
     ...renamed(

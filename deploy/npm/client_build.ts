@@ -6,6 +6,7 @@
 
 import { dirname, join, relative } from "@std/path";
 import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
@@ -42,7 +43,9 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await Promise.all(PACKAGES.map(async (name) => {
     await Deno.mkdir(join(folder, name), { recursive: true });
     await writeLibrary(root, name, join(folder, name));
-    await run("rm", ["-f", "package.json", "README.md"], join(folder, name));
+    for (const file of ["package.json", "README.md"]) {
+      await rm(join(folder, name, file), { force: true });
+    }
   }));
   const replacements = await writeBrowserFiles(root, folder);
   const files = await filesIn(folder);

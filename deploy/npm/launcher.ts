@@ -3,7 +3,7 @@
 // came with the package. It ends as that ends, and passes on what it is told. Rule: Node runs this
 // file alone; it knows nothing of Felix but which programs there are.
 
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -22,14 +22,17 @@ const HERE = dirname(fileURLToPath(import.meta.url));
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Deno as npm installed it beside this package; otherwise the one on the PATH. */
-function findDeno(): readonly string[] {
+function findDeno(): string {
   try {
     const folder = dirname(createRequire(import.meta.url).resolve("deno/package.json"));
     const executable = join(folder, process.platform === "win32" ? "deno.exe" : "deno");
-    // Where npm ran no scripts, the package puts its executable there when it is first called.
-    return existsSync(executable) ? [executable] : [process.execPath, join(folder, "bin.cjs")];
+    if (existsSync(executable)) return executable;
+    // Where npm ran no scripts, the package's wrapper finds the executable. It forwards no signals,
+    // so it is only asked for the path.
+    const ask = [join(folder, "bin.cjs"), "eval", "--no-config", "console.log(Deno.execPath())"];
+    return execFileSync(process.execPath, ask, { encoding: "utf8" }).trim();
   } catch {
-    return ["deno"];
+    return "deno";
   }
 }
 
@@ -40,12 +43,10 @@ function start(args: readonly string[]): ChildProcess {
   ) as Programs;
   const isProgram = Object.hasOwn(programs, name);
   const before = programs[isProgram ? name : "felix"]!;
-  const [executable = "", ...more] = findDeno();
   const env = { ...process.env };
   // npm says with it where a script was called; this is no script of a project.
   delete env["INIT_CWD"];
-  const child = spawn(executable, [
-    ...more,
+  const child = spawn(findDeno(), [
     ...before.slice(0, -1),
     join(HERE, before.at(-1)!),
     ...isProgram ? rest : args,
@@ -62,11 +63,22 @@ function start(args: readonly string[]): ChildProcess {
 const child = start(process.argv.slice(2));
 // Ctrl-C reaches both: a terminal tells all that run in it.
 const told = (signal: NodeJS.Signals): boolean => signal === "SIGINT" && process.stdin.isTTY;
-for (const signal of SIGNALS) process.on(signal, () => told(signal) || child.kill(signal));
+let isStopping = false;
+for (const signal of SIGNALS) {
+  process.on(signal, () => {
+    isStopping ||= signal !== "SIGHUP";
+    if (!told(signal)) child.kill(signal);
+  });
+}
 // `npx` puts a shell in between that ends without a word when it is told to.
 const parent = process.ppid;
 if (process.env["npm_command"] === "exec") {
-  setInterval(() => process.ppid === parent || child.kill("SIGTERM"), 500).unref();
+  setInterval(() => {
+    // Only once: a second stop request cuts a server's drain short.
+    if (isStopping || process.ppid === parent) return;
+    isStopping = true;
+    child.kill("SIGTERM");
+  }, 500).unref();
 }
 child.on("exit", (code, signal) => {
   if (signal === null) process.exit(code ?? 1);

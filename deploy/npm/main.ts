@@ -4,17 +4,17 @@
 // deno-lint-ignore-file no-console -- a command that prints what it made
 
 import { join } from "@std/path";
+import { rm } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { writeBundles } from "./bundles.ts";
 import { writeClient } from "./client_build.ts";
-import { run } from "./run.ts";
 import { packClient, packCommand, packLibrary } from "./tarballs.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const DIST = join(ROOT, "dist");
 const CLIENT = join(DIST, "felix", "lib");
 
-await run("rm", ["-rf", join(DIST, "felix")], ROOT);
+await rm(join(DIST, "felix"), { recursive: true, force: true });
 await Promise.all([writeBundles(ROOT, join(DIST, "felix")), writeClient(ROOT, CLIENT)]);
 if (!Deno.args.includes("--bundles")) {
   const made = await Promise.all([

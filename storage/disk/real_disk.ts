@@ -185,6 +185,12 @@ class RealFile implements DiskFile {
 /** The file system of this machine. */
 export class RealDisk implements Disk {
   readonly #spare = new SpareDescriptor();
+  readonly #os: string;
+
+  /** `os`: the operating system, as `Deno.build.os` names it. */
+  constructor(os: string = Deno.build.os) {
+    this.#os = os;
+  }
 
   open(path: string, mode: OpenMode): DiskFile {
     return new RealFile(
@@ -249,6 +255,8 @@ export class RealDisk implements Disk {
   }
 
   async syncDirectory(path: string): Promise<void> {
+    // Windows cannot fsync a directory; NTFS journals changes of names by itself.
+    if (this.#os === "windows") return;
     const descriptor = attempt("opening", path, () => openSync(path, "r"));
     try {
       await settled("syncing", path, (done) => fsync(descriptor, done));

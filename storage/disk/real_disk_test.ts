@@ -1,7 +1,9 @@
 // The disk of this machine in a process that may open no more files.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
+import { StorageError } from "../storage_error.ts";
+import { RealDisk } from "./real_disk.ts";
 
 Deno.test("the real disk: without free descriptors a file is used while it is synced", async () => {
   await using folder = await temporaryFolder("felix-descriptors-");
@@ -17,4 +19,10 @@ Deno.test("the real disk: without free descriptors a file is used while it is sy
   });
   assertEquals([...await Deno.readFile(`${folder.path}/file`)], [1, 2, 3]);
   assertEquals((await Deno.stat(`${folder.path}/name`)).size, 0, "another file has that name now");
+});
+
+Deno.test("on Windows a directory is not opened for an fsync", async () => {
+  const missing = `${import.meta.dirname}/missing`;
+  await new RealDisk("windows").syncDirectory(missing);
+  await assertRejects(() => new RealDisk("linux").syncDirectory(missing), StorageError);
 });

@@ -3,6 +3,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { parseAllDocuments } from "yaml";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
 import { succeed, testWith } from "./program.ts";
 
 const CHART = new URL("deploy/chart", REPOSITORY_ROOT).pathname;
@@ -64,6 +65,7 @@ testWith("helm", "the chart has three of each server, with settings that they kn
     assertStringIncludes(known, `\`${name}\``);
   }
   assertEquals(broker["FELIX_LOG"], "warn");
+  assertEquals(broker["FELIX_READINESS_CATCH_UP_MS"], "1800000");
   assertEquals(controlPlane["FELIX_RAFT_PEERS"]?.split(",").length, 3);
   assertEquals(controlPlane["FELIX_RAFT_INITIAL_CLUSTER_STATE"], "existing");
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "false");
@@ -73,4 +75,19 @@ testWith("helm", "a first installation founds the group and opens the door", asy
   const controlPlane = variables(await render("--set", "found=true"), "felix-controlplane");
   assertEquals(controlPlane["FELIX_RAFT_INITIAL_CLUSTER_STATE"], "new");
   assertEquals(controlPlane["FELIX_BOOTSTRAP_ENABLED"], "true");
+});
+
+testWith("helm", "large numbers, false and 0 in a values file arrive as written", async () => {
+  await using folder = await temporaryFolder();
+  const values = {
+    found: true,
+    controlplane: { env: { FELIX_BOOTSTRAP_ENABLED: false } },
+    broker: { env: { FELIX_CACHE_MEMORY_BYTES: 536870912, FELIX_READINESS_CATCH_UP_MS: 0 } },
+  };
+  await Deno.writeTextFile(`${folder.path}/values.yaml`, JSON.stringify(values));
+  const resources = await render("--values", `${folder.path}/values.yaml`);
+  const broker = variables(resources, "felix-broker");
+  assertEquals(broker["FELIX_CACHE_MEMORY_BYTES"], "536870912");
+  assertEquals(broker["FELIX_READINESS_CATCH_UP_MS"], "0");
+  assertEquals(variables(resources, "felix-controlplane")["FELIX_BOOTSTRAP_ENABLED"], "false");
 });

@@ -77,3 +77,7 @@ testWith("promtool", "promtool takes the alerts", async () => {
   const said = await succeed("promtool", ["check", "rules", ALERTS.pathname]);
   assertEquals(said.includes(`${rules().length} rules found`), true, said);
 });
+
+testWith("promtool", "alerts fire when they should, and only then", async () => {
+  await succeed("promtool", ["test", "rules", `${import.meta.dirname}/alerts_cases.yml`]);
+});

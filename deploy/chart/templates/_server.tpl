@@ -85,9 +85,16 @@ readinessProbe:
   periodSeconds: 5
 {{- end }}
 
-{{/* Further settings of the values, which win over those of the chart. */}}
+{{/* Further settings of the values, which win over those of the chart. Not with `merge`, which
+     treats false and 0 as unset. */}}
 {{- define "felix.env" -}}
-{{- range $name, $value := merge (dict) (index .root.Values .kind).env .env }}
+{{- $env := deepCopy .env }}
+{{- range $name, $value := (index .root.Values .kind).env }}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set $env $name $value }}{{ end }}
+{{- end }}
+{{- range $name, $value := $env }}
+{{- /* Helm reads numbers as floats, and would print large ones with an exponent. */}}
+{{- if kindIs "float64" $value }}{{ $value = toJson $value }}{{ end }}
 - { name: {{ $name }}, value: {{ $value | quote }} }
 {{- end }}
 {{- end }}

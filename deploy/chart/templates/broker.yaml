@@ -10,6 +10,7 @@
   "FELIX_CONTROLPLANE_CA" "/etc/felix/ca.crt"
   "FELIX_NODE_TOKEN_FILE" "/var/lib/felix/node.token"
   "FELIX_NODE_REFRESH_TOKEN_FILE" "/var/lib/felix/node.token.refresh"
+  "FELIX_READINESS_CATCH_UP_MS" "1800000"
   "FELIX_TLS_CERT" "/etc/felix/tls.crt"
   "FELIX_TLS_KEY" "/etc/felix/tls.key"
   "FELIX_INTERNAL_TLS_CERT" "/etc/felix/tls.crt"

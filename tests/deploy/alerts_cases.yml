@@ -1,0 +1,113 @@
+# Cases for `promtool test rules`; monitoring_test.ts runs them.
+
+rule_files: [../../deploy/alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: only the leader reports unplaceable shards
+    interval: 1m
+    input_series:
+      - series: felix_shards_unplaceable{instance="a"}
+        values: 2x10
+      - series: felix_placement_lease_held{instance="a"}
+        values: 1x4 0x5
+      - series: felix_placement_lease_held{instance="b"}
+        values: 0x4 1x5
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: FelixShardsUnplaceable
+        exp_alerts: [{ exp_labels: { severity: critical, instance: a } }]
+      - eval_time: 8m
+        alertname: FelixShardsUnplaceable
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: FelixNoLeader
+        exp_alerts: []
+  - name: control planes run and none leads
+    interval: 1m
+    input_series:
+      - series: felix_placement_lease_held{instance="a"}
+        values: 1x2 0x5
+      - series: felix_placement_lease_held{instance="b"}
+        values: 0x8
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: FelixNoLeader
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: FelixNoLeader
+        exp_alerts: [{ exp_labels: { severity: critical } }]
+  - name: every server is dead
+    interval: 1m
+    input_series:
+      - series: felix_placement_lease_held{instance="a"}
+        values: 1x2 stale
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FelixNoLeader
+        exp_alerts: [{ exp_labels: { severity: critical } }]
+  - name: all control planes have been dead for hours
+    interval: 1m
+    input_series:
+      - series: felix_placement_lease_held{instance="a"}
+        values: 1x2 stale
+      - series: felix_broker_heartbeat_age_seconds{instance="b"}
+        values: 0+60x130
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: FelixNoLeader
+        exp_alerts: [{ exp_labels: { severity: critical } }]
+  - name: a single broker needs no control plane
+    interval: 1m
+    input_series:
+      - series: felix_ready_state{instance="b"}
+        values: 1x10
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: FelixNoLeader
+        exp_alerts: []
+  - name: a disk fills up and is enlarged
+    interval: 1m
+    input_series:
+      - series: felix_storage_full_total{instance="b"}
+        values: 0x3 7x12
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: FelixDiskFull
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: FelixDiskFull
+        exp_alerts: [{ exp_labels: { severity: critical, instance: b } }]
+      - eval_time: 15m
+        alertname: FelixDiskFull
+        exp_alerts: []
+  - name: a job waits for a worker
+    interval: 1m
+    input_series:
+      - series: felix_jobs_oldest_waiting_seconds{shard="s"}
+        values: 0+60x25 0x3
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FelixJobsWaiting
+        exp_alerts: []
+      - eval_time: 22m
+        alertname: FelixJobsWaiting
+        exp_alerts: [{ exp_labels: { severity: warning, shard: s } }]
+      - eval_time: 27m
+        alertname: FelixJobsWaiting
+        exp_alerts: []
+  - name: timers are late once, then for minutes
+    interval: 1m
+    input_series:
+      - series: felix_jobs_timer_lateness_seconds{shard="s"}
+        values: 0 30 0 30 90 150 0
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FelixTimersLate
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: FelixTimersLate
+        exp_alerts: [{ exp_labels: { severity: warning, shard: s } }]
+      - eval_time: 6m
+        alertname: FelixTimersLate
+        exp_alerts: []

@@ -1,0 +1,37 @@
+// Properties of the deployment files that can be read off their text.
+
+import { assertEquals, assertMatch } from "@std/assert";
+import { parse } from "yaml";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+
+function read(path: string): string {
+  return Deno.readTextFileSync(new URL(path, REPOSITORY_ROOT));
+}
+
+Deno.test("images and units size the heap by their memory limit", () => {
+  for (const file of ["Dockerfile", "felix-broker.service", "felix-controlplane.service"]) {
+    assertMatch(read(`deploy/${file}`), /^(?:ENV |Environment=).* DENO_USE_CGROUPS=1$/m);
+  }
+});
+
+Deno.test("one Compose service builds each image", () => {
+  const { services } = parse(read("deploy/compose.cluster.yaml"), { merge: true });
+  const built = Object.values<{ image: string; build?: unknown }>(services)
+    .filter(({ build }) => build !== undefined).map(({ image }) => image);
+  assertEquals(built, ["felix-controlplane", "felix-broker"]);
+});
+
+Deno.test("git and Docker ignore generated keys and state in every folder", () => {
+  const git = read(".gitignore").split("\n").map((line) => line.replace(/\/$/, ""));
+  const docker = read(".dockerignore").split("\n");
+  for (const name of [".felix", "*.pem", "*.token", "*.token.refresh", "signing_key.json"]) {
+    assertEquals([git.includes(name), docker.includes(`**/${name}`)], [true, true], name);
+  }
+});
+
+Deno.test("`prepare` runs no command that Windows lacks", () => {
+  for (const file of ["main", "bundles", "client_build", "library"]) {
+    const commands = [...read(`deploy/npm/${file}.ts`).matchAll(/\brun\("(\w+)"/g)];
+    assertEquals(commands.map(([, name]) => name).filter((name) => name !== "tar"), [], file);
+  }
+});

@@ -1,0 +1,51 @@
+// The npm launcher under Node, with a stand-in for the `deno` package whose install script has not
+// run, and a server that counts its stop requests.
+
+import { assertEquals } from "@std/assert";
+import { poll, within } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+import { succeed, testWith } from "./program.ts";
+
+/** Drains for three of the launcher's checks of its parent; gives up if it is never stopped. */
+const SERVER = `let requests = 0;
+Deno.addSignalListener("SIGTERM", () => {
+  requests++;
+  setTimeout(() => { console.log(requests); Deno.exit(0); }, 1600);
+});
+setTimeout(() => { console.log(requests); Deno.exit(1); }, 20000);
+Deno.writeTextFileSync("started", "");`;
+
+/** Like the real wrapper, it forwards no signals. */
+const WRAPPER = `require("node:child_process")
+  .spawnSync(${JSON.stringify(Deno.execPath())}, process.argv.slice(2), { stdio: "inherit" });`;
+
+testWith("node", "a server gets one SIGTERM when the shell of npx ends", async () => {
+  await using folder = await temporaryFolder();
+  const programs = { felix: ["run", "--no-config", "--allow-write=.", "server.js"] };
+  const files = {
+    "programs.json": JSON.stringify({ deno: Deno.version.deno, programs }),
+    "package.json": `{ "type": "module" }`,
+    "server.js": SERVER,
+    "node_modules/deno/package.json": "{}",
+    "node_modules/deno/bin.cjs": WRAPPER,
+  };
+  await Deno.mkdir(`${folder.path}/node_modules/deno`, { recursive: true });
+  for (const [name, text] of Object.entries(files)) {
+    await Deno.writeTextFile(`${folder.path}/${name}`, text);
+  }
+  const source = new URL("deploy/npm/launcher.ts", REPOSITORY_ROOT).pathname;
+  const transpile = ["transpile", "--quiet", "--source-map", "none", "--output"];
+  await succeed(Deno.execPath(), [...transpile, `${folder.path}/launcher.js`, source]);
+  const shell = new Deno.Command("sh", {
+    args: ["-c", "node launcher.js; true"],
+    cwd: folder.path,
+    env: { npm_command: "exec", NO_COLOR: "1" },
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  await poll(() => Deno.stat(`${folder.path}/started`), { what: "the server's start" });
+  shell.kill("SIGTERM");
+  const { stdout } = await within(shell.output(), "the server's end");
+  assertEquals(new TextDecoder().decode(stdout), "1\n");
+});
