@@ -18,6 +18,8 @@ export const LATER_SETTINGS = {
   webOrigins: null,
   webPlaintext: false,
   tlsClientCa: null,
+  tlsCipherSuites: null,
+  readinessCatchUpMs: 0,
   maxKeyBytes: 65_535,
   nodeId: null,
   nodeAdvertiseAddr: null,

@@ -84,3 +84,19 @@ mutual("a key of another certificate is refused before dialling", async (transpo
   const listening = await failureOf(listen(transport, { clientCa: "no certificate" }));
   assertEquals(listening.code, "bad_certificate");
 });
+
+eachEngine(
+  "an allow-list of cipher suites is enforced, or refused at the start",
+  async (engine) => {
+    // Deno's client prefers AES-256.
+    const options = { cipherSuites: ["TLS_CHACHA20_POLY1305_SHA256"] };
+    if (!engine.canCheckCipherSuites) {
+      return assertEquals((await failureOf(listen(engine, options))).code, "unsupported");
+    }
+    const listener = await listen(engine, options);
+    const accepting = listener.accept().then((incoming) => failureOf(incoming!.accept()));
+    await failureOf(connect(engine, listener.port));
+    assert((await accepting).message.includes("TLS_AES_256_GCM_SHA384 is not allowed"));
+    await listener.close();
+  },
+);

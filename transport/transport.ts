@@ -138,11 +138,16 @@ export interface ListenOptions extends CommonOptions {
   readonly key: string;
   /** CA in PEM: clients must present a certificate issued by it. Not in the native engine. */
   readonly clientCa?: string;
+  /**
+   * IANA names of the TLS 1.3 cipher suites that clients may use; a handshake that negotiates
+   * another one fails. Needs `canCheckCipherSuites`; other engines refuse it with `unsupported`.
+   */
+  readonly cipherSuites?: readonly string[];
   /** Makes a TCP listener accept WebSocket too. QUIC engines ignore it. */
   readonly webSocket?: {
     /** Origins of the pages that may connect; `http://localhost:*` stands for any port. */
     readonly origins: readonly string[];
-    /** Also accepts `ws://` from loopback addresses. Has no effect with `clientCa`. */
+    /** Also accepts `ws://` from loopback addresses. Not with `clientCa` or `cipherSuites`. */
     readonly plaintext?: boolean;
     /** Called with the origin of each request that is refused for it. */
     readonly onRefusedOrigin?: (origin: string) => void;
@@ -179,6 +184,8 @@ export interface Transport {
   readonly canReset: boolean;
   /** Whether `ListenOptions.clientCa` and window sizes are honoured. */
   readonly canVerifyClients: boolean;
+  /** Whether `ListenOptions.cipherSuites` is enforced; absent: it is not. */
+  readonly canCheckCipherSuites?: boolean;
   /**
    * Binds a socket and listens on it.
    * @throws {TransportError} `bind_failed`, `bad_certificate`, `unsupported`

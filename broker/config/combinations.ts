@@ -3,6 +3,7 @@
 
 import { ConfigError, formatAddress } from "@felix/service";
 import type { ResolvedSettings } from "@felix/service";
+import { suitesToEnforce } from "./cipher_suites.ts";
 
 /** @throws {ConfigError} `conflict`, `missing` */
 export function checkCombinations(settings: ResolvedSettings): void {
@@ -11,6 +12,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
   checkMembership(settings);
   checkTls(settings);
   checkClientCa(settings);
+  checkCipherSuites(settings);
   checkWeb(settings);
   checkSizes(settings);
   checkPorts(settings);
@@ -44,8 +46,12 @@ export function combinationWarnings(settings: ResolvedSettings): string[] {
   if (isTcpOnly(settings)) {
     warnings.push(`${NATIVE_CANNOT_VERIFY}: clients can connect over TCP only`);
   }
+  if (restrictsSuites(settings)) {
+    warnings.push(`${QUIC_CANNOT_ENFORCE}: clients can connect over TCP only`);
+  }
   const hasBoth = settings.textOrNull("FELIX_QUIC_ENGINE") === "native" &&
-    settings.textOrNull("FELIX_TCP_LISTENER") !== "off" && !isTcpOnly(settings);
+    settings.textOrNull("FELIX_TCP_LISTENER") !== "off" && !isTcpOnly(settings) &&
+    !restrictsSuites(settings);
   for (const name of ["FELIX_BROKER_PUB_CONN_RECV_WINDOW", "FELIX_BROKER_PUB_STREAM_RECV_WINDOW"]) {
     if (!hasBoth || !settings.isSet(name)) continue;
     warnings.push(`${name} applies to TCP clients only: the native QUIC engine has fixed windows`);
@@ -143,6 +149,29 @@ function checkClientCa(settings: ResolvedSettings): void {
   };
   if (settings.textOrNull("FELIX_TCP_LISTENER") === "off") refuse("FELIX_TCP_LISTENER");
   if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) refuse("FELIX_QUIC_ALPN_BIND");
+}
+
+const QUIC_CANNOT_ENFORCE = "FELIX_TLS_CIPHER_SUITES excludes a suite, which QUIC cannot enforce";
+
+function restrictsSuites(settings: ResolvedSettings): boolean {
+  return suitesToEnforce(settings.textOrNull("FELIX_TLS_CIPHER_SUITES")) !== null;
+}
+
+function checkCipherSuites(settings: ResolvedSettings): void {
+  if (!restrictsSuites(settings)) return;
+  if (settings.boolean("FELIX_WEB_PLAINTEXT")) {
+    throw conflict("FELIX_WEB_PLAINTEXT would bypass FELIX_TLS_CIPHER_SUITES: unset one of them");
+  }
+  const needsQuic = {
+    "FELIX_TCP_LISTENER=off": settings.textOrNull("FELIX_TCP_LISTENER") === "off",
+    "FELIX_QUIC_ENGINE=quiche": settings.textOrNull("FELIX_QUIC_ENGINE") === "quiche",
+    FELIX_QUIC_ALPN_BIND: settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null,
+    FELIX_INTERNAL_TLS_CERT: settings.textOrNull("FELIX_INTERNAL_TLS_CERT") !== null,
+  };
+  for (const [name, isSet] of Object.entries(needsQuic)) {
+    if (!isSet) continue;
+    throw conflict(`${QUIC_CANNOT_ENFORCE}, and ${name} needs a QUIC listener: unset one of them`);
+  }
 }
 
 function checkWeb(settings: ResolvedSettings): void {

@@ -17,6 +17,7 @@ import {
   URL_TEXT,
   URLS,
 } from "@felix/service";
+import { CIPHER_SUITES } from "./cipher_suites.ts";
 import { ORIGINS } from "./origins.ts";
 
 /** Listeners and TLS (spec/operations.md §3.1). */
@@ -67,6 +68,12 @@ export const LISTENER_SETTINGS = {
     key: "tls.client_ca",
     summary: "PEM file with the CA whose certificates clients must present, read at start. " +
       "The native QUIC engine cannot verify them, so with it the broker listens on TCP only.",
+  }),
+  tlsCipherSuites: setting("FELIX_TLS_CIPHER_SUITES", CIPHER_SUITES, null, {
+    key: "tls.cipher_suites",
+    summary: "TLS 1.3 cipher suites that clients may use, by IANA name. A client that prefers " +
+      "another one is disconnected. Only TCP can enforce it: with a suite excluded the broker " +
+      "listens on TCP only, and refuses to start if it needs QUIC, as replicating brokers do.",
   }),
   tlsCert: setting("FELIX_TLS_CERT", PATH, null, {
     key: "tls.cert",
@@ -156,6 +163,11 @@ export const LIFECYCLE_SETTINGS = {
   shutdownPredrainMs: setting("FELIX_SHUTDOWN_PREDRAIN_MS", MILLISECONDS_OR_ZERO, "0", {
     key: "shutdown_predrain_ms",
     summary: "Milliseconds of serving on after readiness went off.",
+  }),
+  readinessCatchUpMs: setting("FELIX_READINESS_CATCH_UP_MS", MILLISECONDS_OR_ZERO, "0", {
+    key: "readiness_catch_up_ms",
+    summary: "Maximum time after a start for which a cluster member's `/ready` fails while its " +
+      "replicas are behind, so that a rolling restart waits for them. It serves meanwhile.",
   }),
   devFile: setting("FELIX_DEV_FILE", PATH, null, {
     summary: "Development: JSON file that says where the broker serves, removed when it stops.",

@@ -22,6 +22,7 @@ const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
 const LISTENER_VARIABLES = [
   "FELIX_QUIC_ALPN_BIND",
   "FELIX_QUIC_ENGINE",
+  "FELIX_TLS_CIPHER_SUITES",
   "FELIX_TLS_CLIENT_CA",
   "FELIX_TLS_REQUIRE_ALPN",
   "FELIX_BROKER_WORKERS",
@@ -114,7 +115,7 @@ function ownSettings(
 /** Settings that let pages on this machine connect without a certificate, unless `env` objects. */
 export function webSettings(env: Readonly<Record<string, string>>): Record<string, string> {
   const mayConflict = env["FELIX_TLS_CLIENT_CA"] || env["FELIX_TCP_LISTENER"] === "off" ||
-    env["FELIX_BROKER_CONFIG"] || existsSync(DEFAULT_CONFIG);
+    env["FELIX_TLS_CIPHER_SUITES"] || env["FELIX_BROKER_CONFIG"] || existsSync(DEFAULT_CONFIG);
   return mayConflict ? {} : {
     FELIX_WEB_ORIGINS: env["FELIX_WEB_ORIGINS"] || LOOPBACK_ORIGINS,
     FELIX_WEB_PLAINTEXT: env["FELIX_WEB_PLAINTEXT"] || "true",

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
+import { awaitCatchUp } from "../routing/catch_up.ts";
 import { ClusterMap } from "../routing/cluster_map.ts";
 import { ClusterMember } from "../routing/cluster_member.ts";
 import { ClusterMemory } from "../routing/cluster_memory.ts";
@@ -55,6 +56,8 @@ export class ClusterLink {
     refused: () => this.map.refused().length,
     peers: () => this.#peers,
   };
+  /** Whether readiness still waits for the replicas (`FELIX_READINESS_CATCH_UP_MS`). */
+  isCatchingUp: boolean;
   readonly #settings: BrokerSettings;
   readonly #host: BrokerHost;
   readonly #log: Logger;
@@ -78,6 +81,7 @@ export class ClusterLink {
     const { fetch } = host;
     const { nodeId, durableStorageDir, jwksStaleMaxSeconds } = settings;
     this.#settings = settings;
+    this.isCatchingUp = settings.readinessCatchUpMs > 0;
     this.#storeId = storeId;
     this.#host = host;
     this.#log = log;
@@ -268,7 +272,20 @@ export class ClusterLink {
         usableMs: membership.lease.usableMs,
       })),
       this.#peers?.watchLeaders(signal, (nodes) => membership.suspect(nodes)),
+      this.isCatchingUp && this.#catchUp(),
     ]);
+  }
+
+  async #catchUp(): Promise<void> {
+    await awaitCatchUp({
+      node: this.map.self.node_id,
+      controlPlane: this.#controlPlane,
+      maxWaitMs: this.#settings.readinessCatchUpMs,
+      log: this.#log,
+      nowMs: () => performance.now(),
+      sleep: interruptibleSleep,
+    }, this.#leaving.signal);
+    this.isCatchingUp = false;
   }
 
   #takeFeatures(features: ReadonlySet<string>): void {

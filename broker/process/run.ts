@@ -88,7 +88,8 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
   const { settings, catalog, store, metrics, log } = parts;
   const { cluster, workers, certificates, host } = links;
   const refused = () => cluster?.metrics.refused() ?? 0;
-  const state: ProbeState = { ready: "starting", refused };
+  const isCatchingUp = () => cluster?.isCatchingUp ?? false;
+  const state: ProbeState = { ready: "starting", refused, isCatchingUp };
   if (prepared.catalog !== null) {
     await applyCatalog(catalog, prepared.catalog, settings.catalogFile, log);
   }

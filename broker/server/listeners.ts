@@ -1,9 +1,10 @@
 // Opens the client listeners: QUIC, TCP and WebSocket on the same port number, and the ALPN port.
-// When client certificates are required, a listener that cannot verify them is never opened.
+// A listener that cannot enforce client certificates or cipher suites is never opened with them.
 
 import { type BindAddress, LogGate, type Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, ListenOptions, Transport } from "@felix/transport";
+import { suitesToEnforce } from "../config/cipher_suites.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 
 /** What the listeners are made from. */
@@ -47,10 +48,10 @@ export async function openListeners(options: ListenerOptions): Promise<ClientLis
 }
 
 async function openMainPort(options: ListenerOptions): Promise<ClientListeners> {
-  const { settings, transport, log, clientCa = null } = options;
+  const { settings, transport, log } = options;
   const { quicBind: bind, tcpListener } = settings;
   const tcp = tcpListener === "off" ? undefined : options.tcpTransport;
-  if (tcp !== undefined && clientCa !== null && !transport.canVerifyClients) {
+  if (tcp !== undefined && unenforceable(options, transport) !== null) {
     return { tcp: await listen(options, tcp, bind, []) };
   }
   for (let attempt = 1;; attempt++) {
@@ -72,19 +73,33 @@ async function openMainPort(options: ListenerOptions): Promise<ClientListeners> 
   }
 }
 
+/** What the settings require and `engine` cannot do; `null`: nothing. */
+function unenforceable(
+  { settings, clientCa = null }: ListenerOptions,
+  engine: Transport,
+): string | null {
+  if (clientCa !== null && !engine.canVerifyClients) return "verify clients";
+  const isRestricted = suitesToEnforce(settings.tlsCipherSuites) !== null;
+  return isRestricted && !engine.canCheckCipherSuites ? "enforce cipher suites" : null;
+}
+
 function listen(
-  { settings, tls, clientCa = null, log }: ListenerOptions,
+  options: ListenerOptions,
   engine: Transport,
   bind: BindAddress,
   alpn: readonly string[],
 ): Promise<Listener> {
-  if (clientCa !== null && !engine.canVerifyClients) {
-    throw new TransportError("unsupported", `the ${engine.name} engine cannot verify clients`);
+  const { settings, tls, clientCa = null, log } = options;
+  const lacking = unenforceable(options, engine);
+  if (lacking !== null) {
+    throw new TransportError("unsupported", `the ${engine.name} engine cannot ${lacking}`);
   }
+  const cipherSuites = suitesToEnforce(settings.tlsCipherSuites);
   return engine.listen({
     ...bind,
     ...tls,
     ...(clientCa === null ? {} : { clientCa }),
+    ...(cipherSuites === null ? {} : { cipherSuites }),
     alpn,
     keepAliveMs: settings.keepaliveMs,
     idleTimeoutMs: engine.name === "tcp" ? settings.tcpIdleTimeoutMs : settings.maxIdleTimeoutMs,

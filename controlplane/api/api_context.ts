@@ -9,6 +9,7 @@ import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { OperatorRequests } from "../leader/operator_requests.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { AuditEvent } from "./audit_event.ts";
+import type { ApiError } from "./errors.ts";
 
 /** The surroundings of the API. */
 export interface ApiContext {
@@ -24,6 +25,8 @@ export interface ApiContext {
   readonly hasBridges: boolean;
   /** Aborted once this instance is on its way out; it still answers. */
   readonly draining: AbortSignal;
+  /** Answers readiness probes; absent: they go by what is known locally. */
+  readonly probe?: () => Promise<ApiError | null>;
   /** Aborted when nobody may wait here any longer. */
   readonly closing: AbortSignal;
   /** Wall clock. */

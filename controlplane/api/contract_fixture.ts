@@ -88,8 +88,8 @@ async function checkRefusals(
   assertEquals((await api.ask(`${request}?limit=x`, null, nonsense)).status, 401, route);
 }
 
-function requestOf({ route }: ContractRow, names: Record<string, string>): string {
-  return route.replace(/{(\w+)}/g, (_, name) => encodeURIComponent(names[name]!));
+function requestOf({ route, query = "" }: ContractRow, names: Record<string, string>): string {
+  return route.replace(/{(\w+)}/g, (_, name) => encodeURIComponent(names[name]!)) + query;
 }
 
 /** Every route that the document names is in the table, and the other way round. */

@@ -12,6 +12,8 @@ export type Answers = ReadonlyMap<string, Answer>;
 export interface ContractRow {
   /** As the document names it. */
   readonly route: string;
+  /** Required parameters, with the leading `?`. */
+  readonly query?: string;
   /** Names in the path beside `NAMES`. */
   readonly names?:
     | Readonly<Record<string, string>>
@@ -173,6 +175,7 @@ const CLUSTER: readonly ContractRow[] = [
   ...["shard-moves", "placement/plan", "placement/replication"].map((path) => {
     return { route: `GET /v1/${path}`, rights: VIEWER, status: 200 };
   }),
+  { route: "GET /v1/placement/behind", query: "?node=n1", rights: VIEWER, status: 200 },
   ...["pause", "resume"].map((name) => {
     return { route: `POST /v1/placement/${name}`, rights: MANAGER, status: 200 };
   }),

@@ -146,6 +146,12 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       200: json(z.object({ under_replicated: Count, items: z.array(Copies) }), "By shard"),
     },
   }, async ({ query }) => await operators.replication(query.under_replicated === "true"));
+  route("GET /v1/placement/behind", {
+    summary: "Count the replicas of a broker that are not in sync",
+    guard: overCluster("node.view"),
+    query: z.object({ node: z.string().min(1) }),
+    answers: { 200: json(z.object({ shards: Count }), "0 when it has caught up") },
+  }, async ({ query }) => ({ shards: await operators.behind(query.node) }));
   for (const name of ["pause", "resume"] as const) {
     const paused = name === "pause";
     route(`POST /v1/placement/${name}`, {

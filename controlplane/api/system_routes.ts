@@ -74,8 +74,8 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
       summary,
       answers: { 200: json(Health, "It is well") },
       refusals: { 503: json(ErrorBody, "Ask another") },
-    }, () => {
-      const fault = name === "live" ? null : whyNotReady(context);
+    }, async () => {
+      const fault = name === "live" ? null : await (context.probe?.() ?? whyNotReady(context));
       if (fault !== null) throw fault;
       return { status: "ok" as const };
     });

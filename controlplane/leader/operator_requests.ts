@@ -6,7 +6,7 @@ import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { planAdoption } from "../placement/adoption.ts";
 import type { AdoptRequest } from "../placement/adoption.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
-import { listMoves, listReplication } from "../placement/listings.ts";
+import { countBehind, listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
 import { abandonShard, cancelMove, keepCopy, requestMove } from "../placement/operator_moves.ts";
 import type { RequestedStep } from "../placement/operator_moves.ts";
@@ -44,6 +44,8 @@ export class OperatorRequests {
   readonly plan: (nothing: null) => Promise<readonly PlannedStep[]>;
   readonly moves: (nothing: null) => Promise<readonly MoveItem[]>;
   readonly replication: (onlyUnderReplicated: boolean) => Promise<ReplicationListing>;
+  /** Replicas of a broker that are not in sync. */
+  readonly behind: (node: string) => Promise<number>;
   readonly move: (request: MoveRequest) => Promise<RequestedStep>;
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
   readonly abandon: (request: AbandonRequest) => Promise<RequestedStep>;
@@ -60,6 +62,7 @@ export class OperatorRequests {
     this.plan = desk.add("plan", () => placement.plan());
     this.moves = look("moves", listMoves);
     this.replication = look("replication", listReplication);
+    this.behind = look("behind", countBehind);
     this.move = desk.add("move", ({ key, destination, isDryRun }: MoveRequest) => {
       const choose = (input: PlacementInput) => requestMove(input, key, destination);
       return isDryRun ? Promise.resolve(choose(placement.input())) : this.#carryOut(choose);

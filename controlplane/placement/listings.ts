@@ -3,7 +3,7 @@
 // for the shard. What would be done next is `plan` itself.
 
 import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
-import { currentReport, isHalted, lagOf } from "./evidence.ts";
+import { currentReport, isHalted, isNear, lagOf } from "./evidence.ts";
 import type { PlacementInput } from "./input.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
@@ -113,4 +113,18 @@ export function listReplication(
   const items = pass.shards.map((shard) => describeCopies(pass, shard));
   const lacking = items.filter((item) => item.under_replicated);
   return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
+}
+
+/** Replicated shards of which `node` has a replica that is not known to be in sync. */
+export function countBehind(input: PlacementInput, node: string): number {
+  const { shards, fleet } = openPass(input);
+  return shards.filter((shard) => {
+    const { leader, replicas = [] } = shard.assignment ?? {};
+    const isMember = leader === node || replicas.includes(node);
+    if (!isMember || !shard.owner.durable || replicas.length === 0) return false;
+    if (!["live", "draining"].includes(fleet.standing(shard, node))) return true;
+    const report = currentReport(input, shard);
+    if (leader === node) return report?.leader_offset === undefined;
+    return !isNear(report, node, input.policy.fenceMaxLagRecords);
+  }).length;
 }

@@ -9,6 +9,7 @@ import type { AuditEvent } from "../api/audit_event.ts";
 import type { BaseOptions } from "../api/base_app.ts";
 import { createBootstrapApp } from "../api/bootstrap_app.ts";
 import { whyNotReady } from "../api/readiness.ts";
+import { type ReadinessProbe, readinessProbe } from "../api/readiness_probe.ts";
 import { Callers } from "../auth/caller.ts";
 import { IdentityProviders } from "../auth/identity_provider.ts";
 import { providerNetwork } from "../auth/provider_network.ts";
@@ -53,7 +54,7 @@ export interface Assembly {
   /** `null`: it is not enabled. */
   readonly bootstrap: OpenAPIHono<ApiVariables> | null;
   /** Metrics and probes. */
-  readonly probes: ProbeRoutes;
+  readonly probes: ProbeRoutes<Promise<Response>>;
   readonly counts: InstanceMetrics;
   /** What the leading instance does by itself. */
   readonly loops: LeaderLoopOptions;
@@ -71,6 +72,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
   const { heartbeats, placement, desk } = loops;
   const readiness = { store, draining: going.draining };
   const isReady = () => whyNotReady(readiness) === null;
+  const probe = readinessProbe(readiness, settings, () => performance.now());
   const counts = new InstanceMetrics({
     store,
     placement: placement.counters,
@@ -94,6 +96,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     ...going,
     ...auth,
     store,
+    probe,
     heartbeats,
     operators: new OperatorRequests(desk, placement),
     regionId: settings.regionId,
@@ -112,7 +115,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
       attempted: (...attempt) => counts.attempted(...attempt),
     })
     : null;
-  const probes = probesOf(readiness, counts);
+  const probes = probesOf(probe, counts);
   countChanges(store, counts.changes);
   return { api, bootstrap, probes, counts, loops };
 }
@@ -209,16 +212,13 @@ function authOf(
   return { providers, tokenEvents, tokens, delegation, callers };
 }
 
-function probesOf(
-  readiness: Parameters<typeof whyNotReady>[0],
-  counts: InstanceMetrics,
-): ProbeRoutes {
+function probesOf(probe: ReadinessProbe, counts: InstanceMetrics): ProbeRoutes<Promise<Response>> {
   const alive = () => Response.json({ status: "ok" });
   return {
     "/live": alive,
     "/healthz": alive,
-    "/ready": () => {
-      const fault = whyNotReady(readiness);
+    "/ready": async () => {
+      const fault = await probe();
       if (fault === null) return alive();
       const { code, message, status } = fault;
       return Response.json({ code, message, request_id: null }, { status });

@@ -39,7 +39,7 @@ export function readSettings(
 }
 
 /** Variables of upstream's control plane that have no effect in this one. */
-const INEFFECTIVE = /^FELIX_(CONTROLPLANE_(POSTGRES_|CHANGES?_|STORAGE_BACKEND$)|READINESS_)/;
+const INEFFECTIVE = /^FELIX_CONTROLPLANE_(POSTGRES_|CHANGES?_|STORAGE_BACKEND$)/;
 
 /** The variables of `env` that are meant for a control plane and that this one does not apply. */
 export function ineffectiveVariables(env: Readonly<Record<string, string>>): string[] {

@@ -120,6 +120,14 @@ export const TABLE = {
     key: "promote_require_report",
     summary: "only a copy that a fresh report names may lead a shard that was stopped",
   }),
+  readinessTimeoutMs: setting("FELIX_READINESS_TIMEOUT_MS", MILLISECONDS, null, {
+    key: "readiness_timeout_ms",
+    summary: "if set, readiness also needs a read through the Raft leader within this time",
+  }),
+  readinessCacheTtlMs: setting("FELIX_READINESS_CACHE_TTL_MS", MILLISECONDS_OR_ZERO, "1000", {
+    key: "readiness_cache_ttl_ms",
+    summary: "how long the result of that read is reused",
+  }),
   predrainMs: setting("FELIX_SHUTDOWN_PREDRAIN_MS", MILLISECONDS_OR_ZERO, "5000", {
     key: "shutdown_predrain_ms",
     summary: "how long an instance serves on after it said that it goes",

@@ -121,7 +121,6 @@ Deno.test("upstream's variables without effect are named", () => {
     "FELIX_CONTROLPLANE_CHANGES_LIMIT",
     "FELIX_CONTROLPLANE_POSTGRES_URL",
     "FELIX_CONTROLPLANE_STORAGE_BACKEND",
-    "FELIX_READINESS_TIMEOUT_MS",
   ];
   const all = [...names, ...SETTINGS.all.map(({ name }) => name)];
   assertEquals(ineffectiveVariables(Object.fromEntries(all.map((name) => [name, "1"]))), names);

@@ -5,9 +5,9 @@ import { metricsAnswer } from "../metrics/metrics_page.ts";
 import { Listener } from "./listener.ts";
 
 /** What a server answers, by path. */
-export interface ProbeRoutes {
+export interface ProbeRoutes<Ready = Response> {
   readonly "/live": () => Response;
-  readonly "/ready": () => Response;
+  readonly "/ready": () => Ready;
   /** An older name of one of them. */
   readonly "/healthz": () => Response;
   /** The metrics as text. */
@@ -15,7 +15,10 @@ export interface ProbeRoutes {
 }
 
 /** Answers one request. */
-export async function answerProbe(request: Request, routes: ProbeRoutes): Promise<Response> {
+export async function answerProbe(
+  request: Request,
+  routes: ProbeRoutes<Response | Promise<Response>>,
+): Promise<Response> {
   const { pathname } = new URL(request.url);
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (!isRead || !Object.hasOwn(routes, pathname)) {
@@ -32,7 +35,7 @@ export async function answerProbe(request: Request, routes: ProbeRoutes): Promis
 /** Starts listening. @throws the runtime's error when the address cannot be bound */
 export function listenToProbes(
   address: { readonly hostname: string; readonly port: number },
-  routes: ProbeRoutes,
+  routes: ProbeRoutes<Response | Promise<Response>>,
 ): Promise<Listener> {
   return Listener.open(address, (request) => answerProbe(request, routes));
 }

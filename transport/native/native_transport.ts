@@ -52,6 +52,9 @@ async function listen(options: ListenOptions): Promise<RenewableListener> {
   if (options.clientCa !== undefined) {
     throw new TransportError("unsupported", "the native engine cannot verify client certificates");
   }
+  if (options.cipherSuites !== undefined) {
+    throw new TransportError("unsupported", "the native engine cannot enforce cipher suites");
+  }
   const endpoint = bound(options.hostname, options.port);
   try {
     const settings = transportOptions(options);

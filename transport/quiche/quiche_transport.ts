@@ -34,6 +34,9 @@ export function createQuicheTransport(bind: BindUdp): RenewableTransport & QuicT
     canReset: true,
     canVerifyClients: true,
     async listen(options: ListenOptions): Promise<RenewableListener> {
+      if (options.cipherSuites !== undefined) {
+        throw new TransportError("unsupported", "the quiche engine cannot enforce cipher suites");
+      }
       const quiche = await loadQuiche();
       const config = listenConfiguration(quiche, options);
       return await QuicheListener.open(quiche, config, options, bind);

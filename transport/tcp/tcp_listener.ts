@@ -148,10 +148,9 @@ export class TcpListener implements RenewableListener {
 
   #startHandshake(arrival: Arrival): void {
     const { socket } = arrival;
-    const { webSocket, clientCa } = this.#options;
-    if (
-      !webSocket?.plaintext || clientCa !== undefined || !isLoopback(socket.remoteAddress ?? "")
-    ) {
+    const { webSocket, clientCa, cipherSuites } = this.#options;
+    const needsTls = clientCa !== undefined || cipherSuites !== undefined;
+    if (!webSocket?.plaintext || needsTls || !isLoopback(socket.remoteAddress ?? "")) {
       return void this.#tls.emit("connection", socket);
     }
     socket.once("data", (first: Uint8Array) => {
@@ -169,6 +168,12 @@ export class TcpListener implements RenewableListener {
     // Deno reports every resumed session as authorized, whichever listener issued its ticket (T7).
     if (this.#options.clientCa !== undefined && (!socket.authorized || socket.isSessionReused())) {
       return this.#fail(arrival, "the client certificate was not verified");
+    }
+    // Deno ignores the `ciphers` option for TLS 1.3, so the outcome is checked instead.
+    const { cipherSuites } = this.#options;
+    const suite = cipherSuites && socket.getCipher()?.standardName;
+    if (cipherSuites !== undefined && !cipherSuites.includes(suite ?? "")) {
+      return this.#fail(arrival, `the cipher suite ${suite} is not allowed`);
     }
     // Proxies such as nginx offer no ALPN id.
     if (socket.alpnProtocol && socket.alpnProtocol !== HTTP_ALPN) this.#establish(arrival);

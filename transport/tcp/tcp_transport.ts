@@ -31,6 +31,7 @@ export const tcpTransport: RenewableTransport = {
   name: "tcp",
   canReset: true,
   canVerifyClients: true,
+  canCheckCipherSuites: true,
   listen: (options) => TcpListener.listen(options),
   connect: (options) => dialHost(options, (resolved) => connectOver(bareTls(options), resolved)),
 };

@@ -15,6 +15,7 @@ export const webSocketTransport: RenewableTransport = {
   name: "websocket",
   canReset: true,
   canVerifyClients: true,
+  canCheckCipherSuites: true,
   listen: (options) => TcpListener.listen({ webSocket: { origins: [] }, ...options }),
   async connect(options) {
     const carrier = carrierFor(options);

@@ -172,7 +172,26 @@ async function keepLastReplica(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await cluster.assignment("ledger")).replicas.length, 2, "followers");
 }
 
+/** What a rolling restart relies on before it stops the next broker. */
+async function restartBehind(cluster: SimulatedCluster): Promise<void> {
+  const [leader, follower] = await create(cluster, "stream", "ledger");
+  await follower.stop();
+  const ledger = (await cluster.connect()).stream("ledger");
+  await ledger.publishBatch(Array.from({ length: 3000 }, () => "entry"));
+  const reconnect = cluster.cut(follower, leader);
+  follower.start();
+  await poll(async () => (await cluster.members()).includes(follower.id));
+  await sleep(10_000);
+  assert(!follower.isReady, "ready although its replica is behind");
+  reconnect();
+  await poll(() => follower.isReady, { what: "readiness" });
+}
+
 export const SCENARIOS: Scenarios = {
+  "a restarted broker is ready only when its replicas have caught up": {
+    settings: { brokers: { FELIX_READINESS_CATCH_UP_MS: "600000" } },
+    run: restartBehind,
+  },
   "a stream with one replica moves [MO1-MO6]": { profile: SINGLE, run: moveStream },
   "a queue with one replica moves": { profile: SINGLE, run: moveQueue },
   "a cache with one replica moves": { profile: SINGLE, run: moveCache },

@@ -1,0 +1,53 @@
+// The answer to readiness probes (spec/controlplane.md §12). With a timeout, it includes a read
+// through the Raft leader. Rule: only that read is cached; what is known locally applies at once.
+
+import { StoreUnavailable } from "../store/metadata_store.ts";
+import type { ApiContext } from "./api_context.ts";
+import { ApiError } from "./errors.ts";
+import { whyNotReady } from "./readiness.ts";
+
+/** Resolves to why this instance is not ready; `null` when it is. */
+export type ReadinessProbe = () => Promise<ApiError | null>;
+
+/** How the store is checked. */
+export interface ReadinessTimings {
+  /** Maximum duration of a check; `null`: the store is not checked. */
+  readonly readinessTimeoutMs: number | null;
+  /** How long the result of a check is reused. */
+  readonly readinessCacheTtlMs: number;
+}
+
+/** A probe whose concurrent callers share one check. `nowMs` is monotonic. */
+export function readinessProbe(
+  context: Pick<ApiContext, "draining" | "store">,
+  { readinessTimeoutMs, readinessCacheTtlMs }: ReadinessTimings,
+  nowMs: () => number,
+): ReadinessProbe {
+  let result: Promise<ApiError | null> = Promise.resolve(null);
+  let expiresMs = -Infinity;
+  return async () => {
+    const local = whyNotReady(context);
+    if (local !== null || readinessTimeoutMs === null) return local;
+    if (nowMs() >= expiresMs) {
+      expiresMs = Infinity;
+      result = checkStore(context.store, readinessTimeoutMs)
+        .finally(() => expiresMs = nowMs() + readinessCacheTtlMs);
+    }
+    return await result ?? whyNotReady(context);
+  };
+}
+
+async function checkStore(store: ApiContext["store"], timeoutMs: number): Promise<ApiError | null> {
+  const late = Promise.withResolvers<ApiError>();
+  const timer = setTimeout(() => {
+    late.resolve(new ApiError(503, "not_ready", `no read completed within ${timeoutMs} ms`));
+  }, timeoutMs);
+  try {
+    return await Promise.race([store.barrier().then(() => null), late.promise]);
+  } catch (error) {
+    if (!(error instanceof StoreUnavailable)) throw error;
+    return new ApiError(503, "not_ready", error.message);
+  } finally {
+    clearTimeout(timer);
+  }
+}
