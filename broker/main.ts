@@ -15,8 +15,9 @@ import {
 } from "@felix/service";
 import type { Logger } from "@felix/service";
 import { loadConfig } from "./config/load.ts";
-import type { LoadedConfig } from "./config/load.ts";
+import type { LoadedConfig, LoadOutcome } from "./config/load.ts";
 import { USAGE } from "./config/arguments.ts";
+import { NoKeySource } from "./config/combinations.ts";
 import { printConfig } from "./config/print_config.ts";
 import { emptyCatalog } from "./process/catalog_reload.ts";
 import { prepare } from "./process/prepare.ts";
@@ -31,7 +32,7 @@ async function main(args: readonly string[]): Promise<number> {
   let config: LoadedConfig;
   let prepared: Prepared;
   try {
-    const outcome = loadConfig({ args, env: readEnvironment(), readFile: readFileOrNull });
+    const outcome = await loadOrJoin(args);
     if (!("settings" in outcome)) {
       return print(outcome.mode === "help" ? USAGE : `felix-broker ${VERSION}\n`);
     }
@@ -54,6 +55,25 @@ async function main(args: readonly string[]): Promise<number> {
   exitOnInternalErrors(globalThis, log, () => Deno.exit(EXIT.internal));
   logConfiguration(config, log);
   return await runBroker(config.settings, prepared, log);
+}
+
+/** The settings; a broker that cannot start with them alone joins a control plane in its folder. */
+async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
+  const input = { args, env: readEnvironment(), readFile: readFileOrNull };
+  try {
+    return loadConfig(input);
+  } catch (error) {
+    if (!(error instanceof NoKeySource)) throw error;
+    const { settings } = error;
+    if (settings.isSet("FELIX_NODE_ID") || settings.isSet("FELIX_CATALOG_FILE")) throw error;
+    const member = await (await import("./dev/local_member.ts")).claimLocalMember();
+    if (member === null) throw error;
+    // Also keeps the file from being collected, which would release the lock.
+    addEventListener("unload", () => member.lock.close());
+    const defaults = Object.entries(member.env).filter(([name]) => !settings.isSet(name));
+    stderr(`felix-broker: joining the control plane in .felix as ${member.env["FELIX_NODE_ID"]}\n`);
+    return loadConfig({ ...input, env: { ...input.env, ...Object.fromEntries(defaults) } });
+  }
 }
 
 function print(text: string): number {

@@ -5,6 +5,19 @@ import { ConfigError, formatAddress } from "@felix/service";
 import type { ResolvedSettings } from "@felix/service";
 import { suitesToEnforce } from "./cipher_suites.ts";
 
+/** Nothing says where the keys that verify tokens come from. */
+export class NoKeySource extends ConfigError {
+  /** `settings`: what was configured. */
+  constructor(readonly settings: ResolvedSettings) {
+    super(
+      "missing",
+      "FELIX_CONTROLPLANE_URL must be set for auth; without a control plane set FELIX_JWKS_FILE " +
+        "or FELIX_JWKS_URL to the public keys that verify client tokens, " +
+        "or run `deno task dev` for a local broker, or first `deno task controlplane` in this folder",
+    );
+  }
+}
+
 /** @throws {ConfigError} `conflict`, `missing` */
 export function checkCombinations(settings: ResolvedSettings): void {
   checkKeySource(settings);
@@ -74,14 +87,7 @@ function checkKeySource(settings: ResolvedSettings): void {
   const url = settings.textOrNull("FELIX_CONTROLPLANE_URL");
   const file = settings.textOrNull("FELIX_JWKS_FILE");
   const jwksUrl = settings.textOrNull("FELIX_JWKS_URL");
-  if (url === null && file === null && jwksUrl === null) {
-    throw new ConfigError(
-      "missing",
-      "FELIX_CONTROLPLANE_URL must be set for auth; without a control plane set FELIX_JWKS_FILE " +
-        "or FELIX_JWKS_URL to the public keys that verify client tokens, " +
-        "or run `deno task dev` for a local broker",
-    );
-  }
+  if (url === null && file === null && jwksUrl === null) throw new NoKeySource(settings);
   if (file !== null && jwksUrl !== null) {
     throw conflict("FELIX_JWKS_FILE and FELIX_JWKS_URL are both set; keys come from one of them");
   }

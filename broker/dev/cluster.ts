@@ -18,7 +18,7 @@ import { NAMESPACE, TENANT } from "./state.ts";
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
 
 /** What the control planes say of themselves once they serve. */
-interface ControlPlaneFile {
+export interface ControlPlaneFile {
   readonly members: readonly { readonly api: string }[];
   readonly tokenFile: string;
   readonly clientTokenFile: string;
@@ -119,8 +119,8 @@ async function startControlPlanes(
 }
 
 /** How the brokers are started, and the file with the roots that clients have to trust. */
-async function planBrokers(
-  { state, port, metricsPort, memory }: DevOptions,
+export async function planBrokers(
+  { state, port, metricsPort, memory }: Pick<DevOptions, "state" | "port" | "metricsPort" | "memory">,
   { members, tokenFile }: ControlPlaneFile,
 ): Promise<{ readonly caFile: string; readonly plans: readonly BrokerPlan[] }> {
   const directory = join(state, "cluster");
