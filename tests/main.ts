@@ -29,9 +29,10 @@ const { flags, paths } = parted(Deno.args);
 const isAlone = (path: string): boolean => path.replace(/^\.\//, "").split("/")[0] === ALONE;
 const [alone, others] = [paths.filter(isAlone), paths.filter((path) => !isAlone(path))];
 const isAll = paths.length === 0;
+// Without a path Deno would run only what `deno.json` lists as needing no permission.
 const results = [
   isAll || others.length > 0
-    ? await test(["--parallel", `--ignore=${ALONE}`, ...flags, ...others])
+    ? await test(["--parallel", `--ignore=${ALONE}`, ...flags, ...isAll ? ["."] : others])
     : true,
   isAll || alone.length > 0 ? await test([...flags, ...isAll ? [ALONE] : alone]) : true,
 ];

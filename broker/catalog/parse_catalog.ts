@@ -37,6 +37,11 @@ const Catalog = mapOf({ tenants: listOf(Tenant, "id") });
 export function parseCatalog(text: string): CatalogFile {
   const document = readYaml(text);
   if (document === null) return { tenants: [], streams: [], caches: [], isBlank: true };
+  return catalogOf(document);
+}
+
+/** The catalog of a parsed document. @throws {CatalogError} */
+export function catalogOf(document: unknown): CatalogFile {
   const { data, error } = Catalog.safeParse(document);
   if (error !== undefined) throw refusalOf(error);
   const streams: ListedStream[] = [];

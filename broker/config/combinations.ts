@@ -13,7 +13,7 @@ export class NoKeySource extends ConfigError {
       "missing",
       "FELIX_CONTROLPLANE_URL must be set for auth; without a control plane set FELIX_JWKS_FILE " +
         "or FELIX_JWKS_URL to the public keys that verify client tokens, " +
-        "or run `deno task dev` for a local broker, or first `deno task controlplane` in this folder",
+        "or run `deno task dev` for a local broker, or first `deno task controlplane` here",
     );
   }
 }

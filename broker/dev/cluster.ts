@@ -120,7 +120,10 @@ async function startControlPlanes(
 
 /** How the brokers are started, and the file with the roots that clients have to trust. */
 export async function planBrokers(
-  { state, port, metricsPort, memory }: Pick<DevOptions, "state" | "port" | "metricsPort" | "memory">,
+  { state, port, metricsPort, memory }: Pick<
+    DevOptions,
+    "state" | "port" | "metricsPort" | "memory"
+  >,
   { members, tokenFile }: ControlPlaneFile,
 ): Promise<{ readonly caFile: string; readonly plans: readonly BrokerPlan[] }> {
   const directory = join(state, "cluster");

@@ -28,7 +28,10 @@ export async function claimLocalMember(): Promise<LocalMember | null> {
   const { caFile, plans } = await planBrokers(options, planes);
   const info = { caFile, tokenFile: planes.clientTokenFile, tenant: TENANT, namespace: NAMESPACE };
   // The first broker tells the command line where the cluster is.
-  const described = { FELIX_DEV_FILE: join(state, "dev.json"), FELIX_DEV_INFO: JSON.stringify(info) };
+  const described = {
+    FELIX_DEV_FILE: join(state, "dev.json"),
+    FELIX_DEV_INFO: JSON.stringify(info),
+  };
   for (const [at, { id, env }] of plans.entries()) {
     const lock = await open(join("cluster", `${id}.lock`));
     if (await lock.tryLock(true)) return { env: at === 0 ? { ...env, ...described } : env, lock };

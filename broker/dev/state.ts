@@ -7,7 +7,7 @@ import type { DevelopmentCertificates } from "@felix/transport/certificates";
 import { join, resolve } from "node:path";
 import { parse, stringify } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
-import { parseCatalog } from "../catalog/parse_catalog.ts";
+import { catalogOf, parseCatalog } from "../catalog/parse_catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
 import { ensureDevelopmentKey, signDevelopmentToken, writeWhole } from "./development_token.ts";
 
@@ -121,6 +121,11 @@ export async function writeCatalog(
   const { text, file } = await mergedCatalog(extra, memory);
   await writeWhole(join(resolve(directory), CATALOG), text, 0o644);
   return file;
+}
+
+/** The built-in catalog with a parsed document added; touches no file. @throws {CatalogError} */
+export function developmentCatalog(extra: object, memory: boolean): CatalogFile {
+  return catalogOf(merge(builtIn(memory), extra as Named));
 }
 
 /** The built-in catalog with another one's tenants, namespaces, streams and caches added. */

@@ -87,8 +87,9 @@ async function drained(
   if (forced !== null) return forced;
   await options.close().catch(() => {});
   // Closing makes the drain return what it had not finished.
-  const never = options.sleep(GRACE_MS, new AbortController().signal).then(() => ["connections"]);
-  return await Promise.race([draining, never]);
+  const returned = new AbortController();
+  const never = options.sleep(GRACE_MS, returned.signal).then(() => ["connections"]);
+  return await Promise.race([draining, never]).finally(() => returned.abort());
 }
 
 /** The longest timer that the runtime knows; one that is longer fires at once. */

@@ -22,7 +22,7 @@ async function outcome(...answers: (number | ControlPlaneError)[]): Promise<[num
   return [nowMs, level];
 }
 
-Deno.test("the wait ends in sync, at its limit, or at a control plane without the route", async () => {
+Deno.test("the wait ends in sync, at its limit, or at an older control plane", async () => {
   assertEquals(await outcome(3, new ControlPlaneError("", null), 0), [6000, "info"]);
   assertEquals(await outcome(3), [9000, "warn"]);
   assertEquals(await outcome(new ControlPlaneError("", 404)), [2000, "warn"]);

@@ -8,9 +8,7 @@ Deno.test("a replica is behind until a current report shows it near its leader",
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("orders", { shards: 1, replication_factor: 3 })];
   cluster.settle();
-  const [{ leader, replicas }] = [...cluster.assignments.values()] as [
-    { leader: string; replicas: string[] },
-  ];
+  const { leader, replicas } = [...cluster.assignments.values()][0]!;
   const follower = replicas[0]!;
   const behind = () => [leader, follower].map((node) => countBehind(cluster.input(), node));
   cluster.report("orders");

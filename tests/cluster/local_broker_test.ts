@@ -11,7 +11,11 @@ const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: 
 
 Deno.test("plain brokers join the control plane of their folder, and serve", async () => {
   await using folder = await temporaryFolder();
-  const start = (program: string, args: string[] = [], env: Record<string, string> = FREE_PORTS) => {
+  const start = (
+    program: string,
+    args: string[] = [],
+    env: Record<string, string> = FREE_PORTS,
+  ) => {
     const module = new URL(`${program}/main.ts`, REPOSITORY_ROOT).pathname;
     return new ServerProcess({ module, root: folder.path, args, env });
   };

@@ -10,12 +10,13 @@ import {
   InvalidArgumentError,
   OffsetMismatchError,
 } from "@felix/client/errors";
+import { routeTo } from "../support/dev_client.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { DevBroker } from "../support/servers.ts";
 
 function clientOf(broker: DevBroker, namespace: string, times = false): Promise<FelixClient> {
-  const { broker: addresses, tenant, token, caFile } = broker;
-  return connect({ addresses, tenant, namespace, token, tls: { caFile }, times });
+  const { broker: addresses, tenant, token } = broker;
+  return connect({ addresses, tenant, namespace, token, ...routeTo(broker), times });
 }
 
 testsOnOneBroker("what a durable stream holds", { durable: true }, {

@@ -6,7 +6,7 @@ import { CursorError, FelixError, OffsetMismatchError } from "@felix/client/erro
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";
 import type { Felix } from "../support/felix_command.ts";
-import { testsOnOneBroker } from "../support/one_broker.ts";
+import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
 import type { DevBroker } from "../support/servers.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
@@ -44,7 +44,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   },
 
-  "go to the shard that is named": async (broker) => {
+  "go to the shard that is named": needingPermissions(async (broker) => {
     await using client = await connectTo(broker);
     const wide = client.stream("wide");
     await using subscription = await wide.subscribe({ shard: 1, end: 4n });
@@ -54,7 +54,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     await done(felixOn(broker, broker.namespace), "pub wide d --shard 1");
     assertEquals(await Array.fromAsync(subscription, (event) => event.text()), [..."abcd"]);
     assertEquals(await codeOf(wide.publish("e", { shard: 999 })), "invalid_request");
-  },
+  }),
 
   "are committed with state": async (broker, namespace) => {
     await using client = await connectTo(broker, { namespace });
@@ -92,7 +92,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     }
   },
 
-  "felix pub --header and stream trim": async (broker, namespace) => {
+  "felix pub --header and stream trim": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);
     await done(felix, "pub events a --count 3 --header h=1=2 --header h= --record-key k");
     const { headers, record_key } = JSON.parse(
@@ -109,9 +109,9 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     await done(felix, "pub events b");
     assertEquals(await done(felix, "stream read events --offsets"), "0:2\ta\n0:4\tb\n");
     assertEquals(await done(felix, "stream read events --from 3 --count 1"), "b\n");
-  },
+  }),
 
-  "felix stream commit and state": async (broker, namespace) => {
+  "felix stream commit and state": needingPermissions(async (broker, namespace) => {
     const felix = felixOn(broker, namespace);
     assertEquals(await done(felix, "stream commit events e --put a=1 --put b=2"), "0\n");
     assertEquals(await done(felix, "stream commit events f --delete b --expect 1"), "1\n");
@@ -119,5 +119,5 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     await fails(felix, 5, "stream state events b");
     await fails(felix, 4, "stream commit events g --expect 1");
     await fails(felix, 2, "stream commit events g --put a=1 --delete a");
-  },
+  }),
 });

@@ -64,10 +64,17 @@ Deno.test("state is on the shard of its entity, for those who may read the strea
   }
   assert(offsets.lastIndexOf(0) > 0, "they are spread");
   assertEquals((await client.commit("", {}, { shard: 99 })).code, "invalid_request");
-  const { port, ca, tenant, namespace } = broker;
+  const { port, ca, tenant, namespace, transport } = broker;
   for (const [right, type] of [["publish", "state_get"], ["subscribe", "commit"]] as const) {
     const token = await broker.mintToken([`stream.${right}:stream:t1/*/*`]);
-    await using other = await BaselineClient.connect({ port, ca, tenant, namespace, token });
+    await using other = await BaselineClient.connect({
+      port,
+      ca,
+      tenant,
+      namespace,
+      token,
+      transport,
+    });
     assertEquals(await other.refusal(type, { key: "who", event: "" }), "error forbidden");
   }
 });

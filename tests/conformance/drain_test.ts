@@ -4,6 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
+import { IN_MEMORY } from "../support/permissions.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { json, publish, readAck, readEvents, textOf } from "./frames.ts";
@@ -162,6 +163,8 @@ Deno.test({
 
 Deno.test({
   name: "a second start on the same state keeps certificates and tokens",
+  // Needs a real process or socket.
+  ignore: IN_MEMORY,
   sanitizeOps: true,
   sanitizeResources: true,
   fn: async () => {

@@ -8,6 +8,7 @@ import { connectTo } from "../support/dev_client.ts";
 import { shardDirectoryName } from "@felix/storage";
 import { felixTaskIn } from "../support/felix_command.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { poll } from "../support/poll.ts";
 import { json, readJson } from "./frames.ts";
@@ -157,37 +158,40 @@ Deno.test("retention moves the base: `too_old` names it [ST11, ST12]", async () 
   assertEquals((await readFrom(felix, "earliest", base, 10))[0], text(base));
 });
 
-Deno.test("a damaged log costs its shard alone, and a repair the damaged record", async () => {
-  await using broker = await DevBroker.start({ durable: true });
-  {
-    await using felix = await connectTo(broker);
-    await publishAll(felix, 0, 10);
-  }
-  await broker.stop();
-  const key = { tenant: "t1", namespace: "default", name: "events", shard: 0 };
-  const directory = `${broker.state}/data/${shardDirectoryName(key)}`;
-  const path = `${directory}/00000000000000000000.log`;
-  const bytes = Deno.readFileSync(path);
-  bytes[60]! ^= 1;
-  Deno.writeFileSync(path, bytes);
-  await broker.restart();
-  const found = broker.stdout.split("\n").find((line) => line.includes("a damaged log"));
-  assert(found?.includes("segment 0, byte 32: RecordChecksum"), broker.stdout);
-  assertEquals(await broker.metric("felix_storage_damaged_logs"), 1);
-  {
-    await using felix = await connectTo(broker);
-    await felix.stream("wide").publish("others go on");
-    const refused = felix.stream("events").publish("x");
-    const { code } = await refused.then(() => ({ code: "none" }), (error) => error);
-    assertEquals(code, "storage");
-  }
-  await broker.stop();
-  const felix = felixTaskIn(broker.state);
-  const { code, out } = await felix(`log repair ${directory} --yes`);
-  assertEquals(code, 0, out);
-  await broker.restart();
-  await using client = await connectTo(broker);
-  assertEquals((await client.stream("events").publish("after")).offset, 10n);
-  const left = await readFrom(client, "earliest", 1, 10);
-  assertEquals(left, [...texts(1, 10), "after"]);
-});
+testWithPermissions(
+  "a damaged log costs its shard alone, and a repair the damaged record",
+  async () => {
+    await using broker = await DevBroker.start({ durable: true });
+    {
+      await using felix = await connectTo(broker);
+      await publishAll(felix, 0, 10);
+    }
+    await broker.stop();
+    const key = { tenant: "t1", namespace: "default", name: "events", shard: 0 };
+    const directory = `${broker.state}/data/${shardDirectoryName(key)}`;
+    const path = `${directory}/00000000000000000000.log`;
+    const bytes = Deno.readFileSync(path);
+    bytes[60]! ^= 1;
+    Deno.writeFileSync(path, bytes);
+    await broker.restart();
+    const found = broker.stdout.split("\n").find((line) => line.includes("a damaged log"));
+    assert(found?.includes("segment 0, byte 32: RecordChecksum"), broker.stdout);
+    assertEquals(await broker.metric("felix_storage_damaged_logs"), 1);
+    {
+      await using felix = await connectTo(broker);
+      await felix.stream("wide").publish("others go on");
+      const refused = felix.stream("events").publish("x");
+      const { code } = await refused.then(() => ({ code: "none" }), (error) => error);
+      assertEquals(code, "storage");
+    }
+    await broker.stop();
+    const felix = felixTaskIn(broker.state);
+    const { code, out } = await felix(`log repair ${directory} --yes`);
+    assertEquals(code, 0, out);
+    await broker.restart();
+    await using client = await connectTo(broker);
+    assertEquals((await client.stream("events").publish("after")).offset, 10n);
+    const left = await readFrom(client, "earliest", 1, 10);
+    assertEquals(left, [...texts(1, 10), "after"]);
+  },
+);

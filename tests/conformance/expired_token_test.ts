@@ -4,6 +4,7 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connect } from "@felix/client";
 import type { FelixClient } from "@felix/client";
+import { routeTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { json, publish, readEvents, readJson, textOf } from "./frames.ts";
@@ -21,8 +22,15 @@ const RIGHTS = [
 ];
 
 function connectWith(broker: DevBroker, token: () => Promise<string>): Promise<FelixClient> {
-  const { broker: addresses, tenant, namespace, caFile } = broker;
-  return connect({ addresses, tenant, namespace, token, serverName: "localhost", tls: { caFile } });
+  const { broker: addresses, tenant, namespace } = broker;
+  return connect({
+    addresses,
+    tenant,
+    namespace,
+    token,
+    serverName: "localhost",
+    ...routeTo(broker),
+  });
 }
 
 Deno.test("a token whose time is over ends publishes, reads, polls and watches", async () => {

@@ -4,6 +4,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { connect } from "@felix/client";
+import { routeTo } from "../support/dev_client.ts";
 import { freeUdpPort } from "../support/free_ports.ts";
 import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { SharedTest } from "../support/one_broker.ts";
@@ -283,14 +284,14 @@ Deno.test("a producer goes on through restarts and kills: every record once", as
   const port = await freeUdpPort();
   const env = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env, port });
-  const { broker: addresses, tenant, namespace, token, caFile } = broker;
+  const { broker: addresses, tenant, namespace, token } = broker;
   const options = {
     addresses,
     tenant,
     namespace,
     token,
     serverName: "localhost",
-    tls: { caFile },
+    ...routeTo(broker),
     requestTimeoutMs: 60_000,
     reconnect: { attempts: 1000, backoffMs: 20, maxBackoffMs: 100 },
   };

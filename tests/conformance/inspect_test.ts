@@ -4,7 +4,8 @@
 import { assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";
-import { testsOnOneBroker } from "../support/one_broker.ts";
+import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { publish } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
@@ -88,11 +89,11 @@ for (const durable of [false, true]) {
     "a shard is led and active, and refusals leave the stream open": shards,
     "no other right will do": strangers,
     "subscriptions come in order, filtered and in pages": pages,
-    "the client and the command ask": clients,
+    "the client and the command ask": needingPermissions(clients),
   });
 }
 
-Deno.test("inspection: of several workers, one serves a shard", async () => {
+testWithPermissions("inspection: of several workers, one serves a shard", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });
   const said = await done(felixAt(broker), "shard inspect events/0");
   assertMatch(said, /worker-\d +leader .*serving/);

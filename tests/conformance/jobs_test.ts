@@ -5,6 +5,7 @@ import { FelixError } from "@felix/client/errors";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -77,7 +78,7 @@ Deno.test("retention waits for unfinished jobs, and a full queue refuses more", 
   assert(await broker.metric("felix_storage_retention_bytes_reclaimed_total") > 0);
 });
 
-Deno.test("felix job, queue and schedule", async () => {
+testWithPermissions("felix job, queue and schedule", async () => {
   await using broker = await DevBroker.start({ durable: true });
   await using folder = await temporaryFolder();
   await Deno.symlink(broker.state, `${folder.path}/.felix`);

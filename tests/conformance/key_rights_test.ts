@@ -2,6 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { testsOnOneBroker } from "../support/one_broker.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
@@ -68,7 +69,7 @@ testsOnOneBroker("rights over keys on logs", { durable: true }, {
   "counters and watches": onLogs,
 });
 
-Deno.test("a right over a cache `a/b` is none over a key of `a`", async () => {
+testWithPermissions("a right over a cache `a/b` is none over a key of `a`", async () => {
   await using folder = await temporaryFolder();
   const catalog = `${folder.path}/catalog.yml`;
   const namespaces = [{ name: "ns", caches: [{ name: "a" }, { name: "a/b" }] }];

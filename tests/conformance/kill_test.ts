@@ -5,10 +5,11 @@
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
 import { connectTo } from "../support/dev_client.ts";
+import { testVariable } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 
-const KILLS = Number(Deno.env.get("FELIX_TEST_KILLS") ?? 5);
-const SEED = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
+const KILLS = Number(testVariable("FELIX_TEST_KILLS") ?? 5);
+const SEED = Number(testVariable("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 const WRITERS = 16;
 const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536" };
 

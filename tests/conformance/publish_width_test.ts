@@ -2,6 +2,7 @@
 // on a broker among others: here a worker among workers.
 
 import { assert, assertEquals } from "@std/assert";
+import { testWithPermissions } from "../support/permissions.ts";
 import { DevBroker } from "../support/servers.ts";
 import { concat, json, publish, readAck, readJson } from "./frames.ts";
 import type { Publish, RawFrame } from "./frames.ts";
@@ -27,7 +28,7 @@ function isStale(frame: RawFrame): boolean {
   return code === STALE_WIDTH;
 }
 
-Deno.test("a keyed batch that was routed by another width is not written", async () => {
+testWithPermissions("a keyed batch that was routed by another width is not written", async () => {
   const env = { FELIX_BROKER_WORKERS: "2" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using connection = await RawConnection.connect(broker);

@@ -144,7 +144,9 @@ export class RawStream extends FrameStream {
 }
 
 /** What a client has to know of a broker. */
-export type RawTarget = Pick<DevBroker, "port" | "ca" | "token" | "tenant" | "namespace">;
+export type RawTarget =
+  & Pick<DevBroker, "port" | "ca" | "token" | "tenant" | "namespace">
+  & Partial<Pick<DevBroker, "transport">>;
 
 /** One connection to a broker; to a development broker, unless it is said. */
 export class RawConnection<Broker extends RawTarget = DevBroker> implements AsyncDisposable {
@@ -157,7 +159,7 @@ export class RawConnection<Broker extends RawTarget = DevBroker> implements Asyn
   ): Promise<RawConnection<Broker>> {
     // The ALPN port is QUIC only.
     const engines = { quic: nativeTransport, tcp: tcpTransport, websocket: webSocketTransport };
-    const transport = engines[alpn.length === 0 ? TEST_TRANSPORT : "quic"];
+    const transport = broker.transport ?? engines[alpn.length === 0 ? TEST_TRANSPORT : "quic"];
     const connection = await transport.connect({
       hostname: "127.0.0.1",
       port: broker.port,

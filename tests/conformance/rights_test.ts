@@ -8,6 +8,7 @@ import { testsOnOneBroker } from "../support/one_broker.ts";
 import type { DevBroker } from "../support/servers.ts";
 import { json, publish, readJson } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
+import { vectors } from "./vectors.ts";
 
 type Message = Record<string, unknown>;
 
@@ -22,10 +23,8 @@ const SUM = 7_654_321;
 
 /** One request of each type, with numbers that fit JSON; `kind`s apart. */
 function requests(): Message[] {
-  const path = new URL("../vectors/wire_v1.json", import.meta.url);
-  const vectors = JSON.parse(Deno.readTextFileSync(path)) as Vector[];
   const found = new Map<string, Message>();
-  for (const { direction, flags, message } of vectors) {
+  for (const { direction, flags, message } of vectors<Vector>("wire_v1.json")) {
     const { type } = message;
     if (direction !== "c2b" || flags !== 0 || type === "auth") continue;
     const readable = Object.values(message).every((value) => !/^-?\d{16,}$/.test(String(value)));

@@ -2,13 +2,14 @@
 // memory and its own events, each of them counted, and the other one misses nothing.
 
 import { assert, assertEquals } from "@std/assert";
+import { IN_MEMORY, testVariable } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { type Ack, publish, readAck, readEvents, uint } from "./frames.ts";
 import { type FrameStream, RawConnection, type RawStream } from "./raw_client.ts";
 
 /** Seconds of load; a soak run sets more. */
-const SECONDS = Number(Deno.env.get("FELIX_TEST_SLOW_SUBSCRIBER_SECONDS") ?? "4");
+const SECONDS = Number(testVariable("FELIX_TEST_SLOW_SUBSCRIBER_SECONDS") ?? "4");
 const RECORD_BYTES = 4096;
 const RECORDS_PER_BATCH = 64;
 const MEBIBYTE = 1024 * 1024;
@@ -35,6 +36,8 @@ async function countUntil(
 
 Deno.test({
   name: "a subscriber that reads nothing costs only itself",
+  // Measures the memory of a broker process.
+  ignore: IN_MEMORY,
   sanitizeOps: true,
   sanitizeResources: true,
   fn: async () => {
@@ -138,6 +141,8 @@ async function publishUntilRefused(publisher: RawStream): Promise<Ack[]> {
 
 Deno.test({
   name: "under `block` a subscriber that reads nothing holds publishers up and loses nothing",
+  // Measures the memory of a broker process.
+  ignore: IN_MEMORY,
   sanitizeOps: true,
   sanitizeResources: true,
   fn: () =>

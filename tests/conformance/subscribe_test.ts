@@ -6,6 +6,7 @@ import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { json, publish, readAck, readJson, textOf } from "./frames.ts";
 import { RawConnection, type RawStream } from "./raw_client.ts";
+import { vectors } from "./vectors.ts";
 
 const names = { tenant_id: "t1", namespace: "default" };
 const subscribe = { type: "subscribe", ...names, stream: "events" };
@@ -177,11 +178,6 @@ interface RoutingVector {
   readonly modulo: Readonly<Record<string, number>>;
 }
 
-async function routingVectors(): Promise<RoutingVector[]> {
-  const file = new URL("../vectors/routing_v1.json", import.meta.url);
-  return JSON.parse(await Deno.readTextFile(file)) as RoutingVector[];
-}
-
 async function keysByVectors(connection: RawConnection): Promise<void> {
   const control = await connection.stream();
   const question = { type: "stream_shards", ...names, stream: "wide", request_id: 1 };
@@ -189,7 +185,7 @@ async function keysByVectors(connection: RawConnection): Promise<void> {
   assert(width > 1, `the stream "wide" has ${width} shards`);
   const expected: string[][] = Array.from({ length: width }, () => []);
   const frames: Uint8Array[] = [];
-  for (const [index, vector] of (await routingVectors()).entries()) {
+  for (const [index, vector] of vectors<RoutingVector>("routing_v1.json").entries()) {
     const payload = `#${index}`;
     expected[vector.modulo[width]!]!.push(payload);
     const key = vector.key_hex === null ? {} : { key: Uint8Array.fromHex(vector.key_hex) };

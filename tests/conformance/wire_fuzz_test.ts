@@ -20,6 +20,7 @@ import {
   WireError,
 } from "@felix/wire";
 import type { Frame } from "@felix/wire";
+import { vectors } from "./vectors.ts";
 
 const ROUNDS = 200_000;
 const HEADER_BYTES = 12;
@@ -54,8 +55,7 @@ class Chance {
 
 /** Every frame of the vectors, sound and malformed. */
 function corpus(): Uint8Array[] {
-  const read = (file: string): Record<string, string>[] =>
-    JSON.parse(Deno.readTextFileSync(new URL(`../vectors/${file}`, import.meta.url)));
+  const read = vectors<Record<string, string>>;
   const frames = [
     ...read("wire_v1.json").map((vector) => vector["frame_hex"]!),
     ...read("wire_v1_malformed.json").map((vector) => vector["bytes_hex"]!),

@@ -28,6 +28,7 @@ import {
   WireError,
 } from "@felix/wire";
 import type { EventBatch, Frame, PublishAck, PublishFrame } from "@felix/wire";
+import { vectors } from "./vectors.ts";
 
 interface FrameVector {
   readonly name: string;
@@ -57,10 +58,6 @@ interface Exchange {
   readonly name: string;
   readonly stream: "bi" | "uni";
   readonly frames: readonly { readonly hex: string; readonly dir: "c2b" | "b2c" }[];
-}
-
-function vectors<T>(file: string): readonly T[] {
-  return JSON.parse(Deno.readTextFileSync(new URL(`../vectors/${file}`, import.meta.url)));
 }
 
 function written(append: (out: ByteWriter) => void): Uint8Array {

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { parse } from "yaml";
-import { startDevCluster } from "../support/dev_cluster.ts";
+import { type ClusterFile, connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -39,8 +39,8 @@ async function faultsOfDashboard(samples: ReturnType<typeof samplesOf>): Promise
   });
 }
 
-/** The metrics pages of a broker and of the control plane that leads, as one. */
-async function pagesOfCluster(state: string, broker: string): Promise<string> {
+/** The metrics pages of the brokers and of the control plane that leads, as one. */
+async function pagesOfCluster(state: string, brokers: ClusterFile["brokers"]): Promise<string> {
   const read = async (base: string) => await (await fetch(`${base}/metrics`)).text();
   const file = await Deno.readTextFile(`${state}/controlplane/members.json`);
   const { members } = JSON.parse(file) as { members: { metrics: number }[] };
@@ -48,7 +48,7 @@ async function pagesOfCluster(state: string, broker: string): Promise<string> {
     const planes = members.map(({ metrics }) => read(`http://127.0.0.1:${metrics}`));
     return (await Promise.all(planes)).find((page) => /^felix_meta_raft_is_leader 1$/m.test(page));
   }, { what: "a control plane that leads" });
-  return await read(broker) + leader;
+  return (await Promise.all(brokers.map(({ metrics }) => read(metrics)))).join("") + leader;
 }
 
 Deno.test("alerts are those that docs/operations.md explains", async () => {
@@ -67,7 +67,14 @@ Deno.test("every number that is asked for is one that a cluster reports", async 
   await using folder = await temporaryFolder();
   const { launcher, dev } = await startDevCluster(folder.path);
   await using _launcher = launcher;
-  const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers[0]!.metrics));
+  {
+    // Only a shard that has had a job reports on jobs.
+    await using client = await connectToCluster(dev);
+    await poll(() =>
+      client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)
+    );
+  }
+  const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
   assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);
   assertEquals(await faultsOfDashboard(samples), []);
   assertEquals(await launcher.stop(), 0);

@@ -3,9 +3,9 @@
 // looked at once for each promise that was made by then, however many ways lead there.
 
 import { createHash } from "node:crypto";
-import process from "node:process";
 import { assert } from "@std/assert";
 import { CRASH_SHAPES, type CrashShape, SimulatedDisk } from "@felix/storage";
+import { testVariable } from "../support/permissions.ts";
 
 /** A log's life, and what must be true whenever it is cut short. */
 export interface Life<Promised> {
@@ -26,7 +26,7 @@ export interface Visited {
 }
 
 /** Set by `deno task sim --crashes`: every way to crash twice; a sample of them without. */
-export const everyWay: boolean = process.env["FELIX_EVERY_CRASH"] === "1";
+export const everyWay: boolean = testVariable("FELIX_EVERY_CRASH") === "1";
 
 const KEPT: CrashShape = { names: "kept", data: "kept" };
 

@@ -84,8 +84,9 @@ const PURE = [
 /** What test support may use behind doors, to do in its own process what entries do in theirs. */
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
-/** The cluster simulation assembles both servers in one process, as their entry points do. */
-const SIMULATED_SERVERS = /^tests\/simulation\/cluster\/(broker|control_plane)\.ts$/;
+/** These assemble servers in one process, as their entry points do. */
+const SIMULATED_SERVERS =
+  /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
 
 const IMPURE = new RegExp(
   [

@@ -9,15 +9,20 @@ export function connectTo(
   broker: DevBroker,
   options: Partial<ConnectOptions> = {},
 ): Promise<FelixClient> {
-  const { broker: addresses, tenant, namespace, token, caFile } = broker;
+  const { broker: addresses, tenant, namespace, token } = broker;
   return connect({
     addresses,
     tenant,
     namespace,
     token,
     serverName: "localhost",
-    tls: { caFile },
     transport: TEST_TRANSPORT,
+    ...routeTo(broker),
     ...options,
   });
+}
+
+/** The options that reach a broker: its CA, or its engine if it is in memory. */
+export function routeTo({ caFile, transport }: DevBroker): Partial<ConnectOptions> {
+  return transport === undefined ? { tls: { caFile } } : { transport };
 }

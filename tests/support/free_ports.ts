@@ -3,6 +3,7 @@
 
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
+import { IN_MEMORY } from "./permissions.ts";
 
 const FIRST_PORT = 10_000;
 const PORTS = 10_000;
@@ -32,6 +33,8 @@ export async function freeUdpPort(): Promise<number> {
   for (;;) {
     // Apart from the ports above, which some use for UDP as well.
     const port = FIRST_PORT + PORTS + Math.floor(Math.random() * PORTS);
+    // Each in-memory broker has a network of its own.
+    if (IN_MEMORY) return port;
     const socket = createSocket("udp4");
     const isBound = await new Promise<boolean>((resolve) => {
       socket.once("error", () => resolve(false));

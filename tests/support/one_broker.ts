@@ -3,12 +3,17 @@
 // so that none sees what another left.
 
 import { TENANT } from "../../broker/dev/state.ts";
+import { IN_MEMORY } from "./permissions.ts";
 import { DevBroker } from "./servers.ts";
 import type { DevBrokerOptions } from "./servers.ts";
-import { temporaryFolder } from "./temporary_folder.ts";
 
 /** A test on a shared broker; `namespace` is its own. */
 export type SharedTest = (broker: DevBroker, namespace: string) => Promise<void>;
+
+/** Marks a test that needs sockets, files or a process. */
+export function needingPermissions(run: SharedTest): SharedTest {
+  return Object.assign(run, { needsPermissions: true });
+}
 
 /** Registers one test whose steps, by name, run on one broker, one after the other. */
 export function testsOnOneBroker(
@@ -21,8 +26,6 @@ export function testsOnOneBroker(
     sanitizeOps: true,
     sanitizeResources: true,
     fn: async (context) => {
-      await using folder = await temporaryFolder();
-      const catalog = `${folder.path}/catalog.yml`;
       const streams = [
         { name: "events", shards: 1, durable: options.durable ?? false },
         { name: "passing", shards: 1, durable: false },
@@ -30,11 +33,11 @@ export function testsOnOneBroker(
       const caches = [{ name: "sessions", shards: 1 }];
       const names = Object.keys(tests).map((_, at) => `own-${at}`);
       const namespaces = names.map((name) => ({ name, streams, caches }));
-      const content = { tenants: [{ id: TENANT, namespaces }] };
-      await Deno.writeTextFile(catalog, JSON.stringify(content));
+      const catalog = { tenants: [{ id: TENANT, namespaces }] };
       await using broker = await DevBroker.start({ ...options, catalog });
       for (const [at, [step, run]] of Object.entries(tests).entries()) {
-        await context.step(step, () => run(broker, names[at]!));
+        const ignore = IN_MEMORY && "needsPermissions" in run;
+        await context.step({ name: step, ignore, fn: () => run(broker, names[at]!) });
       }
     },
   });

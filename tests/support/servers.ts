@@ -1,10 +1,21 @@
 // Development brokers for tests that cross rooms: a real process on free ports, with certificates,
 // keys and state in a folder of its own. Use it with `await using`; a failing test leaves nothing.
+// A run without permissions gets the same broker in its own process (memory_broker.ts).
 
+import type { Transport } from "@felix/transport";
 import { planChild } from "../../broker/dev/child.ts";
 import { mintDevelopmentToken } from "../../broker/dev/development_token.ts";
-import { prepareState, writeCatalog } from "../../broker/dev/state.ts";
+import {
+  developmentCatalog,
+  developmentPermissions,
+  NAMESPACE,
+  prepareState,
+  TENANT,
+  writeCatalog,
+} from "../../broker/dev/state.ts";
 import { provideCertificates } from "./certificates.ts";
+import type { MemoryBroker, MemoryMachine } from "./memory_broker.ts";
+import { IN_MEMORY } from "./permissions.ts";
 import { poll } from "./poll.ts";
 import { cleanEnvironment, ServerFailed, ServerProcess } from "./server_process.ts";
 import { type TemporaryFolder, temporaryFolder } from "./temporary_folder.ts";
@@ -19,8 +30,8 @@ export interface DevBrokerOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Fills its state directory before it starts. */
   readonly prepare?: (directory: string) => Promise<void>;
-  /** File with further streams and caches. */
-  readonly catalog?: string;
+  /** Further streams and caches: a file, or its content. */
+  readonly catalog?: string | object;
   /** UDP port; default: any free one, another one after each restart. */
   readonly port?: number;
   /** Through the development command, a process of its own, for tests that are about it. */
@@ -47,20 +58,22 @@ const FREE_PORTS = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_METRICS_BIND: 
 /** A running development broker: as `deno task dev` starts it, but by the test itself. */
 export class DevBroker implements AsyncDisposable {
   readonly #options: DevBrokerOptions;
-  readonly #folder: TemporaryFolder;
-  #running: ServerProcess | null = null;
+  readonly #folder: TemporaryFolder | null;
+  /** Instead of the folder, in a run without permissions. */
+  #machine: MemoryMachine | null = null;
+  #running: ServerProcess | MemoryBroker | null = null;
   #file: DevFile | null = null;
   #token = "";
   #ca = "";
 
-  private constructor(options: DevBrokerOptions, folder: TemporaryFolder) {
+  private constructor(options: DevBrokerOptions, folder: TemporaryFolder | null) {
     this.#options = options;
     this.#folder = folder;
   }
 
   /** Starts one and waits until it serves. @throws {ServerFailed} when it ends instead */
   static async start(options: DevBrokerOptions = {}): Promise<DevBroker> {
-    const broker = new DevBroker(options, await temporaryFolder("felix-dev-"));
+    const broker = new DevBroker(options, IN_MEMORY ? null : await temporaryFolder("felix-dev-"));
     try {
       await options.prepare?.(broker.state);
       await broker.#start();
@@ -72,23 +85,52 @@ export class DevBroker implements AsyncDisposable {
   }
 
   async #start(): Promise<void> {
+    if (IN_MEMORY) return await this.#startInMemory();
     this.#running = this.#options.launcher ? this.#spawnLauncher() : await this.#spawnBroker();
     await this.#serving();
   }
 
+  async #startInMemory(): Promise<void> {
+    const { durable, catalog = {}, port = 5000, env, launcher } = this.#options;
+    if (typeof catalog === "string" || launcher) throw new ServerFailed("this needs permissions");
+    const { MemoryBroker, MemoryMachine } = await import("./memory_broker.ts");
+    const machine = this.#machine ??= new MemoryMachine();
+    const broker = `127.0.0.1:${port}`;
+    const own = { FELIX_QUIC_BIND: broker, FELIX_DURABLE_STORAGE_DIR: durable ? "/data" : "" };
+    const listed = developmentCatalog(catalog, !durable);
+    const running = this.#running = new MemoryBroker(machine, { ...own, ...env }, listed);
+    await running.started();
+    if (running.status !== null) throw new ServerFailed(`the broker ended: ${running.stdout}`);
+    const absent = { metrics: "", caFile: "", tokenFile: "", pid: Deno.pid };
+    this.#file = { broker, tenant: TENANT, namespace: NAMESPACE, ...absent };
+    this.#token = await this.mintToken(developmentPermissions(TENANT), "p:dev");
+    this.#ca = machine.ca;
+  }
+
+  /** The file with further streams and caches, written first if the options have its content. */
+  #catalogFile(): string | null {
+    const { catalog = null } = this.#options;
+    if (catalog === null || typeof catalog === "string") return catalog;
+    const path = `${this.state}/extra_catalog.json`;
+    Deno.writeTextFileSync(path, JSON.stringify(catalog));
+    return path;
+  }
+
   #spawnLauncher(): ServerProcess {
-    const { durable, catalog, port, env } = this.#options;
+    const { durable, port, env } = this.#options;
+    const catalog = this.#catalogFile();
     const args = [
       ...["--state", this.state],
       ...(durable ? [] : ["--memory"]),
-      ...(catalog === undefined ? [] : ["--catalog", catalog]),
+      ...(catalog === null ? [] : ["--catalog", catalog]),
       ...(port === undefined ? [] : ["--port", String(port)]),
     ];
     return new ServerProcess({ module: LAUNCHER, args, env: { ...FREE_PORTS, ...env } });
   }
 
   async #spawnBroker(): Promise<ServerProcess> {
-    const { durable, catalog = null, port = null, env } = this.#options;
+    const { durable, port = null, env } = this.#options;
+    const catalog = this.#catalogFile();
     const memory = !durable;
     const state = await prepareState(this.state, catalog, memory, provideCertificates);
     const options = { state: this.state, port, metricsPort: null, memory, catalog, cluster: false };
@@ -111,7 +153,7 @@ export class DevBroker implements AsyncDisposable {
     this.#ca = await Deno.readTextFile(file.caFile);
   }
 
-  get #process(): ServerProcess {
+  get #process(): ServerProcess | MemoryBroker {
     if (this.#running === null) throw new ServerFailed("the broker was not started");
     return this.#running;
   }
@@ -124,6 +166,11 @@ export class DevBroker implements AsyncDisposable {
   /** Client address as `host:port`. */
   get broker(): string {
     return this.#dev.broker;
+  }
+
+  /** The only engine that reaches it, if it is in memory. */
+  get transport(): Transport | undefined {
+    return this.#machine?.transport;
   }
 
   /** Client port. */
@@ -162,6 +209,7 @@ export class DevBroker implements AsyncDisposable {
 
   /** Folder with its state. */
   get state(): string {
+    if (this.#folder === null) throw new ServerFailed("a broker in memory has no folder");
     return this.#folder.path;
   }
 
@@ -203,8 +251,8 @@ export class DevBroker implements AsyncDisposable {
   /** Has it read its catalog again, with what the file of further streams says now. */
   async reloadCatalog(): Promise<void> {
     // The launcher writes the catalog by itself before it passes the signal on.
-    const { launcher, catalog = null, durable } = this.#options;
-    if (!launcher) await writeCatalog(this.state, catalog, !durable);
+    const { launcher, durable } = this.#options;
+    if (!launcher) await writeCatalog(this.state, this.#catalogFile(), !durable);
     this.signal("SIGHUP");
   }
 
@@ -214,13 +262,13 @@ export class DevBroker implements AsyncDisposable {
     this.#process.signal("SIGKILL");
     if (this.#options.launcher && this.alive && this.#file !== null) killProcess(this.#file.pid);
     await this.ended();
-    await Deno.remove(`${this.state}/dev.json`).catch(() => {});
+    if (!IN_MEMORY) await Deno.remove(`${this.state}/dev.json`).catch(() => {});
   }
 
   /** Stops it and starts it again on the same state; ports may change. */
   async restart(): Promise<void> {
     await this.stop();
-    await Deno.remove(`${this.state}/dev.json`).catch(() => {});
+    if (!IN_MEMORY) await Deno.remove(`${this.state}/dev.json`).catch(() => {});
     this.#file = null;
     await this.#start();
   }
@@ -232,12 +280,14 @@ export class DevBroker implements AsyncDisposable {
     ttlSeconds = 3600,
   ): Promise<string> {
     const { tenant } = this;
-    return mintDevelopmentToken(this.state, { tenant, principal, permissions, ttlSeconds });
+    const request = { tenant, principal, permissions, ttlSeconds };
+    return this.#machine?.sign(request) ?? mintDevelopmentToken(this.state, request);
   }
 
   /** Text of a page of the metrics listener. */
   async page(path: string): Promise<{ status: number; text: string }> {
-    const response = await fetch(`${this.metrics}${path}`);
+    const running = this.#process;
+    const response = await ("probe" in running ? running.probe(path) : fetch(this.metrics + path));
     return { status: response.status, text: await response.text() };
   }
 
@@ -248,6 +298,7 @@ export class DevBroker implements AsyncDisposable {
 
   /** Resident memory of the broker in bytes, as it reports it. */
   async residentBytes(): Promise<number> {
+    if (IN_MEMORY) throw new ServerFailed("a broker in memory has no process of its own");
     const bytes = await this.metric("process_resident_memory_bytes");
     if (bytes <= 0) throw new ServerFailed("the broker reports no memory");
     return bytes;
@@ -256,7 +307,8 @@ export class DevBroker implements AsyncDisposable {
   /** Kills the process if it still runs and removes its folder. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#running !== null) await this.kill();
-    await this.#folder[Symbol.asyncDispose]();
+    this.#machine?.close();
+    await this.#folder?.[Symbol.asyncDispose]();
   }
 }
 

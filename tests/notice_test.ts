@@ -1,0 +1,10 @@
+// Tells whoever runs plain `deno test` that it is only a part of the tests.
+
+import { IN_MEMORY } from "./support/permissions.ts";
+import { print } from "./support/print.ts";
+
+if (IN_MEMORY) {
+  Deno.test("without permissions, brokers run in this process, in memory", () => {
+    print("Tests that need sockets, files or processes are left out: `deno task test` runs all.");
+  });
+}

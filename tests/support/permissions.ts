@@ -1,0 +1,21 @@
+// Whether this run has permissions. Plain `deno test` has none: it runs the files that `deno.json`
+// lists under `test.include`, and their brokers are in memory.
+
+/** True under plain `deno test`: no sockets, files or processes. */
+export const IN_MEMORY: boolean = (["net", "run"] as const)
+  .every((name) => Deno.permissions.querySync({ name }).state !== "granted");
+
+/** Registers a test that needs sockets, files or a process. */
+export function testWithPermissions(
+  name: string,
+  fn: (context: Deno.TestContext) => void | Promise<void>,
+): void {
+  // `deno task test` runs it.
+  Deno.test({ name, ignore: IN_MEMORY, fn });
+}
+
+/** A variable of the environment; `undefined` also if this run may not read it. */
+export function testVariable(variable: string): string | undefined {
+  const { state } = Deno.permissions.querySync({ name: "env", variable });
+  return state === "granted" ? Deno.env.get(variable) : undefined;
+}
