@@ -4,6 +4,7 @@
 //   cjs/                       one CommonJS bundle behind all entry points, and the declarations
 
 import { dirname, join, relative } from "@std/path";
+import { rm } from "node:fs/promises";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
@@ -37,7 +38,9 @@ export async function writeClient(root: string, folder: string): Promise<void> {
   await Promise.all(PACKAGES.map(async (name) => {
     await Deno.mkdir(join(folder, name), { recursive: true });
     await writeLibrary(root, name, join(folder, name));
-    await run("rm", ["-f", "package.json", "README.md"], join(folder, name));
+    for (const file of ["package.json", "README.md"]) {
+      await rm(join(folder, name, file), { force: true });
+    }
   }));
   const browser = await writeBrowserFiles(root, folder);
   const files = await filesIn(folder);
