@@ -116,7 +116,10 @@ export class EventRouter {
   }
 
   async #greet(stream: ReceiveStream): Promise<void> {
-    const reader = new FrameReader({ maxPayloadBytes: this.#maxFrameBytes });
+    const reader = new FrameReader({
+      maxPayloadBytes: this.#maxFrameBytes,
+      maxBufferBytes: 262_144,
+    });
     let frame = reader.next();
     while (frame === null) {
       const view = await stream.read(reader.space());

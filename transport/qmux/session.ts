@@ -22,6 +22,7 @@ const MAX_STREAM_SHARE = 1 / 8;
 const MAX_REASON_BYTES = 1024;
 /** The peer's idle timeout cannot make this side ping more often. */
 const MIN_PEER_TICK_MS = 100;
+const SOON = Promise.resolve();
 
 /** What a session tells its shell. */
 export interface SessionEvents {
@@ -74,8 +75,8 @@ export class QmuxSession {
   /** Streams that wait for connection credit. */
   readonly #blocked = new Set<QmuxStream>();
   readonly #changed = new Set<QmuxStream>();
-  /** Streams that got data from the current chunk. */
-  readonly #readable: QmuxStream[] = [];
+  /** Streams that got data in this turn. */
+  readonly #readable = new Set<QmuxStream>();
   #peer: TransportParameters | null = null;
   #ended: CloseInfo | null = null;
   #sentBytes = 0;
@@ -146,6 +147,7 @@ export class QmuxSession {
   receive(bytes: Uint8Array): void {
     if (this.#ended !== null) return;
     this.#silentMs = 0;
+    const wasReadable = this.#readable.size > 0;
     try {
       this.#input.push(bytes);
     } catch (error) {
@@ -153,10 +155,15 @@ export class QmuxSession {
       const reason = `QMux protocol violation: ${error.message}`;
       this.#end({ by: "lost", applicationCode: 0, reason }, [FRAME.transportClose, error.code, 0]);
     }
-    for (const stream of this.#readable) stream.settleRead();
-    this.#readable.length = 0;
+    // A socket delivers several chunks in a row. Until then, they go straight into waiting reads.
+    if (!wasReadable && this.#readable.size > 0) void SOON.then(this.#settleReads);
     if (this.#owner.credit.isDue) this.#events.onOutput();
   }
+
+  readonly #settleReads = (): void => {
+    for (const stream of this.#readable) stream.settleRead();
+    this.#readable.clear();
+  };
 
   /** Whole size-prefixed records to send, possibly none; valid until the next call. */
   takeOutput(): Uint8Array {
@@ -210,7 +217,7 @@ export class QmuxSession {
           if (frame.data.length === 0) return;
           throw new ProtocolViolation(VIOLATION.finalSize, "data on a stream that has ended");
         }
-        if (this.#readable.at(-1) !== stream) this.#readable.push(stream);
+        this.#readable.add(stream);
         return stream.onData(frame.offset, frame.data, frame.fin);
       }
       case "reset":

@@ -118,7 +118,7 @@ export class QmuxStream implements ByteStream {
     return this.#hasFinalSize && this.#isReadDone && this.#sending === "ended";
   }
 
-  /** Handles STREAM. The session calls `settleRead` after the last frame of a chunk. */
+  /** Handles STREAM. The session calls `settleRead` after the last frame of a turn. */
   onData(offset: number, data: Uint8Array, fin: boolean): void {
     if (offset !== this.#credit.used) {
       throw new ProtocolViolation(VIOLATION.protocol, "stream data is not contiguous");

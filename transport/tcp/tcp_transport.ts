@@ -2,7 +2,7 @@
 // counts as established when the server's parameters arrive, because TLS 1.3 reports success to a
 // client before the server has checked its certificate (T7).
 
-import { connect as connectTcp, type Socket } from "node:net";
+import { connect as connectTcp, type OnReadOpts, type Socket } from "node:net";
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -26,6 +26,8 @@ import { TcpConnection } from "./tcp_connection.ts";
 import { TcpListener } from "./tcp_listener.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
+const READ_BYTES = 65_536;
+
 /** QUIC's streams over TLS and TCP (QMux). Needs no add-on, and in Deno only `--allow-net`. */
 export const tcpTransport: RenewableTransport = {
   name: "tcp",
@@ -42,6 +44,8 @@ export interface Carrier {
   readonly name: string;
   /** ALPN ids to offer; `null` for a connection without TLS. */
   readonly alpn: string[] | null;
+  /** QMux records follow the TLS handshake at once, so `prepare` reads nothing. */
+  readonly isBare?: boolean;
   /** Takes a connected socket, and calls `begin` or `fail`. */
   prepare(
     socket: Socket,
@@ -53,6 +57,7 @@ export interface Carrier {
 function bareTls(options: ConnectOptions): Carrier {
   return {
     name: "TCP",
+    isBare: true,
     alpn: protocolsOf(options),
     prepare: (socket, begin, fail) =>
       (socket as TLSSocket).alpnProtocol
@@ -66,7 +71,8 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
   const { signal, handshakeTimeoutMs = DEFAULT_HANDSHAKE_TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
     if (signal?.aborted) throw failure(carrier, options, "dial_failed", "given up", signal.reason);
-    const socket = openSocket(carrier, options);
+    let receiver: TcpConnection | undefined;
+    const socket = openSocket(carrier, options, (bytes) => receiver?.receive(bytes));
     let isSettled = false;
     const settle = (): void => {
       isSettled = true;
@@ -87,7 +93,7 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
     socket.on("error", (error) => fail(codeOf(error), error.message, error));
     socket.on("close", () => fail("handshake_failed", "the server closed the connection"));
     const begin = (framing?: WebSocketFraming): TcpConnection =>
-      new TcpConnection(socket, "client", options, {
+      receiver = new TcpConnection(socket, "client", options, {
         onFailed: (reason) => {
           fail("handshake_failed", `${reason}; the server may require a valid client certificate`);
         },
@@ -101,7 +107,11 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
   });
 }
 
-function openSocket(carrier: Carrier, options: ConnectOptions): Socket {
+function openSocket(
+  carrier: Carrier,
+  options: ConnectOptions,
+  receive: (bytes: Uint8Array) => void,
+): Socket {
   const { hostname, port, localHostname, serverName = hostname, clientCertificate } = options;
   if (clientCertificate) checkCertificate(clientCertificate.cert, clientCertificate.key);
   const target = {
@@ -119,10 +129,22 @@ function openSocket(carrier: Carrier, options: ConnectOptions): Socket {
       rejectUnauthorized: true,
       ALPNProtocols: carrier.alpn,
       secureContext: contextOf(options),
+      ...carrier.isBare && { onread: reusingBuffer(receive) },
     });
   } catch (cause) {
     throw failure(carrier, options, "dial_failed", messageOf(cause), cause);
   }
+}
+
+/** Replaces the socket's `data` events, each of which allocates a buffer. */
+function reusingBuffer(receive: (bytes: Uint8Array) => void): OnReadOpts {
+  return {
+    buffer: new Uint8Array(READ_BYTES),
+    callback(length, buffer) {
+      receive(buffer.subarray(0, length));
+      return true;
+    },
+  };
 }
 
 /** Parsing the built-in roots takes tens of milliseconds, so a client's dials share the result. */
