@@ -1,7 +1,8 @@
 # Images of the servers, built from a clone:
 #   docker build -f deploy/Dockerfile -t felix-broker .
 #   docker build -f deploy/Dockerfile -t felix-controlplane --target controlplane .
-# Both have the command `felix`, and keep what they know in /var/lib/felix.
+# Both have the command `felix` and store their data in /var/lib/felix. Clusters of `felix server`
+# use felix-broker with another command.
 
 FROM debian:trixie-slim AS runtime
 COPY --from=denoland/deno:bin-2.9.6 /deno /usr/local/bin/deno

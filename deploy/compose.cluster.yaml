@@ -1,60 +1,60 @@
-# The three machines of docs/cluster-manual.md as containers: a control plane and a broker each, with the
-# folders machine-1 to machine-3 that its steps 1 and 2 make, put beside this file. Control planes
-# have the addresses that the page gives to the machines, brokers 10.0.0.11 to 10.0.0.13.
+# Three servers on one machine. Each runs its directory in ./prod, which `felix cluster init` writes
+# and which also holds its data; see docs/deployment.md. FELIX_USER is the owner of ./prod.
+
+x-image: &image # node-1 builds it.
+  image: felix-broker
+  pull_policy: never
+  user: ${FELIX_USER:-1000:1000}
+
+x-settings: &settings
+  FELIX_READINESS_CATCH_UP_MS: "1800000"
 
 x-server: &server
-  user: ${FELIX_USER:-1000:1000}
-  # The first service of each kind builds the image that all three run.
-  pull_policy: never
+  <<: *image
+  command: [felix, server, /var/lib/felix]
+  # The server exits if its broker or its control plane does.
   restart: unless-stopped
-  # Longer than FELIX_SHUTDOWN_PREDRAIN_MS and FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS together.
-  stop_grace_period: 40s
-
-x-controlplane: &controlplane
-  <<: *server
-  image: felix-controlplane
-
-x-broker: &broker
-  <<: *server
-  image: felix-broker
+  # Longer than twice FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: the two processes drain in turn.
+  stop_grace_period: 60s
+  healthcheck:
+    test:
+      - CMD
+      - deno
+      - eval
+      - |
+          for (const port of [8080, 8081]) {
+            const response = await fetch("http://" + Deno.env.get("NODE_IP") + ":" + port + "/ready");
+            if (!response.ok) Deno.exit(1);
+          }
+    interval: 5s
+    start_period: 30m
 
 services:
-  controlplane-1:
-    <<: *controlplane
-    build: { context: .., dockerfile: deploy/Dockerfile, target: controlplane }
-    env_file: [machine-1/controlplane.env]
-    volumes: ["./machine-1:/etc/felix:ro", "./machine-1/controlplane:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.1 } }
-  controlplane-2:
-    <<: *controlplane
-    env_file: [machine-2/controlplane.env]
-    volumes: ["./machine-2:/etc/felix:ro", "./machine-2/controlplane:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.2 } }
-  controlplane-3:
-    <<: *controlplane
-    env_file: [machine-3/controlplane.env]
-    volumes: ["./machine-3:/etc/felix:ro", "./machine-3/controlplane:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.3 } }
-  broker-1:
-    <<: *broker
+  node-1:
+    <<: *server
     build: { context: .., dockerfile: deploy/Dockerfile }
-    env_file: [machine-1/broker.env]
-    environment: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.11:5001" }
-    volumes: ["./machine-1:/etc/felix:ro", "./machine-1/broker:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.11 } }
-  broker-2:
-    <<: *broker
-    env_file: [machine-2/broker.env]
-    environment: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.12:5001" }
-    volumes: ["./machine-2:/etc/felix:ro", "./machine-2/broker:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.12 } }
-  broker-3:
-    <<: *broker
-    env_file: [machine-3/broker.env]
-    environment: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.13:5001" }
-    volumes: ["./machine-3:/etc/felix:ro", "./machine-3/broker:/var/lib/felix"]
-    networks: { felix: { ipv4_address: 10.0.0.13 } }
+    environment: { <<: *settings, NODE_IP: 10.0.0.1 }
+    volumes: ["./prod/node-1:/var/lib/felix"]
+    networks: { felix: { ipv4_address: 10.0.0.1 } }
+  node-2:
+    <<: *server
+    environment: { <<: *settings, NODE_IP: 10.0.0.2 }
+    volumes: ["./prod/node-2:/var/lib/felix"]
+    networks: { felix: { ipv4_address: 10.0.0.2 } }
+  node-3:
+    <<: *server
+    environment: { <<: *settings, NODE_IP: 10.0.0.3 }
+    volumes: ["./prod/node-3:/var/lib/felix"]
+    networks: { felix: { ipv4_address: 10.0.0.3 } }
+  # The command line, for `docker compose run`. The profile keeps `up` from starting it.
+  felix:
+    <<: *image
+    profiles: [tools]
+    entrypoint: [felix]
+    volumes: ["./prod:/var/lib/felix"]
+    networks: [felix]
 
 networks:
   felix:
-    ipam: { config: [{ subnet: 10.0.0.0/24, gateway: 10.0.0.254 }] }
+    # Other containers get addresses from ip_range, so they never take that of a stopped server.
+    ipam: { config: [{ subnet: 10.0.0.0/24, ip_range: 10.0.0.128/25, gateway: 10.0.0.254 }] }

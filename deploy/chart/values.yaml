@@ -1,5 +1,26 @@
 # docs/deployment.md, "Kubernetes", leads through the first installation.
 
+# Pods that run `felix server`: a control-plane member and a broker each. Pod N-1 reads the Secret
+# RELEASE-node-N, which holds the directory node-N of `felix cluster init`.
+server:
+  # For new releases. Changing it later replaces the pods, and their data is not migrated.
+  enabled: false
+  image: felix-broker:0.1.0
+  # The number of hosts given to `felix cluster init` and `felix cluster add`.
+  replicas: 3
+  storage: 20Gi
+  # Further settings of both processes, such as FELIX_LOG: warn.
+  env: {}
+  resources:
+    requests: { cpu: "1", memory: 1280Mi }
+  # Longer than twice FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: the two processes drain in turn.
+  terminationGracePeriodSeconds: 60
+
+# Of all volumes; empty: the cluster's default.
+storageClass: ""
+
+# The rest is for separate control planes and brokers, and is ignored with `server.enabled`.
+
 # Secret with `tls.crt`, `tls.key` and `ca.crt`, and with `peer.token` and `bootstrap.token`.
 secret: felix
 # Secret with `RELEASE-broker-N.token` and `RELEASE-broker-N.token.refresh` of each broker; brokers
@@ -28,7 +49,5 @@ broker:
   resources:
     requests: { cpu: "1", memory: 1Gi }
 
-# Of all volumes; empty: the cluster's default.
-storageClass: ""
 # Longer than FELIX_SHUTDOWN_PREDRAIN_MS and FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS together.
 terminationGracePeriodSeconds: 40

@@ -91,3 +91,7 @@ testWith("helm", "large numbers, false and 0 in a values file arrive as written"
   assertEquals(broker["FELIX_READINESS_CATCH_UP_MS"], "0");
   assertEquals(variables(resources, "felix-controlplane")["FELIX_BOOTSTRAP_ENABLED"], "false");
 });
+
+testWith("helm", "values reused from a release without `server` render the same pods", async () => {
+  assertEquals(await render("--set", "server=null"), await render());
+});

@@ -1,5 +1,5 @@
-// docs/deployment.md, "Docker", as somebody types it. `docker` is a script here, which runs what
-// `deploy/compose.yaml` says in the folder of the image.
+// docs/deployment.md, "A single broker", as a user types it. `docker` is a script here, which runs
+// what `deploy/compose.yaml` says in the folder of the image.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { parse } from "yaml";
@@ -59,7 +59,7 @@ export async function followPage(image: Image, path: string): Promise<void> {
   const script = composeScript({ ...image, health }, environment, `${path}/bin`);
   await Deno.writeTextFile(`${path}/bin/docker`, script, { mode: 0o755 });
   const page = await Deno.readTextFile(new URL("docs/deployment.md", REPOSITORY_ROOT));
-  const block = shellBlocks(page).find(({ code }) => code.includes("docker compose"))!;
+  const block = shellBlocks(page).find(({ code }) => code.includes("docker compose exec broker"))!;
   const shell = new Shell(`${path}/deploy`, `${path}/bin`);
   try {
     assertMatch(await shell.type(block.code.replace(":5000", `:${quic}`)), /\n0\n$/);

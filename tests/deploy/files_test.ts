@@ -9,7 +9,12 @@ function read(path: string): string {
 }
 
 Deno.test("images and units size the heap by their memory limit", () => {
-  for (const file of ["Dockerfile", "felix-broker.service", "felix-controlplane.service"]) {
+  for (
+    const file of [
+      "Dockerfile",
+      ...["broker", "controlplane", "server"].map((name) => `felix-${name}.service`),
+    ]
+  ) {
     assertMatch(read(`deploy/${file}`), /^(?:ENV |Environment=).* DENO_USE_CGROUPS=1$/m);
   }
 });
@@ -18,7 +23,7 @@ Deno.test("one Compose service builds each image", () => {
   const { services } = parse(read("deploy/compose.cluster.yaml"), { merge: true });
   const built = Object.values<{ image: string; build?: unknown }>(services)
     .filter(({ build }) => build !== undefined).map(({ image }) => image);
-  assertEquals(built, ["felix-controlplane", "felix-broker"]);
+  assertEquals(built, ["felix-broker"]);
 });
 
 Deno.test("git and Docker ignore generated keys and state in every folder", () => {
@@ -27,6 +32,8 @@ Deno.test("git and Docker ignore generated keys and state in every folder", () =
   for (const name of [".felix", "*.pem", "*.token", "*.token.refresh", "signing_key.json"]) {
     assertEquals([git.includes(name), docker.includes(`**/${name}`)], [true, true], name);
   }
+  assertMatch(read("deploy/.gitignore"), /^prod\/$/m);
+  assertMatch(read(".dockerignore"), /^deploy\/prod$/m);
 });
 
 Deno.test("`prepare` runs no command that Windows lacks", () => {

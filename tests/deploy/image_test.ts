@@ -1,11 +1,9 @@
 // What `deploy/Dockerfile` makes serves as the user that it names, says that it lives, and ends in
-// order when it is told to. The compose files use it, and fit the pages that lead through them.
+// order when it is told to. `deploy/compose.yaml` runs it as docs/deployment.md describes.
 
 import { assertEquals } from "@std/assert";
-import { parse } from "yaml";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
-import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { followPage } from "./docker_page.ts";
 import { buildImages, commandIn, type Image } from "./image.ts";
@@ -69,32 +67,4 @@ Deno.test({
     assertEquals(await owner(controlPlane, "/var/lib/felix/metadata"), 10001);
     await followPage(broker, folder.path);
   },
-});
-
-interface ClusterService {
-  readonly image: string;
-  readonly env_file: readonly string[];
-  readonly volumes: readonly string[];
-  readonly networks: { readonly felix: { readonly ipv4_address: string } };
-}
-
-Deno.test("the cluster in Docker has the machines of docs/cluster-manual.md", async () => {
-  const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
-  const page = await read("docs/cluster-manual.md");
-  const { services } = parse(await read("deploy/compose.cluster.yaml"), { merge: true });
-  const named = Object.entries(services as Record<string, ClusterService>);
-  assertEquals(named.length, 6);
-  for (const [name, { image, env_file: [settings], volumes, networks }] of named) {
-    const [kind, machine] = name.split("-");
-    assertEquals(image, `felix-${kind}`);
-    assertEquals(settings, `machine-${machine}/${kind}.env`);
-    assertEquals(page.includes(`> machine-$n/${kind}.env`), true);
-    assertEquals(volumes, [
-      `./machine-${machine}:/etc/felix:ro`,
-      `./machine-${machine}/${kind}:/var/lib/felix`,
-    ]);
-    const address = `10.0.0.${kind === "broker" ? 1 : ""}${machine}`;
-    assertEquals(networks.felix.ipv4_address, address);
-    assertEquals(page.includes(`=${address}:8444`) || kind === "broker", true);
-  }
 });

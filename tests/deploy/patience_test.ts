@@ -7,7 +7,6 @@ const WAITS: readonly (readonly [path: string, seconds: RegExp])[] = [
   ["deploy/felix-broker.service", /^TimeoutStopSec=(\d+)$/gm],
   ["deploy/felix-controlplane.service", /^TimeoutStopSec=(\d+)$/gm],
   ["deploy/compose.yaml", /stop_grace_period: (\d+)s$/gm],
-  ["deploy/compose.cluster.yaml", /stop_grace_period: (\d+)s$/gm],
   ["deploy/chart/values.yaml", /^terminationGracePeriodSeconds: (\d+)$/gm],
 ];
 
@@ -20,6 +19,25 @@ Deno.test("servers have ten seconds more to stop than their settings say", async
   );
   const seconds = (budget[0]! + budget[1]!) / 1000 + 10;
   for (const [path, pattern] of WAITS) {
+    const found = [...(await read(path)).matchAll(pattern)].map(([, value]) => Number(value));
+    assertEquals(found, [seconds], path);
+  }
+});
+
+Deno.test("`felix server` has time to drain both processes, and ten seconds more", async () => {
+  const read = (path: string) => Deno.readTextFile(new URL(path, REPOSITORY_ROOT));
+  let seconds = 10;
+  for (const page of ["docs/configuration.md", "controlplane/README.md"]) {
+    seconds += Number(/FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS` +\|.*?`(\d+)`/.exec(await read(page))![1]) /
+      1000;
+  }
+  for (
+    const [path, pattern] of [
+      ["deploy/felix-server.service", /^TimeoutStopSec=(\d+)$/gm],
+      ["deploy/compose.cluster.yaml", /stop_grace_period: (\d+)s$/gm],
+      ["deploy/chart/values.yaml", /^ {2}terminationGracePeriodSeconds: (\d+)$/gm],
+    ] as const
+  ) {
     const found = [...(await read(path)).matchAll(pattern)].map(([, value]) => Number(value));
     assertEquals(found, [seconds], path);
   }

@@ -25,8 +25,9 @@ Deno.test("units start the commands of docs/cluster-manual.md with its settings"
 
 testWith("systemd-analyze", "systemd takes the units", async () => {
   await using folder = await temporaryFolder();
-  const paths = SERVERS.map((server) => `${folder.path}/felix-${server}.service`);
-  for (const [at, server] of SERVERS.entries()) {
+  const units = [...SERVERS, "server"];
+  const paths = units.map((server) => `${folder.path}/felix-${server}.service`);
+  for (const [at, server] of units.entries()) {
     const unit = await read(`deploy/felix-${server}.service`);
     // It looks whether the command is installed.
     await Deno.writeTextFile(paths[at]!, unit.replace("=felix ", `=${Deno.execPath()} `));

@@ -13,6 +13,9 @@ Deno.test("images, chart and changelog are of this version", async () => {
     version,
     version,
   ]);
-  assertEquals(await found("deploy/chart/values.yaml", /image: \S+:(.+)$/gm), [version, version]);
+  assertEquals(
+    await found("deploy/chart/values.yaml", /image: \S+:(.+)$/gm),
+    Array(3).fill(version),
+  );
   assertEquals((await found("CHANGELOG.md", /^## (?!Unreleased$)(.+)$/gm))[0], version);
 });

@@ -1,4 +1,4 @@
-{{/* What both kinds of server have in common. Each takes a dict: `root`, and `kind`, which is the
+{{/* What all kinds of server have in common. Each takes a dict: `root`, and `kind`, which is the
      name of its part of the values. */}}
 
 {{- define "felix.labels" -}}
@@ -33,7 +33,7 @@ spec:
 {{- end }}
 
 {{- define "felix.pod" -}}
-terminationGracePeriodSeconds: {{ .root.Values.terminationGracePeriodSeconds }}
+terminationGracePeriodSeconds: {{ .graceSeconds | default .root.Values.terminationGracePeriodSeconds }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
@@ -68,6 +68,9 @@ volumeMounts:
 {{- include "felix.container" . }}
 resources: {{- toYaml (index .root.Values .kind).resources | nindent 2 }}
 env: {{- include "felix.env" . | trim | nindent 2 }}
+  {{- if .needsPodIp }}
+  - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+  {{- end }}
 ports:
   {{- range .ports }}
   - { name: {{ .name }}, containerPort: {{ .port }}, protocol: {{ .protocol | default "TCP" }} }
@@ -81,7 +84,12 @@ livenessProbe:
   httpGet: { path: /live, port: probes }
   timeoutSeconds: 5
 readinessProbe:
+  {{- with .readinessCommand }}
+  exec: { command: {{ toJson . }} }
+  timeoutSeconds: 5
+  {{- else }}
   httpGet: { path: /ready, port: probes }
+  {{- end }}
   periodSeconds: 5
 {{- end }}
 

@@ -1,5 +1,5 @@
-# deno-fmt-ignore-file -- a template, which is no YAML yet
-{{ $name := printf "%s-broker" .Release.Name }}
+{{- if not (.Values.server).enabled }}
+{{- $name := printf "%s-broker" .Release.Name }}
 {{- $planes := printf "%s-controlplane" .Release.Name }}
 {{- $urls := list }}
 {{- range $at := until (int .Values.controlplane.replicas) }}
@@ -23,7 +23,7 @@
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "probes" "port" 8080) }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
-{{- include "felix.surroundings" $server }}
+{{ include "felix.surroundings" $server }}
 {{- range $at := until (int .Values.broker.replicas) }}
 ---
 # An address that outlives the pod: brokers are known by it, to each other and to clients.
@@ -95,3 +95,4 @@ spec:
         - name: tokens
           secret: { secretName: {{ .Values.tokens }} }
   volumeClaimTemplates: {{- include "felix.claims" $server | nindent 4 }}
+{{- end }}

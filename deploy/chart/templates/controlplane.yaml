@@ -1,5 +1,5 @@
-# deno-fmt-ignore-file -- a template, which is no YAML yet
-{{ $name := printf "%s-controlplane" .Release.Name }}
+{{- if not (.Values.server).enabled }}
+{{- $name := printf "%s-controlplane" .Release.Name }}
 {{- $peers := list }}
 {{- range $at := until (int .Values.controlplane.replicas) }}
 {{- $peers = append $peers (printf "%d=%s-%d.%s:8444" (add1 $at) $name $at $name) }}
@@ -21,7 +21,7 @@
   (dict "name" "raft" "port" 8444)
   (dict "name" "probes" "port" 8081) }}
 {{- $server := dict "root" . "kind" "controlplane" "env" $env "ports" $ports }}
-{{- include "felix.surroundings" $server }}
+{{ include "felix.surroundings" $server }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -52,3 +52,4 @@ spec:
         - name: secret
           secret: { secretName: {{ .Values.secret }} }
   volumeClaimTemplates: {{- include "felix.claims" $server | nindent 4 }}
+{{- end }}
