@@ -13,13 +13,15 @@ export class Stalled extends Error {
 
 /**
  * Repeats `problem` until it returns `null`; a failed client call counts as a problem.
+ * @param delayMs how long the cluster is configured to wait before it acts
  * @throws {Stalled} with `what` and the last problem
  */
 export async function eventually(
   what: string,
   problem: () => string | null | Promise<string | null>,
+  delayMs = 0,
 ): Promise<void> {
-  const deadlineMs = performance.now() + LIVENESS_MS;
+  const deadlineMs = performance.now() + delayMs + LIVENESS_MS;
   for (let pauseMs = 100;; pauseMs = Math.min(1.5 * pauseMs, 4000)) {
     const found = await Promise.try(problem).catch((error) => {
       if (!(error instanceof FelixError)) throw error;

@@ -6,7 +6,7 @@ import { sleep } from "../../support/poll.ts";
 import type { Random } from "../random.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
-import { eventually } from "./liveness.ts";
+import { eventually, LIVENESS_MS } from "./liveness.ts";
 import { replicaDifference } from "./replicas.ts";
 import type { Workload } from "./workload.ts";
 
@@ -89,6 +89,7 @@ export class Nemesis {
     await eventually(
       `not fully replicated ${when}`,
       async () => await cluster.problem() ?? await replicaDifference(cluster, false),
+      cluster.profile.restoreAfterMs < LIVENESS_MS ? cluster.profile.restoreAfterMs : 0,
     );
   }
 
