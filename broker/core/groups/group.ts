@@ -3,7 +3,7 @@
 // answer comes after what it says is kept.
 
 import { TrimmedError } from "@felix/storage";
-import { encodeOutcome, type Outcome, outcomeKey } from "../jobs/job_format.ts";
+import { encodeOutcome, type Outcome } from "../jobs/job_format.ts";
 import { attemptsIn } from "../jobs/job_stamp.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
@@ -83,10 +83,10 @@ export class Group {
     const state = this.#current();
     const isOpen = this.#isOpen(state.tracker, offset);
     this.#checkHolder(state.tracker, offset, attempts);
-    // The commit is planned first and submitted later, so both share an append.
-    const finished = this.#finish(state, offset, isOpen);
-    const stored = this.#storeResult(state, offset, isOpen, result);
-    return stored === null ? finished : Promise.all([stored, finished]).then(() => {});
+    if (this.#needsOutcome(state, offset, isOpen, result !== undefined)) {
+      this.#setOutcome(state, offset, result ?? NO_RESULT);
+    }
+    return this.#finish(state, offset, isOpen);
   }
 
   /**
@@ -99,10 +99,8 @@ export class Group {
       const was = this.jobs.stateOf(offset);
       if (was === "active") return false;
       if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
-      await Promise.all([
-        this.#storeOutcome(state, offset, "cancelled"),
-        was === "dead" ? this.#discard(offset) : this.#finish(state, offset, true),
-      ]);
+      this.#setOutcome(state, offset, "cancelled");
+      await (was === "dead" ? this.#discard(offset) : this.#finish(state, offset, true));
       await this.#on.journal.sync();
       return true;
     });
@@ -328,27 +326,22 @@ export class Group {
     });
   }
 
-  /** Journals an ack's result ahead of the ack, in the same append; `null`: nothing to write. */
-  #storeResult(
+  /** Whether an ack must store an outcome. */
+  #needsOutcome(
     state: GroupProgress,
     offset: number,
     isOpen: boolean,
-    result: Uint8Array | undefined,
-  ): Promise<unknown> | null {
-    const { cache, jobs: { outcomes, expiredBelow } } = this.#on.journal;
-    const mayLookExpired = offset < expiredBelow && this.policy.isConfigured;
-    if (result === undefined && outcomes.size === 0 && !mayLookExpired) return null;
-    const key = outcomeKey(this.#name, state.epochs.epoch, offset);
-    const exists = outcomes.has(key) || cache.staged.has(key);
-    // An open job has an outcome if a crash tore the append. A finished one keeps its first.
-    const isNeeded = isOpen ? result || exists || mayLookExpired : result && !exists;
-    return isNeeded ? this.#storeOutcome(state, offset, result ?? NO_RESULT) : null;
+    hasResult: boolean,
+  ): boolean {
+    // A finished job keeps its first outcome. An open one has one if a crash tore the append.
+    if (!isOpen) return hasResult && !state.hasOutcome(offset);
+    const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
+    return hasResult || mayLookExpired || state.hasOutcome(offset);
   }
 
-  #storeOutcome({ epochs }: GroupProgress, offset: number, outcome: Outcome): Promise<unknown> {
+  #setOutcome(state: GroupProgress, offset: number, outcome: Outcome): void {
     const ttlMs = this.policy.settings.result_ttl_ms ?? DEFAULT_RESULT_TTL_MS;
-    const key = outcomeKey(this.#name, epochs.epoch, offset);
-    return this.#on.journal.writeFor(ttlMs, key, encodeOutcome(outcome));
+    state.setOutcome(offset, encodeOutcome(outcome), ttlMs);
   }
 
   /** A late settle must not free a key or a slot that a newer delivery occupies. */
@@ -429,6 +422,8 @@ export class Group {
       const state = this.#current();
       const { tracker } = state;
       tracker.allowAttempts(request.maxAttempts ?? 0);
+      // More claims would let results pile up in memory.
+      if (state.hasFailedOutcomes) await state.commit();
       await this.#trim(state);
       if (tracker.lanes?.needsScan(shard.tail) && this.#hasWork()) {
         await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {

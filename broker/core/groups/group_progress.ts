@@ -1,7 +1,9 @@
 // Restores the tracker of one group from the journal, and writes its changes back. Rules: all that
-// is settled in one turn goes into one append; a failed write is repeated with the next one; after
-// a seek or a delete has replaced it, it writes nothing.
+// is settled in one turn goes into one append; a failed write is repeated with the next one; a job
+// is never stored as finished without its outcome; after a seek or a delete has replaced it, it
+// writes nothing.
 
+import { outcomeKey } from "../jobs/job_format.ts";
 import { GroupTracker, type TrackerObserver } from "./group_tracker.ts";
 import type { GroupShard } from "./group_types.ts";
 import { pageOf } from "./journal_format.ts";
@@ -24,6 +26,11 @@ export class GroupProgress implements TrackerObserver {
   /** Changes not submitted yet. A legacy journal leaves them here until it is converted. */
   #dirtyFinished = new OffsetSet();
   readonly #dirtyRetries = new Set<number>();
+  /** Outcomes that are not committed yet. */
+  readonly #outcomes = new Map<number, { value: Uint8Array; ttlMs: number }>();
+  /** Settles with the write of outcomes that is in flight, which later writes must not overtake. */
+  #writingOutcomes: Promise<void> | null = null;
+  #hasFailedOutcomes = false;
   /** The cursor that was last submitted. */
   #cursor: number;
   #hasPosition: boolean;
@@ -60,10 +67,30 @@ export class GroupProgress implements TrackerObserver {
     return this.#writing === null && !this.#isDirty;
   }
 
+  /** Whether outcomes are held in memory because their write failed. */
+  get hasFailedOutcomes(): boolean {
+    return this.#hasFailedOutcomes;
+  }
+
   get #isDirty(): boolean {
-    if (this.tracker.committed > this.#cursor) return true;
+    return this.tracker.committed > this.#cursor || this.#outcomes.size > 0 || this.#hasEntries;
+  }
+
+  get #hasEntries(): boolean {
     const hasEntries = !this.#dirtyFinished.empty || this.#dirtyRetries.size > 0;
     return hasEntries && this.#on.journal.isUnified;
+  }
+
+  /** Whether the job at `offset` has an outcome, committed or not. */
+  hasOutcome(offset: number): boolean {
+    if (this.#outcomes.has(offset)) return true;
+    const { outcomes } = this.#on.journal.jobs;
+    return outcomes.size > 0 && outcomes.has(outcomeKey(this.#name, this.epochs.epoch, offset));
+  }
+
+  /** Stores an encoded outcome with the next commit, ahead of the job's finish. */
+  setOutcome(offset: number, value: Uint8Array, ttlMs: number): void {
+    this.#outcomes.set(offset, { value, ttlMs });
   }
 
   finished(offset: number, isAhead: boolean): void {
@@ -112,7 +139,7 @@ export class GroupProgress implements TrackerObserver {
     if (this.#isReplaced || !this.#isDirty) return this.#writing ?? COMMITTED;
     const { promise } = this.#gathering = Promise.withResolvers();
     promise.catch(() => {});
-    void COMMITTED.then(() => this.#flush());
+    void (this.#writingOutcomes ?? COMMITTED).then(() => this.#flush());
     return promise;
   }
 
@@ -157,9 +184,10 @@ export class GroupProgress implements TrackerObserver {
     this.#gathering = null;
     const { committed } = this.tracker;
     const writes: unknown[] = [this.#writing];
+    if (this.#outcomes.size > 0) writes.push(this.#writeOutcomes());
     if (committed > this.#cursor || !this.#hasPosition) writes.push(this.#writePosition(committed));
     this.#dirtyFinished.deleteBelow(committed);
-    if (this.#isDirty) writes.push(this.#writeEntries());
+    if (this.#hasEntries) writes.push(this.#writeEntries());
     this.#writing = promise;
     Promise.all(writes).then(() => {
       if (this.#writing === promise) this.#writing = null;
@@ -169,6 +197,24 @@ export class GroupProgress implements TrackerObserver {
       if (this.#writing === promise) this.#writing = null;
       reject(error);
     });
+  }
+
+  #writeOutcomes(): Promise<unknown> {
+    const { journal } = this.#on;
+    const outcomes = [...this.#outcomes];
+    const written = Promise.all(outcomes.map(([offset, { value, ttlMs }]) => {
+      return journal.writeFor(ttlMs, outcomeKey(this.#name, this.epochs.epoch, offset), value);
+    }));
+    const settle = (hasFailed: boolean): void => {
+      this.#writingOutcomes = null;
+      this.#hasFailedOutcomes = hasFailed;
+      if (hasFailed) return;
+      for (const [offset, outcome] of outcomes) {
+        if (this.#outcomes.get(offset) === outcome) this.#outcomes.delete(offset);
+      }
+    };
+    this.#writingOutcomes = written.then(() => settle(false), () => settle(true));
+    return written;
   }
 
   async #writePosition(cursor: number): Promise<void> {

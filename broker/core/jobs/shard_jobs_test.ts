@@ -1,7 +1,7 @@
 // Timers, ids, schedules and retention of one shard, in simulated time and through power losses.
 
 import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { GroupWorld, PLAIN_POLL, resultOf, settled } from "../groups/group_fixture.ts";
 import { NO_BLOCK } from "../record_batch.ts";
 import type { NewJob } from "./add_jobs.ts";
@@ -134,6 +134,24 @@ Deno.test("a timer that is late because the disk is full fires once there is roo
   world.disk.capacityBytes = Infinity;
   await world.time.pass(2000);
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
+});
+
+Deno.test("an outcome that a full disk refused is stored with its job's finish", async () => {
+  const world = await GroupWorld.open();
+  await add(world, job("acked"), job("cancelled"), job("next"));
+  await world.poll(1);
+  world.disk.capacityBytes = 0;
+  const result = encoder.encode("result");
+  await assertRejects(() => world.group().ack(0, 1, result));
+  await assertRejects(() => world.group().cancel(1));
+  await assertRejects(() => world.poll(1));
+  world.disk.capacityBytes = Infinity;
+  await world.poll(1);
+  await world.group().ack(2);
+  await world.crash();
+  const { jobs } = world.group();
+  assertEquals(await jobs.statusOf(0), { state: "completed", result });
+  assertEquals(await jobs.statusOf(1), { state: "cancelled" });
 });
 
 Deno.test("an id is taken until its job has finished and its window has passed", async () => {
