@@ -1,22 +1,19 @@
-// `deno task bench-runtimes`: what the client costs in Node and Bun, over TCP,
-// beside Deno. The client is the one that npm installs; needs `deno task package` and npm.
+// `deno task bench-runtimes`: ingest and fan-out over QUIC and TCP, from Deno, Node and Bun, in one
+// run. The client is the one that npm installs; needs `deno task package` and npm.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { run } from "../../../deploy/npm/run.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
+import { LOSSLESS } from "../session.ts";
 import { median } from "../statistics.ts";
 
 const TRIALS = 3;
 const ROOT = new URL("../../../", import.meta.url);
 const LOAD = new URL("load.mjs", import.meta.url).pathname;
 
-interface Figures {
-  /** Records a second, in batches of 64. */
-  readonly published: number;
-  /** Microseconds of a record, one after the other. */
-  readonly alone: number;
-}
+/** Records or deliveries a second, by the name of the work. */
+type Rates = Readonly<Record<string, number>>;
 
 await using folder = await temporaryFolder();
 const { version } = JSON.parse(await Deno.readTextFile(new URL("package.json", ROOT)));
@@ -24,25 +21,31 @@ const packages = [`${ROOT.pathname}dist/felix-${version}.tgz`, "bun@1"];
 await run("npm", ["install", "--silent", ...packages], folder.path);
 const modules = `${folder.path}/node_modules`;
 const client = `file://${modules}/@felix/felix/dist/felix/lib/client/mod.js`;
-const runtimes: Readonly<Record<string, readonly string[]>> = {
-  Deno: [Deno.execPath(), "run", "--no-config", "--unstable-net", "-A"],
-  Node: ["node"],
-  Bun: [`${modules}/.bin/bun`],
-};
+const deno = [Deno.execPath(), "run", "--no-config", "--unstable-net", "-A"];
+const contenders = [
+  { name: "Deno, QUIC", runtime: deno, transport: "quic" },
+  { name: "Deno, TCP", runtime: deno, transport: "tcp" },
+  { name: "Node, TCP", runtime: ["node"], transport: "tcp" },
+  { name: "Bun, TCP", runtime: [`${modules}/.bin/bun`], transport: "tcp" },
+].map((contender) => ({ ...contender, trials: [] as Rates[] }));
 
-console.log("records of 256 B in memory\n\n       batches of 64, records/s   one in flight, us");
-for (const [name, [command = "", ...args]] of Object.entries(runtimes)) {
-  const trials: Figures[] = [];
-  for (let trial = 0; trial < TRIALS; trial++) {
-    await using broker = await DevBroker.start();
-    const load = [...args, LOAD, client, `${broker.state}/dev.json`];
+// Taking turns spreads the machine's noise over all of them.
+for (let trial = 0; trial < TRIALS; trial++) {
+  for (const { runtime: [command = "", ...args], transport, trials } of contenders) {
+    await using broker = await DevBroker.start({ env: LOSSLESS });
+    const load = [...args, LOAD, client, `${broker.state}/dev.json`, transport];
     trials.push(JSON.parse(await run(command, load, folder.path)));
   }
-  const published = median(trials.map((trial) => trial.published)) ?? 0;
-  const alone = median(trials.map((trial) => trial.alone)) ?? 0;
-  console.log(
-    name.padEnd(6),
-    Math.round(published).toLocaleString("en").padStart(18),
-    alone.toFixed(0).padStart(22),
-  );
 }
+
+const works = Object.keys(contenders[0]!.trials[0]!);
+const printRow = (name: string, cells: readonly string[]): void =>
+  console.log(name.padEnd(16) + cells.map((cell) => cell.padStart(15)).join(""));
+const [quic = [], tcp = [], node = []] = contenders.map(({ name, trials }, index) => {
+  if (index === 0) printRow("a second", works);
+  const rates = works.map((work) => median(trials.map((rates) => rates[work]!)) ?? 0);
+  printRow(name, rates.map((rate) => Math.round(rate).toLocaleString("en")));
+  return rates;
+});
+printRow("TCP / QUIC", tcp.map((rate, index) => (rate / quic[index]!).toFixed(2)));
+printRow("Node / Deno", node.map((rate, index) => (rate / tcp[index]!).toFixed(2)));
