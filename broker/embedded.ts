@@ -3,6 +3,7 @@
 
 import type { Grants as AllGrants, TokenVerifier as VerifierOfAllGrants } from "./auth/grants.ts";
 import type { Catalog as WholeCatalog } from "./catalog/catalog.ts";
+import { defaultSettings } from "./config/load.ts";
 import type { BrokerSettings as AllSettings } from "./config/settings.ts";
 import { DEFAULT_PEER_SETTINGS } from "./peers/mod.ts";
 import { startBroker as start } from "./server/server.ts";
@@ -97,12 +98,18 @@ export interface BrokerOptions
   readonly cluster?: AllOptions["cluster"];
 }
 
+/** What a broker is made of, with only those settings that differ from the defaults. */
+export interface PartialBrokerOptions extends Omit<BrokerOptions, "settings"> {
+  /** Each has the default of `docs/configuration.md`. */
+  readonly settings?: Partial<BrokerSettings>;
+}
+
 /** Starts serving. @throws {TransportError} `bind_failed`, `bad_certificate` */
-export function startBroker(options: BrokerOptions): Promise<RunningBroker> {
+export function startBroker(options: PartialBrokerOptions): Promise<RunningBroker> {
   return start({
     cluster: null,
     ...options,
-    settings: { ...LATER_SETTINGS, ...options.settings },
+    settings: { ...defaultSettings(), ...options.settings },
     catalog: wholeCatalog(options.catalog),
     tokens: verifierOfAllGrants(options.tokens),
   });

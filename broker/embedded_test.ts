@@ -3,11 +3,13 @@
 
 import { assertEquals } from "@std/assert";
 import { load } from "./config/config_fixture.ts";
+import { defaultSettings } from "./config/load.ts";
 import { allGrants, LATER_SETTINGS } from "./embedded.ts";
 
 Deno.test("what an embedding program leaves out has the default of a process", () => {
   const settings = load().settings;
   assertEquals({ ...settings, ...LATER_SETTINGS }, settings);
+  assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });
 
 Deno.test("grants that know no groups allow them to who may use or manage the stream", () => {

@@ -12,7 +12,14 @@ export * from "./config/settings.ts";
 export * from "./metrics/counters.ts";
 export * from "./server/server.ts";
 export { startBroker } from "./embedded.ts";
-export type { BrokerOptions, BrokerSettings, Catalog, Grants, TokenVerifier } from "./embedded.ts";
+export type {
+  BrokerOptions,
+  BrokerSettings,
+  Catalog,
+  Grants,
+  PartialBrokerOptions,
+  TokenVerifier,
+} from "./embedded.ts";
 export type {
   BindAddress,
   LogFields,

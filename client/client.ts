@@ -9,8 +9,15 @@ import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
 import { CallGuard } from "./call_guard.ts";
-import type { FelixClient, NamespaceView } from "./client_types.ts";
-import { ClosedError, TimeoutError, UnsupportedError } from "./failure/classes.ts";
+import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
+import { creatingHandle } from "./create/creating_handle.ts";
+import { Creator } from "./create/creation.ts";
+import {
+  ClosedError,
+  InvalidArgumentError,
+  TimeoutError,
+  UnsupportedError,
+} from "./failure/classes.ts";
 import { serves } from "./features.ts";
 import type { FeatureName } from "./features.ts";
 import { FelixGroup } from "./groups/group_handle.ts";
@@ -33,6 +40,7 @@ import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
 import { Producers } from "./publish/idempotent_producer.ts";
 import { Publisher } from "./publish/publisher.ts";
 import { Queries } from "./routing/queries.ts";
+import type { Route } from "./routing/route.ts";
 import { Routes } from "./routing/routes.ts";
 import { TurnClock } from "./turn_clock.ts";
 import { backgroundInterval } from "./runtime/runtime.ts";
@@ -101,6 +109,7 @@ export class Client implements FelixClient {
   readonly #subscriptions: Subscriptions;
   readonly #watches: Watches;
   readonly #routes: Routes;
+  readonly #creator: Creator;
   readonly #stops: (() => void)[] = [];
   #discovering = false;
   #closing: Promise<void> | null = null;
@@ -116,6 +125,7 @@ export class Client implements FelixClient {
     this.#fleet = new Fleet(this.#core, (entry) => void this.#discover(entry));
     this.#queries = new Queries(this.#core, this.#fleet);
     this.#routes = new Routes(this.#core, this.#fleet, this.#queries);
+    this.#creator = new Creator(this.#core, this.#queries, options.controlPlane);
     this.#publisher = new Publisher(this.#core, this.#fleet, this.#routes);
     this.#producers = new Producers({
       core: this.#core,
@@ -180,16 +190,16 @@ export class Client implements FelixClient {
     const namespace = requireName(name, "namespace", "namespace");
     return {
       name: namespace,
-      stream: (stream) => this.stream(stream, { namespace }),
-      cache: (cache) => this.cache(cache, { namespace }),
-      counters: (cache) => this.counters(cache, { namespace }),
+      stream: (stream, options) => this.stream(stream, { ...options, namespace }),
+      cache: (cache, options) => this.cache(cache, { ...options, namespace }),
+      counters: (cache, options) => this.counters(cache, { ...options, namespace }),
       queue: (queue, options) => this.queue(queue, { ...options, namespace }),
       group: (stream, group, options) => this.group(stream, group, { ...options, namespace }),
     };
   }
 
-  stream(name: string, options: { namespace?: string } = {}): StreamHandle {
-    this.#core.hooks.optionNames.check("stream", options, known.NAMESPACE);
+  stream(name: string, options: HandleOptions = {}): StreamHandle {
+    this.#core.hooks.optionNames.check("stream", options, known.HANDLE);
     const stream = requireName(name, "stream", "stream");
     const scope = this.#publisher.scope(this.#namespace(options), stream);
     const parts = {
@@ -204,11 +214,15 @@ export class Client implements FelixClient {
       group: (group: string, options: StreamGroupOptions) =>
         this.group(stream, group, { ...options, namespace: scope.namespace }),
     };
-    return new FelixStream(parts, scope, this.#core.settings.ack);
+    return this.#handle(
+      new FelixStream(parts, scope, this.#core.settings.ack),
+      scope.route,
+      options,
+    );
   }
 
-  cache(name: string, options: { namespace?: string } = {}): CacheHandle {
-    this.#core.hooks.optionNames.check("cache", options, known.NAMESPACE);
+  cache(name: string, options: HandleOptions = {}): CacheHandle {
+    this.#core.hooks.optionNames.check("cache", options, known.HANDLE);
     const cache = requireName(name, "cache", "cache");
     const scope = this.#cache.scope(this.#namespace(options), cache);
     const parts = {
@@ -219,14 +233,18 @@ export class Client implements FelixClient {
       queries: this.#queries,
       watches: this.#watches,
     };
-    return new FelixCache(parts, scope);
+    return this.#handle(new FelixCache(parts, scope), scope.route, options);
   }
 
-  counters(name: string, options: { namespace?: string } = {}): CounterHandle {
-    this.#core.hooks.optionNames.check("counters", options, known.NAMESPACE);
+  counters(name: string, options: HandleOptions = {}): CounterHandle {
+    this.#core.hooks.optionNames.check("counters", options, known.HANDLE);
     const cache = requireName(name, "cache", "counters");
     const scope = this.#cache.scope(this.#namespace(options), cache);
-    return new FelixCounters(this.tenant, this.#cache, scope, this.#core.hooks.optionNames);
+    return this.#handle(
+      new FelixCounters(this.tenant, this.#cache, scope, this.#core.hooks.optionNames),
+      scope.route,
+      options,
+    );
   }
 
   group(stream: string, group: string, options: GroupOptions = {}): GroupHandle {
@@ -242,7 +260,8 @@ export class Client implements FelixClient {
     const stream = requireName(name, "queue", "queue");
     const route = this.#routes.route("stream", this.#namespace(options), stream);
     const group = requireName(options.group ?? "workers", "group", "queue");
-    return new FelixQueue(this.#jobs, { tenant: this.tenant, group, route }, options);
+    const scope = { tenant: this.tenant, group, route };
+    return this.#handle(new FelixQueue<Data, Result>(this.#jobs, scope, options), route, options);
   }
 
   endpoints(): readonly string[] {
@@ -289,6 +308,8 @@ export class Client implements FelixClient {
     this.#core.hooks.optionNames.check("flush", options, known.CALL);
     const guard = new CallGuard("flush", options, this.#core.settings.requestTimeoutMs);
     try {
+      const creating = this.#creator.settled();
+      if (creating !== null) await guard.wait(creating);
       await guard.wait(this.#publisher.flush());
     } finally {
       guard.dispose();
@@ -313,6 +334,7 @@ export class Client implements FelixClient {
 
   async #close(drainMs: number): Promise<void> {
     this.#core.closed = true;
+    this.#creator.close();
     for (const stop of this.#stops) stop();
     const drained = Promise.all([
       this.#publisher.drained(),
@@ -332,6 +354,16 @@ export class Client implements FelixClient {
     this.#subscriptions.close();
     this.#watches.close();
     await this.#fleet.close();
+  }
+
+  #handle<Handle extends object>(handle: Handle, route: Route, { create }: HandleOptions): Handle {
+    if (create === undefined || create === false) return handle;
+    if (create !== true) {
+      const message = "create is true or false; for settings, use the admin client's ensure";
+      throw new InvalidArgumentError({ message, operation: route.kind });
+    }
+    this.#creator.enable(route);
+    return creatingHandle(handle, route);
   }
 
   #namespace(options: { readonly namespace?: string }): string {
@@ -401,27 +433,7 @@ export class Client implements FelixClient {
   }
 }
 
-/**
- * Connects to Felix. Resolves once one broker was reached and accepted the token.
- *
- * @example
- * ```ts
- * import { connect } from "@felix/client";
- *
- * await using client = await connect({
- *   addresses: "localhost:5000",
- *   tenant: "t1",
- *   token: "…",
- *   tls: { caFile: "ca.pem" },
- * });
- * await client.stream("orders").publish("hello");
- * ```
- * @throws {InvalidArgumentError} an option makes no sense
- * @throws {UnsupportedError} `runtime_unsupported`: `transport: "quic"` without QUIC in Deno
- * @throws {AuthError} the token was refused
- * @throws {ConnectionError} no broker could be reached, however often `reconnect` let it try
- * @throws {TimeoutError} nor within `timeoutMs`
- */
+/** Connects with explicit options; the public `connect` is in `connect.ts`. */
 export async function connect(
   options: ConnectOptions | CredentialConnectOptions,
 ): Promise<FelixClient> {

@@ -11,16 +11,27 @@ import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
+/** Options of `stream`, `cache` and `counters`. */
+export interface HandleOptions {
+  /** Default: the client's. */
+  namespace?: string;
+  /**
+   * Creates it at the first call if it is missing, with the cluster's defaults; a stream is durable.
+   * That takes `stream.manage` or `cache.manage`, and credentials or `felix dev`. Default false.
+   */
+  create?: boolean;
+}
+
 /** One namespace of the client's tenant. */
 export interface NamespaceView {
   /** Its name. */
   readonly name: string;
   /** A stream in it. */
-  stream(name: string): StreamHandle;
+  stream(name: string, options?: Omit<HandleOptions, "namespace">): StreamHandle;
   /** A cache in it. */
-  cache(name: string): CacheHandle;
+  cache(name: string, options?: Omit<HandleOptions, "namespace">): CacheHandle;
   /** The counters of a cache in it. */
-  counters(cache: string): CounterHandle;
+  counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
   /** A job queue in it. */
   queue<Data = unknown, Result = unknown>(
     name: string,
@@ -41,11 +52,11 @@ export interface FelixClient extends AsyncDisposable {
   /** A view on one namespace. */
   namespace(name: string): NamespaceView;
   /** A stream; nothing is asked of a broker yet. */
-  stream(name: string, options?: { namespace?: string }): StreamHandle;
+  stream(name: string, options?: HandleOptions): StreamHandle;
   /** A cache; nothing is asked of a broker yet. */
-  cache(name: string, options?: { namespace?: string }): CacheHandle;
+  cache(name: string, options?: HandleOptions): CacheHandle;
   /** The counters of a cache; nothing is asked of a broker yet. */
-  counters(cache: string, options?: { namespace?: string }): CounterHandle;
+  counters(cache: string, options?: HandleOptions): CounterHandle;
   /** A consumer group on a stream: the stream as a queue; nothing is asked of a broker yet. */
   group(stream: string, group: string, options?: GroupOptions): GroupHandle;
   /** A job queue on the durable stream `name`; nothing is asked of a broker yet. */

@@ -3,9 +3,12 @@
 // known is an error, never a silent default (spec/client.md §17).
 
 import type { QuicTransport } from "@felix/transport";
+import { isLocal, parseAddresses } from "./address.ts";
 import { connect } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";
 import { credentialOptions } from "./credential_options.ts";
+import { readDevelopment, tokenInFile } from "./development_file.ts";
+import type { Development } from "./development_file.ts";
 import { InvalidArgumentError } from "./failure/classes.ts";
 import { parseFlatYaml } from "./flat_yaml.ts";
 import type { ConnectOptions } from "./options.ts";
@@ -21,6 +24,7 @@ const SETTINGS = {
   FELIX_AUTH_TOKEN: null,
   FELIX_AUTH_TOKEN_FILE: null,
   FELIX_CREDENTIALS_FILE: null,
+  FELIX_DEV_FILE: null,
   FELIX_CA_FILE: null,
   FELIX_CLIENT_CERT_FILE: null,
   FELIX_CLIENT_KEY_FILE: null,
@@ -239,9 +243,52 @@ export function configFromEnv(
     } as { [K in keyof Partial<ConnectOptions>]: Partial<ConnectOptions>[K] | undefined },
   );
   const credentials = source.text("FELIX_CREDENTIALS_FILE");
-  if (credentials === undefined) return given;
-  const { transport: _, ...own } = credentialOptions(credentials);
-  return { ...own, ...given, tls: { ...own.tls, ...given.tls } };
+  if (credentials !== undefined) return under(given, credentialOptions(credentials));
+  const devFile = source.text("FELIX_DEV_FILE");
+  if (devFile === undefined || given.addresses !== undefined) return given;
+  const development = readDevelopment(devFile) ??
+    refuse(`FELIX_DEV_FILE: ${devFile} does not exist: start \`felix dev\``);
+  return under(given, developmentOptions(development));
+}
+
+function under(
+  given: Partial<Omit<ConnectOptions, "transport">>,
+  { transport: _, ...defaults }: Partial<ConnectOptions>,
+): Partial<Omit<ConnectOptions, "transport">> {
+  return { ...defaults, ...given, tls: { ...defaults.tls, ...given.tls } };
+}
+
+/** The options that a development file stands for; none if its brokers are on other machines. */
+export function developmentOptions(
+  { broker, tenant, namespace, caFile, admin, ...file }: Development,
+  addresses: ConnectOptions["addresses"] = broker,
+): Partial<ConnectOptions> {
+  if (!parseAddresses(addresses).every(({ host }) => isLocal(host))) return {};
+  return {
+    addresses: broker,
+    tenant,
+    namespace,
+    token: tokenFile(file.tokenFile),
+    tls: { caFile },
+    ...admin && { controlPlane: { url: admin.urls, token: tokenInFile(admin.tokenFile) } },
+  };
+}
+
+/** The options of `connect()` without arguments. @throws {InvalidArgumentError} */
+export function ambientOptions(): ConnectOptions {
+  const given = configFromEnv();
+  const isSaid = given.addresses !== undefined || given.controlPlane !== undefined;
+  const development = isSaid ? null : readDevelopment();
+  const options = development === null ? given : under(given, developmentOptions(development));
+  return complete(options, " or FELIX_CREDENTIALS_FILE, or run `felix dev` in this directory");
+}
+
+function complete(options: Partial<ConnectOptions>, advice = ""): ConnectOptions {
+  const { addresses, tenant, token } = options;
+  if (addresses === undefined) refuse(`no addresses: set FELIX_BROKERS${advice}`);
+  if (tenant === undefined) refuse("no tenant: set FELIX_AUTH_TENANT");
+  if (token === undefined) refuse("no token: set FELIX_AUTH_TOKEN or FELIX_AUTH_TOKEN_FILE");
+  return { ...options, addresses, tenant, token };
 }
 
 /**
@@ -257,9 +304,5 @@ export async function connectFromEnv(
   if (idle.length > 0) {
     overrides.logger?.info("settings without effect", { reason: idle.join(", ") });
   }
-  const { addresses, tenant, token } = options;
-  if (addresses === undefined) refuse("no addresses: set FELIX_BROKERS");
-  if (tenant === undefined) refuse("no tenant: set FELIX_AUTH_TENANT");
-  if (token === undefined) refuse("no token: set FELIX_AUTH_TOKEN or FELIX_AUTH_TOKEN_FILE");
-  return await connect({ ...options, addresses, tenant, token });
+  return await connect(complete(options));
 }

@@ -12,10 +12,15 @@ import type { TokenProvider } from "./token/token_provider.ts";
 export function credentialOptions(
   source: CredentialsSource,
 ): Partial<ConnectOptions> & { readonly tenant: string; readonly token: TokenProvider } {
-  const { brokers, tenant, namespace, serverName, ca } = readCredentials(source);
+  const { brokers, controlPlanes, tenant, namespace, serverName, ca } = readCredentials(source);
   return {
     tenant,
     token: credentialTokens(source, "felix-broker"),
+    controlPlane: {
+      url: controlPlanes,
+      token: credentialTokens(source, "felix-controlplane"),
+      ...(ca === undefined ? {} : { caCerts: [ca] }),
+    },
     ...(brokers.length === 0 ? {} : { addresses: brokers }),
     ...(namespace === undefined ? {} : { namespace }),
     ...(serverName === undefined ? {} : { serverName }),

@@ -3,6 +3,7 @@
 
 export const CALL = { signal: true, timeoutMs: true } as const;
 export const NAMESPACE = { namespace: true } as const;
+export const HANDLE = { ...NAMESPACE, create: true } as const;
 export const OWNERS = { ...CALL, namespace: true } as const;
 export const DRAIN = { drainMs: true } as const;
 export const AT_SHARD = { ...CALL, shard: true } as const;
@@ -90,7 +91,7 @@ export const CONSUME = {
 } as const;
 export const ACK = { ...CALL, result: true } as const;
 export const KEYS = { ...MIRROR, after: true, limit: true } as const;
-export const QUEUE = { ...NAMESPACE, group: true, schema: true, codec: true } as const;
+export const QUEUE = { ...HANDLE, group: true, schema: true, codec: true } as const;
 const JOB_FIELDS = { key: true, priority: true, attempts: true, headers: true } as const;
 const JOB = {
   ...JOB_FIELDS,
@@ -142,5 +143,6 @@ export const CONNECT = {
   hooks: true,
   transport: true,
   webSocketUrl: true,
+  controlPlane: { url: true, token: true, caCerts: true },
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

@@ -24,9 +24,9 @@
  *
  * @module
  */
-export { connect } from "./client.ts";
+export { connect } from "./connect.ts";
 export { configFromEnv, connectFromEnv } from "./configuration.ts";
-export type { FelixClient, NamespaceView } from "./client_types.ts";
+export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 export type { StreamHandle } from "./stream_handle.ts";
 export type { CacheHandle, CachePutOptions, CacheWriteOptions } from "./cache/cache_handle.ts";
 export type { CacheEntry } from "./cache/versioned.ts";
@@ -58,6 +58,7 @@ export type {
 export type * from "./jobs/queue_types.ts";
 export type {
   ConnectOptions,
+  ControlPlaneAccess,
   CredentialConnectOptions,
   FlowLimits,
   PoolOptions,

@@ -131,10 +131,22 @@ export interface ConnectOptions {
     /** Bytes that may wait for the socket; TCP only, default 512 KiB. */
     readonly sendBytes?: number;
   };
+  /** Where `{ create: true }` creates things. Credentials and `.felix/dev.json` supply it. */
+  readonly controlPlane?: ControlPlaneAccess;
   /** Gives up connecting; has no effect afterwards. */
   readonly signal?: AbortSignal;
   /** Milliseconds for connecting, retries included. Default none: `reconnect` says when it ends. */
   readonly timeoutMs?: number;
+}
+
+/** How to reach the control plane. */
+export interface ControlPlaneAccess {
+  /** Its URL, or those of its members. */
+  readonly url: string | readonly string[];
+  /** A token for the audience `felix-controlplane`. */
+  readonly token: string | TokenProvider;
+  /** Root certificates of a private control plane, in PEM; not in browsers. */
+  readonly caCerts?: readonly string[];
 }
 
 /** Settings of {@link connect} with a credential in place of addresses, tenant, CA and token. */

@@ -1,13 +1,10 @@
 // A mail queue with retries, a delayed job, a nightly job, de-duplication and a result.
 // With `felix dev` running in this folder and @felix/client installed: node jobs.mjs
 // deno-lint-ignore-file no-console -- a program that prints what it does
-import { readFileSync } from "node:fs";
 import { connect } from "@felix/client";
 
-const { broker, tenant, tokenFile, caFile } = JSON.parse(readFileSync(".felix/dev.json", "utf8"));
-const token = readFileSync(tokenFile, "utf8").trim();
-const client = await connect({ addresses: broker, tenant, token, tls: { caFile } });
-const mail = client.queue("events", { group: "mail" });
+const client = await connect();
+const mail = client.queue("mail", { create: true });
 
 mail.work(({ data, attempts }) => {
   if (attempts === 1) throw new Error("the mail server is busy"); // retried with a back-off

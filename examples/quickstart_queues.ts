@@ -1,13 +1,13 @@
 // Puts jobs on a stream and works through them as a queue: one fails once and comes again.
 //
 //   deno task dev                                  # in another terminal
-//   deno run --allow-net --allow-read examples/quickstart_queues.ts [dev.json]
+//   deno run --allow-net --allow-read --allow-env examples/quickstart_queues.ts
 
 // deno-lint-ignore-file no-console -- a program that prints what it does
 
-import { connectToDevelopmentBroker } from "./dev_broker.ts";
+import { connect } from "@felix/client";
 
-await using client = await connectToDevelopmentBroker();
+await using client = await connect();
 console.log("connected to", client.endpoints().join(", "));
 
 // A queue is a consumer group on a durable stream. A new group begins at the oldest record; this

@@ -1,13 +1,13 @@
 // Publishes a few records and reads them back.
 //
 //   deno task dev                                  # in another terminal
-//   deno run --allow-net --allow-read examples/quickstart_streams.ts [dev.json]
+//   deno run --allow-net --allow-read --allow-env examples/quickstart_streams.ts
 
 // deno-lint-ignore-file no-console -- a program that prints what it does
 
-import { connectToDevelopmentBroker } from "./dev_broker.ts";
+import { connect } from "@felix/client";
 
-await using client = await connectToDevelopmentBroker();
+await using client = await connect();
 console.log("connected to", client.endpoints().join(", "));
 
 const events = client.stream("events");

@@ -83,6 +83,13 @@ export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   };
 }
 
+/** The settings of a process that was told nothing. */
+export function defaultSettings(): BrokerSettings {
+  const file = readSettingsFile(SETTINGS, DEFAULT_CONFIG_PATH, null, () => null);
+  const sources = { flags: parseArguments([]).sets, read: () => undefined, file };
+  return toBrokerSettings(resolveSettings(SETTINGS.all, sources), () => null);
+}
+
 function withoutEffect(resolved: ResolvedSettings, effect: "accepted" | "absent"): string[] {
   return [...resolved.all.values()]
     .filter(({ setting, source }) => setting.effect === effect && source !== "default")

@@ -4,6 +4,7 @@
 
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import type { AdminAccess } from "./admin_server.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
@@ -37,8 +38,9 @@ export function planChild(
   state: DevelopmentState,
   env: Readonly<Record<string, string>>,
   alpnPort = 0,
+  admin?: AdminAccess,
 ): ChildPlan {
-  const own = ownSettings(options, state, env, alpnPort);
+  const own = ownSettings(options, state, env, alpnPort, admin);
   const passed = Object.entries(env).filter(([name]) =>
     name.startsWith("FELIX_") || name.startsWith("DENO_") || PASSED_VARIABLES.includes(name)
   );
@@ -81,6 +83,7 @@ function ownSettings(
   state: DevelopmentState,
   env: Readonly<Record<string, string>>,
   alpnPort: number,
+  admin: AdminAccess | undefined,
 ): Record<string, string> {
   const own: Record<string, string> = {
     FELIX_TLS_CERT: state.certFile,
@@ -97,6 +100,7 @@ function ownSettings(
       namespace: NAMESPACE,
       streams: state.streams,
       caches: state.caches,
+      ...admin,
     }),
   };
   if (options.port !== null || !env["FELIX_QUIC_BIND"]) {

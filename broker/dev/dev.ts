@@ -5,19 +5,21 @@
 import { ConfigError, lineWriter, unknownVariables } from "@felix/service";
 import { join, resolve } from "node:path";
 import { CatalogError } from "../catalog/catalog_file.ts";
+import { serveAdmin } from "./admin_server.ts";
 import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
 import { planChild } from "./child.ts";
 import type { ChildPlan } from "./child.ts";
 import { runCluster } from "./cluster.ts";
+import { DevCatalog } from "./dev_catalog.ts";
 import { DEV_USAGE, parseDevArguments } from "./dev_arguments.ts";
 import type { DevOptions, TokenOptions } from "./dev_arguments.ts";
 import { mintDevelopmentToken } from "./development_token.ts";
 import { greeting } from "./greeting.ts";
 import type { RunningBrokerInfo } from "./greeting.ts";
-import { developmentPermissions, prepareState, writeCatalog } from "./state.ts";
+import { developmentPermissions, prepareState } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 import { emptyCatalog } from "../process/catalog_reload.ts";
-import { removeIfThere } from "../process/files.ts";
+import { fileVersion, removeIfThere } from "../process/files.ts";
 import { readCatalog } from "../process/prepare.ts";
 
 const POLL_MS = 20;
@@ -70,14 +72,20 @@ async function run(options: DevOptions): Promise<number> {
     const whole = { ...options, state: resolve(options.state) };
     return await runCluster(whole, { out: stdout, err: stderr });
   }
-  const state = await prepareState(options.state, catalog, options.memory);
+  const listed = new DevCatalog(options.state, catalog, options.memory);
+  const state = await prepareState(
+    options.state,
+    catalog,
+    options.memory,
+    undefined,
+    listed.created,
+  );
   const warning = catalog === null ? null : emptyCatalog(catalog, await readCatalog(catalog));
   if (warning !== null) stderr(`dev: ${warning}\n`);
   removeIfThere(state.devFile);
   const alpnPort = await previousAlpnPort(state.directory, options.port ?? 5000);
-  const code = await runChild(planChild(options, state, env, alpnPort), state, () => {
-    return writeCatalog(options.state, catalog, options.memory);
-  });
+  const admin = await serveAdmin(state, listed);
+  const code = await runChild(planChild(options, state, env, alpnPort, admin), state, listed);
   removeIfThere(state.devFile);
   lock.close();
   return code;
@@ -86,7 +94,7 @@ async function run(options: DevOptions): Promise<number> {
 async function runChild(
   plan: ChildPlan,
   state: DevelopmentState,
-  rewriteCatalog: () => Promise<unknown>,
+  catalog: DevCatalog,
 ): Promise<number> {
   const child = new Deno.Command(Deno.execPath(), {
     args: [...plan.args],
@@ -97,13 +105,24 @@ async function runChild(
     stdout: "inherit",
     stderr: "inherit",
   }).spawn();
-  const ignore = forwardSignals(child, () => refreshCatalog(rewriteCatalog));
+  const ignore = forwardSignals(child, () => void catalog.inTurn(() => refreshCatalog(catalog)));
+  if (/^(1|true|yes)$/i.test(Deno.env.get("FELIX_STOP_WITH_STDIN") ?? "")) {
+    Deno.stdin.readable.pipeTo(child.stdin).catch(() => {});
+  }
   let exited = false;
   const status = child.status.then((result) => {
     exited = true;
     return result;
   });
-  const running = await serving(state, child.pid, () => exited);
+  const started = serving(state, child.pid, () => exited);
+  catalog.reloadBroker = async () => {
+    await started;
+    // The broker rewrites its file once it has applied the catalog.
+    const before = fileVersion(state.devFile);
+    send(child, "SIGHUP");
+    while (!exited && fileVersion(state.devFile) === before) await pause();
+  };
+  const running = await started;
   if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
   if (running !== null) stdout(greeting(running, state));
   const { code } = await status;
@@ -145,14 +164,15 @@ async function inState<Result>(directory: string, write: () => Promise<Result>):
   }
 }
 
-/** Before the broker reads its catalog again: what the extra file says now. */
-async function refreshCatalog(rewriteCatalog: () => Promise<unknown>): Promise<void> {
+/** Applies what the `--catalog` file says now. */
+async function refreshCatalog(catalog: DevCatalog): Promise<void> {
   try {
-    await rewriteCatalog();
+    await catalog.write();
   } catch (error) {
     if (!(error instanceof CatalogError)) throw error;
     stderr(`dev: ${error.message}\n`);
   }
+  await catalog.reloadBroker();
 }
 
 /** What the broker says of itself once it serves; `null` when it ended before that. */
@@ -168,23 +188,28 @@ async function serving(
     } catch {
       // Not there yet.
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await pause();
   }
   return null;
 }
 
-function forwardSignals(child: Deno.ChildProcess, refresh: () => Promise<void>): () => void {
-  const send = (signal: Deno.Signal): void => {
-    try {
-      child.kill(signal);
-    } catch {
-      // It has ended.
-    }
-  };
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, POLL_MS));
+}
+
+function send(child: Deno.ChildProcess, signal: Deno.Signal): void {
+  try {
+    child.kill(signal);
+  } catch {
+    // It has ended.
+  }
+}
+
+function forwardSignals(child: Deno.ChildProcess, refresh: () => void): () => void {
   const handlers: [Deno.Signal, () => void][] = [
-    ["SIGINT", () => send("SIGINT")],
-    ["SIGTERM", () => send("SIGTERM")],
-    ["SIGHUP", () => void refresh().then(() => send("SIGHUP"))],
+    ["SIGINT", () => send(child, "SIGINT")],
+    ["SIGTERM", () => send(child, "SIGTERM")],
+    ["SIGHUP", refresh],
   ];
   for (const [signal, handler] of handlers) Deno.addSignalListener(signal, handler);
   return () => handlers.forEach(([signal, handler]) => Deno.removeSignalListener(signal, handler));

@@ -172,6 +172,8 @@ Deno.test({
         "namespace",
         "streams",
         "caches",
+        "controlplanes",
+        "operatorTokenFile",
         "pid",
       ]);
       assertEquals(info["streams"], ["events", "wide"]);

@@ -41,6 +41,7 @@ Publish and receive, from a second terminal in this folder:
 
   deno task felix pub ${stream} hello
   deno task felix sub ${stream} --from earliest
+  deno task felix stream create orders
 
 or from Python (pip install felix-client):
 

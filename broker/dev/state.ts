@@ -18,7 +18,8 @@ export const NAMESPACE = "default";
 /** Principal of the development token. */
 const PRINCIPAL = "p:dev";
 const CATALOG = "catalog.yml";
-const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
+/** Lifetime of the tokens in a state directory. */
+export const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
 
 /** The streams and caches that are always there. */
 export function builtInCatalog(durable: boolean) {
@@ -70,7 +71,7 @@ type CertificateFiles = Pick<DevelopmentCertificates, "caFile" | "certFile" | "k
 
 /**
  * Makes or completes the state directory. `extraCatalog`: a catalog file to add. `certify`: puts
- * certificates into the directory.
+ * certificates into the directory. `created`: what the admin API has added to the catalog.
  * @throws {CatalogError} when that file cannot be used
  */
 export async function prepareState(
@@ -78,10 +79,11 @@ export async function prepareState(
   extraCatalog: string | null,
   memory: boolean,
   certify: (directory: string) => Promise<CertificateFiles> = ensureDevelopmentCertificates,
+  created: Named = {},
 ): Promise<DevelopmentState> {
   const root = resolve(directory);
   await Deno.mkdir(root, { recursive: true, mode: 0o700 });
-  const file = await writeCatalog(root, extraCatalog, memory);
+  const file = await writeCatalog(root, extraCatalog, memory, created);
   const certificates = await certify(root);
   const key = await ensureDevelopmentKey(root);
   const tokenFile = join(root, "token");
@@ -110,30 +112,31 @@ export async function prepareState(
 }
 
 /**
- * Writes the catalog of a state directory: the built-in one and `extra`'s.
+ * Writes the catalog of a state directory: the built-in one, `created` and `extra`'s.
  * @throws {CatalogError} when that file cannot be used
  */
 export async function writeCatalog(
   directory: string,
   extra: string | null,
   memory: boolean,
+  created: Named = {},
 ): Promise<CatalogFile> {
-  const { text, file } = await mergedCatalog(extra, memory);
+  const { text, file } = await mergedCatalog(extra, merge(builtIn(memory), created));
   await writeWhole(join(resolve(directory), CATALOG), text, 0o644);
   return file;
 }
 
-/** The built-in catalog with another one's tenants, namespaces, streams and caches added. */
+/** `base` with another catalog's tenants, namespaces, streams and caches added. */
 async function mergedCatalog(
   extra: string | null,
-  memory: boolean,
+  base: Named,
 ): Promise<{ text: string; file: CatalogFile }> {
-  let merged: unknown = builtIn(memory);
+  let merged = base;
   if (extra !== null) {
     const text = await readExtra(extra);
     try {
       parseCatalog(text);
-      merged = merge(builtIn(memory), parse(text) ?? {});
+      merged = merge(base, parse(text) ?? {});
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new CatalogError(`--catalog ${extra}: ${reason}`, { cause: error });

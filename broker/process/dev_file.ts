@@ -34,6 +34,15 @@ export function describeRunning(
   }
 }
 
+/** Rewrites the file unchanged, which tells the launcher that a reload has finished. */
+export function touchRunning({ devFile }: BrokerSettings): void {
+  try {
+    if (devFile !== null) replaceFile(devFile, Deno.readTextFileSync(devFile), 0o644);
+  } catch {
+    // It is gone: the broker is stopping.
+  }
+}
+
 /** Removes the file if it is this process's. */
 export function forgetRunning(settings: BrokerSettings): void {
   if (settings.devFile === null) return;

@@ -13,7 +13,7 @@ import type { Parts } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
 import { generatedCertificates, readTlsFiles } from "./certificates.ts";
 import { ClusterLink } from "./cluster_link.ts";
-import { describeRunning, forgetRunning } from "./dev_file.ts";
+import { describeRunning, forgetRunning, touchRunning } from "./dev_file.ts";
 import { realHost } from "./host.ts";
 import type { BrokerHost, ProbeListener, StopRequests } from "./host.ts";
 import type { Prepared } from "./prepare.ts";
@@ -231,7 +231,8 @@ async function stopped(
     reload: () => {
       void certificates.look();
       workers?.reload();
-      reloading = reloading.then(() => reloadCatalog(settings.catalogFile, catalog, log));
+      reloading = reloading.then(() => reloadCatalog(settings.catalogFile, catalog, log))
+        .then(() => touchRunning(settings));
     },
   });
   cluster?.join(broker.port, (error) => {

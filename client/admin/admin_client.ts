@@ -10,6 +10,7 @@ import type { CredentialsSource } from "../token/credentials.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
+import { ambientAdminOptions } from "./ambient_options.ts";
 import { cachesOver } from "./caches.ts";
 import type { Caches } from "./caches.ts";
 import { credentialsOver } from "./credentials.ts";
@@ -146,8 +147,12 @@ export class AdminClient implements Disposable {
   readonly #rest: Rest;
   readonly #trusting: TrustingFetch | null;
 
-  /** Asks nobody yet. @throws {InvalidArgumentError} an address is none */
-  constructor(options: AdminOptions | CredentialAdminOptions) {
+  /**
+   * Sends no request yet. Without options it reads the environment (`FELIX_CREDENTIALS_FILE`, or
+   * `FELIX_CONTROLPLANE_URL` and a token), else `.felix/dev.json`.
+   * @throws {InvalidArgumentError} an address is invalid, or there is none
+   */
+  constructor(options: AdminOptions | CredentialAdminOptions = ambientAdminOptions()) {
     if ("credentials" in options) options = adminOptionsOf(options);
     const { url, token, tenant, namespace = "default", caCerts } = options;
     this.#trusting = caCerts === undefined ? null : fetchTrusting(caCerts);

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import { FelixError } from "../failure/felix_error.ts";
-import { connectionOptions, DEVELOPMENT_FILE } from "./connection.ts";
+import { DEVELOPMENT_FILE } from "../development_file.ts";
+import { connectionOptions } from "./connection.ts";
 import { chosenContext, CONTEXT_CREDENTIALS, contextsPath, readContexts } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
 import { FlagValues, misused } from "./flags.ts";
@@ -61,12 +62,17 @@ export class Call {
     const { isNamed, flags: context } = await this.context();
     const options = connectionOptions(this.flags, this.host.environment, {
       // A context that is named is meant; the current one is only what is left.
-      development: isNamed ? null : await this.textOf(DEVELOPMENT_FILE),
+      development: isNamed ? null : await this.developmentText(),
       context,
     });
     // To the client a file that cannot be read is a token that was refused.
     if (typeof options.token === "object") await options.token.token();
     return await connect({ ...DIAL, ...options });
+  }
+
+  /** Text of the file that `deno task dev` writes; `null` when there is none. */
+  developmentText(): Promise<string | null> {
+    return this.textOf(this.host.environment["FELIX_DEV_FILE"] || DEVELOPMENT_FILE);
   }
 
   /** A text file; `null` when there is none. */

@@ -3,17 +3,14 @@
 // every broker is on this machine, so that a folder from elsewhere can neither add trusted
 // certificates for a broker that matters nor send a token away.
 
-import { isLocal, parseAddresses } from "../address.ts";
-import { configFromEnv, present } from "../configuration.ts";
+import { configFromEnv, developmentOptions, present } from "../configuration.ts";
 import { credentialOptions } from "../credential_options.ts";
+import { parseDevelopment } from "../development_file.ts";
 import type { ConnectOptions } from "../options.ts";
 import { tokenFile } from "../token/token_file.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { misused } from "./flags.ts";
 import type { FlagValues } from "./flags.ts";
-
-/** What `deno task dev` writes once its broker serves. */
-export const DEVELOPMENT_FILE = ".felix/dev.json";
 
 /** What counts where neither flags nor the environment say anything. */
 export interface Fallbacks {
@@ -29,9 +26,12 @@ export function connectionOptions(
   environment: Readonly<Record<string, string | undefined>>,
   { development, context }: Fallbacks,
 ): ConnectOptions {
-  const given = merged(configFromEnv(environment), optionsOf(flags));
+  const given = merged(
+    configFromEnv({ ...environment, FELIX_DEV_FILE: undefined }),
+    optionsOf(flags),
+  );
   const hasCredentials = flags.has("credentials") || environment["FELIX_CREDENTIALS_FILE"];
-  const local = hasCredentials ? {} : developmentOptions(development, given.addresses);
+  const local = hasCredentials ? {} : localOptions(development, given.addresses);
   const { addresses, tenant, token, ...rest } = merged(local ?? optionsOf(context), given);
   if (addresses === undefined) {
     return misused(
@@ -76,33 +76,10 @@ function optionsOf(flags: FlagValues): Partial<ConnectOptions> {
   });
 }
 
-function developmentOptions(
+function localOptions(
   text: string | null,
   addresses: ConnectOptions["addresses"] | undefined,
 ): Partial<ConnectOptions> | null {
-  if (text === null) return null;
-  const file = readDevelopment(text);
-  if (!parseAddresses(addresses ?? file.broker).every(({ host }) => isLocal(host))) return null;
-  return {
-    addresses: file.broker,
-    tenant: file.tenant,
-    namespace: file.namespace,
-    token: tokenFile(file.tokenFile),
-    tls: { caFile: file.caFile },
-  };
-}
-
-const MEMBERS = ["broker", "tenant", "namespace", "tokenFile", "caFile"] as const;
-
-function readDevelopment(text: string): Record<typeof MEMBERS[number], string> {
-  let file: Partial<Record<string, unknown>> | null = null;
-  try {
-    file = JSON.parse(text);
-  } catch {
-    // Said below.
-  }
-  if (MEMBERS.every((name) => typeof file?.[name] === "string")) {
-    return file as Record<typeof MEMBERS[number], string>;
-  }
-  return misused(`${DEVELOPMENT_FILE} is not what \`deno task dev\` writes: start it again`);
+  const options = text === null ? {} : developmentOptions(parseDevelopment(text), addresses);
+  return options.addresses === undefined ? null : options;
 }

@@ -263,7 +263,11 @@ export class FelixGroup implements GroupHandle {
       {
         startsLimited,
         random: this.#groups.context.core.random,
-        shards: (signal) => this.#allShards({ signal, policy: ONCE }),
+        shards: async (signal) => {
+          const { ensure } = this.#scope.route;
+          if (ensure !== null) await ensure();
+          return await this.#allShards({ signal, policy: ONCE });
+        },
         poll: (order, settings, signal, overdue) =>
           removals.poll(
             order.shard,

@@ -45,6 +45,8 @@ export interface JobCodec {
 export interface QueueOptions<Data = unknown> {
   /** Default: the client's. */
   readonly namespace?: string;
+  /** Creates the durable stream at the first call if it is missing; takes `stream.manage`. */
+  readonly create?: boolean;
   /** The consumer group; default `workers`. */
   readonly group?: string;
   /** Checks data before it is added, and again before a handler gets the schema's output. */

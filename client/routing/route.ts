@@ -34,6 +34,10 @@ export class Route {
   widthAskedMs = -Infinity;
   /** Load under way. */
   loading: Promise<void> | null = null;
+  /** Creates it if it is missing; set by the first handle with `{ create: true }`. */
+  ensure: (() => Promise<void>) | null = null;
+  /** Whether `ensure` has succeeded. */
+  isEnsured = false;
   readonly #owners = new Map<number, KnownOwner>();
 
   /** Nothing known yet. */

@@ -47,6 +47,11 @@ export class Routes {
    * promise never rejects. Owners that were forgotten are asked for again without waiting.
    */
   prepare(route: Route, needsWidth: boolean): Promise<void> | null {
+    if (route.ensure !== null && !route.isEnsured) {
+      // After a failure the request goes out, and the broker refuses it.
+      const load = () => this.#loadOnce(route);
+      return route.ensure().then(load, load);
+    }
     // Without a connection nobody knows yet what can be asked: connect first.
     if (this.#fleet.entry.negotiated === null) return this.#loadOnce(route);
     const wantsWidth = needsWidth && route.width === null && route.kind === "stream" &&

@@ -123,8 +123,10 @@ function linkPackages(text: string, up: string): string {
 async function writeCommonJs(folder: string, paths: readonly string[]): Promise<void> {
   const index = paths.map((path, at) => `export * as entry${at} from "./${path}.js";\n`);
   await write(join(folder, "index.js"), index.join(""));
-  const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs", "--output"];
-  await run(Deno.execPath(), [...bundle, "cjs/bundle.js", "index.js"], folder);
+  const bundle = ["bundle", "--quiet", "--no-config", "--format", "cjs", "--minify"];
+  // Names are kept for stack traces.
+  const output = ["--keep-names", "--output", "cjs/bundle.js"];
+  await run(Deno.execPath(), [...bundle, ...output, "index.js"], folder);
   await Deno.remove(join(folder, "index.js"));
   await rewrite(folder, ["cjs/bundle.js"], (text) => `"use strict";\n${text}`);
   await write(join(folder, "cjs", "package.json"), '{ "type": "commonjs" }');

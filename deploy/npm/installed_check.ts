@@ -170,6 +170,12 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
         "",
       ]);
     });
+    await context.step("the testing entry, in node:test and with its types in Deno", async () => {
+      await Deno.writeTextFile(`${folder.path}/mail.test.mjs`, await readme("startFelix"));
+      await run("node", ["--test", "mail.test.mjs"], folder.path);
+      await Deno.copyFile(`${folder.path}/mail.test.mjs`, `${folder.path}/mail_test.ts`);
+      await run(Deno.execPath(), ["test", "-A", "mail_test.ts"], folder.path);
+    });
     const devFile = `${folder.path}/.felix/dev.json`;
     await checkTools(context, devFile, {
       "@felix/client": alone.path,

@@ -9,6 +9,7 @@ import { writeBundles } from "./bundles.ts";
 import { writeClient } from "./client_build.ts";
 import { run } from "./run.ts";
 import { packClient, packCommand, packLibrary } from "./tarballs.ts";
+import { writeTestingEntry } from "./testing_entry.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const DIST = join(ROOT, "dist");
@@ -16,6 +17,7 @@ const CLIENT = join(DIST, "felix", "lib");
 
 await run("rm", ["-rf", join(DIST, "felix")], ROOT);
 await Promise.all([writeBundles(ROOT, join(DIST, "felix")), writeClient(ROOT, CLIENT)]);
+await writeTestingEntry(ROOT, join(DIST, "felix"));
 if (!Deno.args.includes("--bundles")) {
   const made = await Promise.all([
     packCommand(ROOT, DIST),

@@ -1,5 +1,6 @@
 // `felix cluster` and `felix server`, as docs/cluster.md describes them, on loopback addresses.
 
+import { connect } from "@felix/client";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { foundAndReplace, freeBasePort, Machines } from "../support/machines.ts";
 import { poll } from "../support/poll.ts";
@@ -11,6 +12,23 @@ Deno.test("four commands make a cluster that loses a machine and no record", asy
   await installFelix(folder.path);
   await using machines = new Machines(folder.path, folder.path);
   await foundAndReplace(machines);
+
+  // `{ create: true }` needs the permission only for what is missing.
+  const connectAs = (name: string) => connect({ credentials: `${folder.path}/${name}.json` });
+  await using shop = await connectAs("shop.credentials");
+  await shop.stream("orders", { create: true }).publish("exists");
+  const refused = await shop.stream("mail", { create: true }).publish("x").catch((error) => error);
+  assertEquals(refused.code, "forbidden");
+  await machines.shell.type(
+    `felix --context prod/admin credential create app \\
+       --allow stream.manage,stream.publish,stream.subscribe:mail \\
+       --allow cache.manage,cache.read,cache.write:hits`,
+  );
+  await using app = await connectAs("app.credentials");
+  const mail = app.queue<number, number>("mail", { create: true });
+  mail.work(({ data }) => data + 1);
+  assertEquals(await (await mail.add(1)).result(), 2);
+  assertEquals(await app.counters("hits", { create: true }).add("home", 1), 1n);
 });
 
 Deno.test("one machine grows to three with its data, and never founds again", async () => {

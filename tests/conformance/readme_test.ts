@@ -20,10 +20,11 @@ async function snippet(language: string, broker: DevBroker): Promise<string> {
   return block[1]!.replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
 }
 
-async function run(command: string, args: readonly string[]): Promise<string> {
+async function run(command: string, args: readonly string[], env = {}): Promise<string> {
   const { code, stdout, stderr } = await new Deno.Command(command, {
     args: [...args],
     cwd: REPOSITORY_ROOT,
+    env,
   }).output();
   assertEquals(code, 0, new TextDecoder().decode(stderr));
   return new TextDecoder().decode(stdout);
@@ -40,7 +41,8 @@ Deno.test({
       await Deno.writeTextFile(file, await snippet("ts", broker));
       const config = new URL("deno.json", REPOSITORY_ROOT).pathname;
       const args = ["run", "--quiet", "--config", config, "-A", file];
-      assertEquals(await run(Deno.execPath(), args), PROMISED);
+      const env = { FELIX_DEV_FILE: `${broker.state}/dev.json` };
+      assertEquals(await run(Deno.execPath(), args, env), PROMISED);
     });
     await test.step("Python", async () => {
       const file = `${broker.state}/tour.py`;

@@ -1,14 +1,14 @@
 // Where commands about the cluster find its control plane: flags, the environment, the one that
-// `deno task controlplane` started in this directory, a context; what comes first counts. Rule: a
-// file that was not named counts only while it leads to this machine, so that a folder from
-// elsewhere can send no token away.
+// `deno task controlplane` or `deno task dev` started in this directory, a context; what comes
+// first counts. Rule: a file that was not named counts only while it leads to this machine, so
+// that a folder from elsewhere can send no token away.
 
 import { adminOptionsOf } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { BootstrapAccess } from "../../admin/bootstrap.ts";
 import { tokenFile } from "../../token/token_file.ts";
 import type { Call } from "../call.ts";
-import { isLocal } from "../../address.ts";
+import { isLocalUrl, parseDevelopment } from "../../development_file.ts";
 import { present } from "../../configuration.ts";
 import { tokenOf } from "../connection.ts";
 import { FlagValues, misused } from "../flags.ts";
@@ -178,12 +178,13 @@ async function placeIn(
   }
   if (isNamed || flags.has("controlplane") || environment.has("controlplane")) return null;
   const found = await call.textOf(CONTROL_PLANE_FILE);
-  const place = found === null ? null : readPlace(found, CONTROL_PLANE_FILE);
-  return place?.urls.every(isHere) ? place : null;
-}
-
-function isHere(url: string): boolean {
-  return isLocal(URL.parse(url)?.hostname.replace(/^\[|\]$/g, "") ?? "");
+  if (found !== null) {
+    const place = readPlace(found, CONTROL_PLANE_FILE);
+    return place.urls.every(isLocalUrl) ? place : null;
+  }
+  const isElsewhere = flags.has("brokers") || environment.has("brokers");
+  const development = isElsewhere ? null : await call.developmentText();
+  return development === null ? null : parseDevelopment(development).admin ?? null;
 }
 
 function readPlace(text: string, path: string): Place {

@@ -1,0 +1,229 @@
+// The part of the control plane's REST API that a single development broker can serve: namespaces,
+// streams and caches (spec/operations.md §17). It edits the broker's catalog, so `dev` needs no
+// control plane process.
+
+import * as z from "zod";
+import { CatalogError } from "../catalog/catalog_file.ts";
+import { namespaceIn } from "./dev_catalog.ts";
+import type { DevCatalog, Entry, Kind, Scope } from "./dev_catalog.ts";
+
+const ROUTE = new URLPattern({
+  pathname: "/v1/tenants/:tenant/namespaces/:namespace?/:kind(streams|caches)?/:name?",
+});
+const USE_CLUSTER = "use `deno task dev --cluster`";
+
+const Name = z.string().regex(
+  /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/,
+  "1 to 128 letters, digits, '-', '_' and '.', the first a letter or digit",
+);
+const Bound = z.int().min(1).nullable().default(null);
+const Settings = z.object({
+  shards: z.int().min(1).max(1024).default(1),
+  durable: z.boolean().optional(),
+  routing: z.enum(["modulo", "jump_hash"]).default("modulo"),
+  retention: z.object({ max_age_seconds: Bound, max_size_bytes: Bound }).optional(),
+  replication_factor: z.int().min(1).max(9).default(1),
+});
+
+/** A request that is refused, with the control plane's status and code. */
+class Refused extends Error {
+  constructor(readonly status: number, readonly code: string, message: string) {
+    super(message);
+  }
+}
+
+/** The request handler; `isOperator` checks a bearer token. */
+export function adminApi(
+  catalog: DevCatalog,
+  isOperator: (token: string) => Promise<boolean>,
+): (request: Request) => Promise<Response> {
+  return async (request) => {
+    try {
+      if (/^\/v1\/system\/(live|ready|health)$/.test(new URL(request.url).pathname)) {
+        return Response.json({ status: "ok" });
+      }
+      if (!await isOperator(request.headers.get("authorization")?.replace(/^Bearer /i, "") ?? "")) {
+        throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
+      }
+      const body: unknown = await request.json().catch(() => null);
+      return await catalog.inTurn(() => answer(catalog, request, body));
+    } catch (error) {
+      const { status, code, message } = refusalOf(error);
+      return Response.json({ code, message, request_id: null }, { status });
+    }
+  };
+}
+
+function refusalOf(error: unknown): Refused {
+  if (error instanceof Refused) return error;
+  if (error instanceof CatalogError) return new Refused(409, "conflict", error.message);
+  if (!(error instanceof z.ZodError)) return new Refused(500, "internal", String(error));
+  const { path, message } = error.issues[0]!;
+  return new Refused(400, "validation_error", `${path.join(".") || "body"}: ${message}`);
+}
+
+async function answer(catalog: DevCatalog, request: Request, body: unknown): Promise<Response> {
+  const { method, url } = request;
+  const message = `a single development broker manages only streams and caches: ${USE_CLUSTER}`;
+  const unsupported = new Refused(501, "unsupported", message);
+  const { tenant, namespace, kind, name } = ROUTE.exec(url)?.pathname.groups ?? {};
+  if (tenant === undefined || (kind === undefined && name !== undefined)) throw unsupported;
+  const served = catalog.served();
+  const namespaces = found(served.tenants.find(({ id }) => id === tenant), `tenant ${tenant}`)
+    .namespaces ?? [];
+  const shown = (name: string) => ({ tenant_id: tenant, namespace: name, display_name: name });
+  if (namespace === undefined) {
+    if (method === "GET") return Response.json({ items: sorted(namespaces).map(shown) });
+    if (method !== "POST") throw unsupported;
+    const { namespace } = z.object({ namespace: Name }).parse(body);
+    if (namespaceIn(served, { tenant, namespace }) !== undefined) {
+      throw new Refused(409, "already_exists", `namespace ${namespace} exists`);
+    }
+    await catalog.change({ tenant, namespace }, () => {});
+    return Response.json(shown(namespace), { status: 201 });
+  }
+  const scope = { tenant, namespace };
+  const listed = found(namespaceIn(served, scope), `namespace ${tenant}/${namespace}`);
+  if (kind === undefined) {
+    if (method !== "GET") throw unsupported;
+    return Response.json(shown(namespace));
+  }
+  const list = new ResourceList(catalog, scope, kind as Kind, listed[kind as Kind] ?? []);
+  if (name === undefined && method === "GET") return list.all();
+  if (name === undefined && method === "POST") return await list.create(body);
+  if (name !== undefined && method === "GET") return list.get(name);
+  if (name !== undefined && method === "PATCH") return await list.update(name, body);
+  if (name !== undefined && method === "DELETE") return await list.delete(name);
+  throw unsupported;
+}
+
+function found<Thing>(thing: Thing | undefined, what: string): Thing {
+  if (thing === undefined) throw new Refused(404, "not_found", `there is no ${what}`);
+  return thing;
+}
+
+function sorted(entries: readonly { readonly name: string }[]): string[] {
+  return entries.map(({ name }) => name).sort();
+}
+
+/** The streams, or the caches, of one namespace during one request. */
+class ResourceList {
+  readonly #noun: "stream" | "cache";
+  readonly #warnings: string[] = [];
+
+  constructor(
+    readonly catalog: DevCatalog,
+    readonly scope: Scope,
+    readonly kind: Kind,
+    readonly entries: readonly Entry[],
+  ) {
+    this.#noun = kind === "streams" ? "stream" : "cache";
+  }
+
+  all(): Response {
+    const items = sorted(this.entries).map((name) => this.#body(this.#find(name)));
+    return Response.json({ items });
+  }
+
+  get(name: string): Response {
+    return this.#respond(this.#find(name));
+  }
+
+  async create(body: unknown): Promise<Response> {
+    const name = z.object({ [this.#noun]: Name }).parse(body)[this.#noun]!;
+    const { shards, routing, retention = null, durable = true } = this.#settings(body);
+    const entry = this.kind === "caches"
+      ? { name, shards }
+      : { name, shards, routing, retention, durable: durable && !this.catalog.isInMemory };
+    if (entry.durable === false && durable) {
+      this.#warnings.push("dev runs with --memory: the stream is not durable and has no queues");
+    }
+    const existing = this.entries.find((other) => other.name === name);
+    if (existing === undefined) {
+      await this.#replace(name, entry);
+      return this.#respond(entry, 201);
+    }
+    if (JSON.stringify(this.#body(existing)) !== JSON.stringify(this.#body(entry))) {
+      throw new Refused(409, "conflict", `${this.#noun} ${name} exists with other settings`);
+    }
+    return this.#respond(existing);
+  }
+
+  async update(name: string, body: unknown): Promise<Response> {
+    const existing = this.#findCreated(name);
+    const { retention, durable = existing.durable } = this.#settings(body);
+    if (durable !== existing.durable) {
+      throw new Refused(409, "conflict", "durable is fixed at creation: create a new stream");
+    }
+    const entry = { ...existing, ...this.kind === "streams" && retention && { retention } };
+    await this.#replace(name, entry);
+    return this.#respond(entry);
+  }
+
+  async delete(name: string): Promise<Response> {
+    const existing = this.#findCreated(name);
+    await this.#replace(name);
+    const listed = namespaceIn(this.catalog.served(), this.scope)?.[this.kind];
+    // The `--catalog` file may have come to list it too.
+    if (listed?.some((entry) => entry.name === name)) throw this.#isInFile(name);
+    await this.catalog.removeLogs(this.scope, this.kind, existing);
+    return new Response(null, { status: 204 });
+  }
+
+  #settings(body: unknown): z.output<typeof Settings> {
+    const settings = Settings.parse(body);
+    if (settings.replication_factor > 1) {
+      this.#warnings.push(
+        `a single broker has one replica of each shard; for more, ${USE_CLUSTER}`,
+      );
+    }
+    return settings;
+  }
+
+  #find(name: string): Entry {
+    return found(this.entries.find((entry) => entry.name === name), `${this.#noun} ${name}`);
+  }
+
+  #findCreated(name: string): Entry {
+    const created = namespaceIn(this.catalog.created, this.scope)?.[this.kind];
+    const entry = this.#find(name);
+    if (created?.some((other) => other.name === name)) return entry;
+    throw this.#isInFile(name);
+  }
+
+  #isInFile(name: string): Refused {
+    const message = `${this.#noun} ${name} is built in or from the --catalog file: change it there`;
+    return new Refused(409, "conflict", message);
+  }
+
+  #replace(name: string, ...entries: Entry[]): Promise<void> {
+    return this.catalog.change(this.scope, (namespace) => {
+      const others = namespace[this.kind]?.filter((entry) => entry.name !== name) ?? [];
+      namespace[this.kind] = [...others, ...entries];
+    });
+  }
+
+  #respond(entry: Entry, status = 200): Response {
+    const warnings = JSON.stringify(this.#warnings.map((text) => `${entry.name}: ${text}`));
+    return Response.json(this.#body(entry), { status, headers: { "x-felix-warnings": warnings } });
+  }
+
+  #body({ name, shards, durable, routing, retention }: Entry): object {
+    const common = {
+      tenant_id: this.scope.tenant,
+      namespace: this.scope.namespace,
+      [this.#noun]: name,
+      shards: shards ?? 1,
+      replication_factor: 1,
+      consistency: "Leader",
+    };
+    return this.kind === "caches" ? { ...common, display_name: name } : {
+      ...common,
+      kind: "Stream",
+      delivery: "AtLeastOnce",
+      durable: durable ?? false,
+      retention: { max_age_seconds: null, max_size_bytes: null, ...retention },
+      ...routing === "jump_hash" && { routing },
+    };
+  }
+}

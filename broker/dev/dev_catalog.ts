@@ -1,0 +1,130 @@
+// The catalog of a single development broker: the built-in and `--catalog` entries, plus what was
+// created through its admin API. Changes run one at a time, and each resolves only after the
+// broker has applied it.
+
+import { readFileOrNull } from "@felix/service";
+import { shardDirectoryName } from "@felix/storage";
+import { join, resolve } from "node:path";
+import { parse } from "yaml";
+import { CatalogError } from "../catalog/catalog_file.ts";
+import { parseCatalog } from "../catalog/parse_catalog.ts";
+import { writeWhole } from "./development_token.ts";
+import { writeCatalog } from "./state.ts";
+
+/** A stream or cache as a catalog file has it. */
+export interface Entry {
+  readonly name: string;
+  readonly shards?: number | null;
+  readonly durable?: boolean | null;
+  readonly routing?: string | null;
+  readonly retention?: Readonly<Record<string, number | null>> | null;
+}
+
+/** The two lists of a namespace. */
+export type Kind = "streams" | "caches";
+
+/** A namespace as a catalog file has it. */
+export type NamespaceEntry = { readonly name: string } & Partial<Record<Kind, Entry[] | null>>;
+
+/** A catalog file. */
+export type CatalogDocument = {
+  tenants: { readonly id: string; namespaces?: NamespaceEntry[] | null }[];
+};
+
+/** Names of a namespace. */
+export interface Scope {
+  readonly tenant: string;
+  readonly namespace: string;
+}
+
+const CREATED_FILE = "created.json";
+/** Folders of the data directory that hold the logs of each kind (spec/storage.md). */
+const LOG_FOLDERS = { streams: [".", "groups", "dead-letters"], caches: ["caches", "counters"] };
+
+/** The namespace `scope` of a catalog, if it has it. */
+export function namespaceIn(
+  { tenants }: CatalogDocument,
+  { tenant, namespace }: Scope,
+): NamespaceEntry | undefined {
+  return tenants.find(({ id }) => id === tenant)?.namespaces
+    ?.find(({ name }) => name === namespace);
+}
+
+/** The catalog in one state directory. */
+export class DevCatalog {
+  /** What the admin API has created; stored unless the broker runs in memory. */
+  created: CatalogDocument = { tenants: [] };
+  /** Makes the broker read its catalog file; resolves when it has. */
+  reloadBroker: () => Promise<void> = () => Promise.resolve();
+  readonly isInMemory: boolean;
+  readonly #directory: string;
+  readonly #extra: string | null;
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** `extra`: the `--catalog` file. @throws {CatalogError} `created.json` is damaged */
+  constructor(directory: string, extra: string | null, isInMemory: boolean) {
+    this.#directory = resolve(directory);
+    this.#extra = extra;
+    this.isInMemory = isInMemory;
+    const path = join(this.#directory, CREATED_FILE);
+    const text = isInMemory ? null : readFileOrNull(path);
+    if (text === null) return;
+    try {
+      parseCatalog(text);
+      this.created = { tenants: JSON.parse(text).tenants ?? [] };
+    } catch (cause) {
+      throw new CatalogError(`${path} is damaged: repair or remove it`, { cause });
+    }
+  }
+
+  /** Everything that the broker serves. */
+  served(): CatalogDocument {
+    return parse(Deno.readTextFileSync(join(this.#directory, "catalog.yml")));
+  }
+
+  /** Runs `task` after all earlier ones. */
+  inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => {});
+    return result;
+  }
+
+  /** Writes the broker's catalog file. @throws {CatalogError} the `--catalog` file is unusable */
+  async write(created: CatalogDocument = this.created): Promise<void> {
+    await writeCatalog(this.#directory, this.#extra, this.isInMemory, created);
+  }
+
+  /** Changes what was created in one namespace, which is added if need be. Call it `inTurn`. */
+  async change(scope: Scope, edit: (namespace: NamespaceEntry) => void): Promise<void> {
+    const created = structuredClone(this.created);
+    if (!created.tenants.some(({ id }) => id === scope.tenant)) {
+      created.tenants.push({ id: scope.tenant });
+    }
+    if (namespaceIn(created, scope) === undefined) {
+      const tenant = created.tenants.find(({ id }) => id === scope.tenant)!;
+      (tenant.namespaces ??= []).push({ name: scope.namespace });
+    }
+    edit(namespaceIn(created, scope)!);
+    await this.write(created);
+    if (!this.isInMemory) {
+      const text = `${JSON.stringify(created, null, 2)}\n`;
+      await writeWhole(join(this.#directory, CREATED_FILE), text, 0o644);
+    }
+    this.created = created;
+    await this.reloadBroker();
+  }
+
+  /** Removes the logs of a stream or cache that the broker no longer serves. */
+  async removeLogs(scope: Scope, kind: Kind, { name, shards }: Entry): Promise<void> {
+    if (this.isInMemory) return;
+    for (let shard = 0; shard < (shards ?? 1); shard++) {
+      const log = shardDirectoryName({ ...scope, name, shard });
+      for (const folder of LOG_FOLDERS[kind]) {
+        await Deno.remove(join(this.#directory, "data", folder, log), { recursive: true })
+          .catch((error) => {
+            if (!(error instanceof Deno.errors.NotFound)) throw error;
+          });
+      }
+    }
+  }
+}

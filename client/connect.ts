@@ -1,0 +1,36 @@
+// The public `connect`: with options, or with those of the environment (spec/client.md §3, §17).
+
+import { connect as connectWith } from "./client.ts";
+import type { FelixClient } from "./client_types.ts";
+import { ambientOptions } from "./configuration.ts";
+import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
+
+/**
+ * Connects to Felix. Resolves once one broker was reached and accepted the token.
+ *
+ * Without options it reads the environment (`FELIX_CREDENTIALS_FILE`, or `FELIX_BROKERS` and the
+ * others of `configFromEnv`), else `.felix/dev.json`, which `felix dev` writes.
+ *
+ * @example
+ * ```ts
+ * import { connect } from "@felix/client";
+ *
+ * await using client = await connect({
+ *   addresses: "localhost:5000",
+ *   tenant: "t1",
+ *   token: "…",
+ *   tls: { caFile: "ca.pem" },
+ * });
+ * await client.stream("orders").publish("hello");
+ * ```
+ * @throws {InvalidArgumentError} an option makes no sense
+ * @throws {UnsupportedError} `runtime_unsupported`: `transport: "quic"` without QUIC in Deno
+ * @throws {AuthError} the token was refused
+ * @throws {ConnectionError} no broker could be reached, however often `reconnect` let it try
+ * @throws {TimeoutError} nor within `timeoutMs`
+ */
+export async function connect(
+  options?: ConnectOptions | CredentialConnectOptions,
+): Promise<FelixClient> {
+  return await connectWith(options === undefined ? ambientOptions() : options);
+}

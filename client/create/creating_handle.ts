@@ -1,0 +1,52 @@
+// A handle whose calls wait, in their order, until its stream or cache exists. Handles without
+// `{ create: true }` are not wrapped, so their calls pay nothing for it.
+
+import { CallGuard } from "../call_guard.ts";
+import type { Route } from "../routing/route.ts";
+import type { CallOptions } from "../types.ts";
+
+type Method = (...args: unknown[]) => unknown;
+
+/** Methods that return another handle. */
+const HANDLES = new Set(["group", "job", "claimed"]);
+/** Methods that return at once; what they start waits for `route.ensure` by itself. */
+const IMMEDIATE = new Set(["batcher", "writable", "work", "consume"]);
+/** Methods that return an async generator. */
+const GENERATORS = new Set(["jobs", "readDeadLetters"]);
+
+/** Wraps a handle of `route`. Every method that is not listed above must return a promise. */
+export function creatingHandle<Handle extends object>(handle: Handle, route: Route): Handle {
+  if (route.isEnsured) return handle;
+  let waiting = 0;
+  const later = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {
+    // Options are the first parameter with a default value.
+    const guard = new CallGuard(name, (args[method.length] ?? {}) as CallOptions, Infinity);
+    waiting++;
+    try {
+      await guard.wait(route.ensure!());
+    } finally {
+      waiting--;
+      guard.dispose();
+    }
+    return method.apply(handle, args);
+  };
+  return new Proxy(handle, {
+    get(_, name) {
+      const member = Reflect.get(handle, name);
+      if (typeof member !== "function" || typeof name !== "string" || name in Object.prototype) {
+        return member;
+      }
+      const method = member as Method;
+      return (...args: unknown[]) => {
+        if ((route.isEnsured && waiting === 0) || IMMEDIATE.has(name)) {
+          return method.apply(handle, args);
+        }
+        if (HANDLES.has(name)) return creatingHandle(method.apply(handle, args) as object, route);
+        if (!GENERATORS.has(name)) return later(name, method, args);
+        return (async function* () {
+          yield* await later(name, method, args) as AsyncIterable<unknown>;
+        })();
+      };
+    },
+  });
+}

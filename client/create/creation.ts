@@ -1,0 +1,143 @@
+// `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
+// brokers serve it (spec/client.md §19). What exists is left as it is and needs no permission.
+
+import { AdminError } from "../admin/admin_error.ts";
+import { cachesOver } from "../admin/caches.ts";
+import { Rest } from "../admin/rest.ts";
+import { streamsOver } from "../admin/streams.ts";
+import { namespacesOver } from "../admin/tenants.ts";
+import { CallGuard } from "../call_guard.ts";
+import { ClosedError, InvalidArgumentError, NotFoundError } from "../failure/classes.ts";
+import type { ClientCore } from "../link/client_core.ts";
+import { withRetries } from "../link/retrier.ts";
+import type { ControlPlaneAccess } from "../options.ts";
+import type { Queries } from "../routing/queries.ts";
+import type { Route } from "../routing/route.ts";
+import { fetchTrusting } from "../runtime/fetch.ts";
+import { staticToken } from "../token/token_provider.ts";
+
+const operation = "create";
+const POLL_MS = 50;
+/** Time limit of one request to the control plane. */
+const REQUEST_MS = 10_000;
+
+/** Creates streams and caches for one client. */
+export class Creator {
+  readonly #core: ClientCore;
+  readonly #queries: Queries;
+  readonly #access: ControlPlaneAccess | undefined;
+  readonly #running = new Map<Promise<void>, CallGuard>();
+
+  /** Without `access`, only what exists can be used. */
+  constructor(core: ClientCore, queries: Queries, access: ControlPlaneAccess | undefined) {
+    this.#core = core;
+    this.#queries = queries;
+    this.#access = access;
+  }
+
+  /** Gives `route` its `ensure`. Calls share one attempt; after a failure the next one retries. */
+  enable(route: Route): void {
+    let attempt: Promise<void> | null = null;
+    route.ensure ??= () =>
+      attempt ??= this.#start(route).then(() => void (route.isEnsured = true), (error) => {
+        attempt = null;
+        throw error;
+      });
+  }
+
+  /** Resolves when the calls that wait for a creation have been passed on; `null`: none waits. */
+  settled(): Promise<unknown> | null {
+    if (this.#running.size === 0) return null;
+    return Promise.allSettled(this.#running.keys())
+      .then(() => new Promise((resolve) => setTimeout(resolve)));
+  }
+
+  /** Fails the creations that are under way. */
+  close(): void {
+    for (const guard of this.#running.values()) guard.cancel(closed());
+  }
+
+  async #start(route: Route): Promise<void> {
+    if (this.#core.closed) throw closed();
+    const guard = new CallGuard(operation, {}, this.#core.settings.requestTimeoutMs);
+    const running = guard.wait(this.#ensure(route, guard));
+    this.#running.set(running, guard);
+    try {
+      await running;
+    } finally {
+      this.#running.delete(running);
+      guard.dispose();
+    }
+  }
+
+  async #ensure(route: Route, guard: CallGuard): Promise<void> {
+    const ask = <Answer>(question: () => Promise<Answer>) =>
+      withRetries(this.#core, { operation, resource: route.resource, guard }, question);
+    if (await ask(() => this.#exists(route))) return;
+    await this.#create(route, guard);
+    while (!await ask(async () => await this.#exists(route) && await this.#isPlaced(route))) {
+      await guard.delay(POLL_MS);
+    }
+    route.reset();
+  }
+
+  async #exists({ kind, namespace, name }: Route): Promise<boolean> {
+    try {
+      await (kind === "stream"
+        ? this.#queries.streamRouting(namespace, name, operation)
+        : this.#queries.cacheShards(namespace, name));
+      return true;
+    } catch (error) {
+      if (error instanceof NotFoundError) return false;
+      throw error;
+    }
+  }
+
+  async #isPlaced({ kind, namespace, name }: Route): Promise<boolean> {
+    if (!this.#queries.canAsk("shardOwners") || !this.#queries.canAsk("topology")) return true;
+    const owners = await this.#queries.shardOwners(kind, namespace, name);
+    return owners.length > 0 && owners.every(({ nodeId }) => nodeId);
+  }
+
+  async #create({ kind, namespace, name, resource }: Route, guard: CallGuard): Promise<void> {
+    if (this.#access === undefined) {
+      const message = `${kind} ${resource} does not exist, and this client knows no control ` +
+        "plane to create it: connect with credentials, without arguments, or with controlPlane";
+      throw new InvalidArgumentError({ message, operation, resource });
+    }
+    const { url, token, caCerts } = this.#access;
+    const trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
+    try {
+      const rest = new Rest({
+        urls: typeof url === "string" ? [url] : url,
+        token: typeof token === "string" ? staticToken(token) : token,
+        tenant: this.#core.settings.tenant,
+        timeoutMs: REQUEST_MS,
+        retries: 2,
+        fetch: trusting?.fetch ?? ((input, init) => fetch(input, init)),
+        pause: (ms) => guard.delay(ms),
+        warn: (reason) => this.#core.hooks.log("warn", "created with a warning", { reason }),
+      });
+      const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
+      // A conflict means that another process created it first, with other settings.
+      const create = () => resources.create({ name }).catch(ignoring("conflict"));
+      if (await create().catch(ignoring("not_found")) !== "not_found") return;
+      await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));
+      await create();
+    } finally {
+      trusting?.close();
+    }
+  }
+}
+
+function closed(): ClosedError {
+  return new ClosedError({ message: "the client is closed", operation });
+}
+
+/** Turns the control plane's refusal with `code` into that code. */
+function ignoring(code: string): (error: unknown) => string {
+  return (error) => {
+    if (error instanceof AdminError && error.code === code) return code;
+    throw error;
+  };
+}

@@ -1,0 +1,121 @@
+// What `felix dev` gives a developer: the admin API, `{ create: true }`, `connect()` without
+// arguments, and the `testing` entry (spec/operations.md §17, spec/client.md §17 to §19).
+
+import { configFromEnv, connect } from "@felix/client";
+import type { ConnectOptions } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
+import { startFelix, TestBrokerError } from "../../testing.ts";
+import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix, Shell } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+async function codeOf(call: Promise<unknown>): Promise<unknown> {
+  return await call.then(() => "accepted", (error) => error.code);
+}
+
+Deno.test("a test broker creates what handles ask for, and leaves nothing behind", async (test) => {
+  await using felix = await startFelix();
+  const { client, admin } = felix;
+  const create = { create: true };
+
+  await test.step("calls wait for the creation, in order", async () => {
+    const orders = client.stream("orders", create);
+    const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
+    await client.flush();
+    assertEquals((await orders.read()).records.map((record) => record.text()), ["0", "1", "2"]);
+    await Promise.all(sent);
+    await client.cache("users", create).put("ada", "here");
+    assertEquals(await client.namespace("shop").counters("hits", create).add("home", 2), 2n);
+    const batcher = client.stream("batched", create).batcher();
+    batcher.add("one");
+    await batcher.flush();
+    assertEquals((await client.stream("batched").read()).records.length, 1);
+    assertEquals(await client.stream("grouped", create).group("workers").poll(), []);
+    assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
+  });
+
+  await test.step("a worker alone creates its queue", async () => {
+    const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
+    assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);
+    assertEquals(await (await client.queue("mail").add(1)).result(), 2);
+    await worker.stop();
+  });
+
+  await test.step("without a control plane, only what exists can be used", async () => {
+    const { controlPlane: _, ...options } = felix.options;
+    await using plain = await connect(options);
+    await plain.stream("wide", create).publish("exists");
+    await assertRejects(() => plain.stream("new", create).publish("x"), Error, "credentials");
+    assertThrows(() => plain.stream("new", { create: {} as never }), Error, "true or false");
+  });
+
+  await test.step("the admin API updates, deletes with the data, and refuses", async () => {
+    const { retention } = await admin.streams.update("mail", { retention: { maxAgeSeconds: 60 } });
+    assertEquals(retention, { maxAgeSeconds: 60, maxSizeBytes: null });
+    await admin.streams.delete("orders");
+    await admin.caches.delete("users");
+    await admin.streams.create({ name: "orders" });
+    await admin.caches.create({ name: "users" });
+    assertEquals((await client.stream("orders").publish("again")).offset, 0n);
+    assertEquals(await client.cache("users").get("ada"), null);
+    assertEquals(await codeOf(admin.streams.create({ name: "orders", shards: 2 })), "conflict");
+    assertEquals(await codeOf(admin.streams.delete("events")), "conflict");
+    assertEquals(await codeOf(admin.caches.get("none")), "not_found");
+    assertEquals(await codeOf(client.stream("a b", create).publish("x")), "validation_error");
+    assertEquals(await codeOf(Array.fromAsync(admin.nodes.list())), "unsupported");
+    const { controlPlane, token } = felix.options;
+    const wrong = new AdminClient({ url: controlPlane!.url, token: token as never });
+    assertEquals(await codeOf(wrong.streams.get("events")), "unauthorized");
+  });
+
+  await felix.stop();
+  await assertRejects(() => Deno.stat(`${felix.env.FELIX_DEV_FILE}/..`), Deno.errors.NotFound);
+  await assertRejects(() => startFelix({ catalog: "none.yml" }), TestBrokerError, "none.yml");
+});
+
+const PROGRAM = `
+import { connect } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+await using client = await connect();
+console.log((await client.stream("orders").read()).records[0].text());
+console.log((await new AdminClient().caches.get("users")).shards);
+`;
+
+Deno.test("what the command line creates in dev survives a restart", async () => {
+  await using folder = await temporaryFolder();
+  const { path } = folder;
+  await installFelix(path);
+  await Deno.writeTextFile(`${path}/program.ts`, PROGRAM);
+  const shell = new Shell(path, path, {});
+  const deno = `${Deno.execPath()} run -A --quiet --config ${REPOSITORY_ROOT.pathname}deno.json`;
+  const FELIX_DEV_FILE = `${path}/.felix/dev.json`;
+  const whileServing = async (flags: string, use: () => Promise<void>) => {
+    const command = `exec ${deno} ${REPOSITORY_ROOT.pathname}broker/dev/dev.ts ${flags}`;
+    const dev = shell.leave(`${command} --port 0 --metrics-port 0`, `${path}/log`);
+    try {
+      await poll(() => Deno.stat(FELIX_DEV_FILE), { deadlineMs: 60_000 });
+      await use();
+    } finally {
+      dev.kill("SIGTERM");
+      await dev.status;
+    }
+  };
+  await assertRejects(() => shell.type(`${deno} program.ts`), Error, "run `felix dev`");
+  await whileServing("", async () => {
+    await shell.type("felix stream create orders; felix cache create users --shards 2");
+    assertEquals(await shell.type("felix pub orders kept"), "0\n");
+  });
+  await whileServing("--memory", async () => {
+    assertMatch(await shell.type("felix stream create brief 2>&1"), /--memory[^]*durable +no/);
+  });
+  await whileServing("", async () => {
+    assertEquals(await shell.type(`NO_COLOR=1 ${deno} program.ts`), "kept\n2\n");
+    const admin = new AdminClient(
+      (configFromEnv({ FELIX_DEV_FILE }) as ConnectOptions).controlPlane,
+    );
+    const streams = await Array.fromAsync(admin.streams.list());
+    assertEquals(streams.map(({ name }) => name), ["events", "orders", "wide"]);
+  });
+});
