@@ -13,6 +13,8 @@ import { AdminError } from "./admin_error.ts";
 import { ambientAdminOptions } from "./ambient_options.ts";
 import { cachesOver } from "./caches.ts";
 import type { Caches } from "./caches.ts";
+import { bridgesOver, settingsOver } from "./cluster_settings.ts";
+import type { Bridges, ClusterSettings } from "./cluster_settings.ts";
 import { credentialsOver } from "./credentials.ts";
 import type { CredentialAdmin } from "./credentials.ts";
 import { featuresOver } from "./features.ts";
@@ -144,6 +146,10 @@ export class AdminClient implements Disposable {
   readonly tokens: Tokens;
   /** What the whole fleet can do. */
   readonly features: Features;
+  /** Cluster-wide settings. */
+  readonly settings: ClusterSettings;
+  /** Bridges between regions. */
+  readonly bridges: Bridges;
   readonly #rest: Rest;
   readonly #trusting: TrustingFetch | null;
 
@@ -181,6 +187,8 @@ export class AdminClient implements Disposable {
     this.keys = keysOver(rest);
     this.tokens = tokensOver(rest);
     this.features = featuresOver(rest);
+    this.settings = settingsOver(rest);
+    this.bridges = bridgesOver(rest);
   }
 
   /** Whether the control plane answers, and whether it may be asked; `reason` says why not. */

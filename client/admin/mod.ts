@@ -19,6 +19,7 @@ export { bootstrap, devToken } from "./bootstrap.ts";
 export type { BootstrapAccess, BootstrapSpec } from "./bootstrap.ts";
 export type { CacheInfo, CachePatch, Caches, CacheSpec } from "./caches.ts";
 export type { CredentialAdmin, CredentialInfo, IssuedCredential } from "./credentials.ts";
+export type { Bridge, Bridges, ClusterSetting, ClusterSettings } from "./cluster_settings.ts";
 export type { Features, FinalizeReport, FleetFeature } from "./features.ts";
 export type { Lifecycle, NodeInfo, Nodes, NodeSpec } from "./nodes.ts";
 export type { Move, Placement, PlanEntry, ReplicationReport, ShardCopies } from "./placement.ts";

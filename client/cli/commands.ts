@@ -3,6 +3,7 @@
 import { BOOTSTRAP_COMMANDS } from "./admin/bootstrap_commands.ts";
 import { CACHE_ADMIN_COMMANDS, STREAM_ADMIN_COMMANDS } from "./admin/catalog_commands.ts";
 import { CREDENTIAL_COMMANDS } from "./admin/credential_commands.ts";
+import { SETTING_COMMANDS } from "./admin/setting_commands.ts";
 import { FEATURE_COMMANDS } from "./admin/feature_commands.ts";
 import { NODE_COMMANDS } from "./admin/node_commands.ts";
 import { RIGHTS_COMMANDS } from "./admin/rights_commands.ts";
@@ -42,6 +43,7 @@ const ADMIN: readonly Command[] = [
   ...TOKEN_COMMANDS,
   ...BOOTSTRAP_COMMANDS,
   ...FEATURE_COMMANDS,
+  ...SETTING_COMMANDS,
 ];
 
 const CONNECTED: readonly Command[] = [
@@ -94,4 +96,6 @@ export const TOPICS: Readonly<Record<string, string>> = {
   bootstrap: "how a tenant begins",
   keygen: "certificates and tokens of your own",
   feature: "what all brokers can do",
+  setting: "cluster-wide settings",
+  bridge: "bridges between regions",
 };

@@ -35,9 +35,11 @@ is used for brokers on this machine only.
 
 Commands about the cluster ask its control plane instead: \`tenant\`, \`namespace\`, \`stream\`,
 \`node\`, \`shard\`, \`placement\`, \`rbac\`, \`key\`, \`issuer\`, \`token\`, \`dev-token\`,
-\`bootstrap\`, \`feature\`, and \`cache list\`, \`show\`, \`create\`, \`update\` and \`delete\`.
+\`bootstrap\`, \`feature\`, \`setting\`, \`bridge\`, and
+\`cache list\`, \`show\`, \`create\`, \`update\` and \`delete\`.
 They find it, and a token for it, by \`.felix/controlplane/controlplane.json\`, which
-\`deno task controlplane\` writes in the folder that it runs in, unless \`--controlplane\`,
+\`deno task controlplane\` writes in the folder that it runs in, else by \`.felix/dev.json\` (a
+single development broker manages namespaces, streams and caches only), unless \`--controlplane\`,
 \`FELIX_CONTROLPLANE_URL\` or a named context says something else. Without \`--tenant\` they are
 about the token's own tenant.
 

@@ -7,6 +7,7 @@ import type { TokenExchange } from "../auth/token_exchange.ts";
 import type { TokenEvents } from "../auth/token_state.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { OperatorRequests } from "../leader/operator_requests.ts";
+import type { PlacementPolicy } from "../placement/input.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { AuditEvent } from "./audit_event.ts";
 
@@ -20,8 +21,8 @@ export interface ApiContext {
   readonly providers: Pick<IdentityProviders, "checkIssuer">;
   /** Name of this region. */
   readonly regionId: string;
-  /** Whether brokers may forward to another region. */
-  readonly hasBridges: boolean;
+  /** Placement as configured; stored settings win over it. */
+  readonly policy: PlacementPolicy;
   /** Replicas of a durable stream or cache that is created without a number. */
   readonly defaultReplicationFactor: number;
   /** Brokers that must have registered before the first stream or cache is created. */

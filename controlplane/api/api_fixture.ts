@@ -104,7 +104,7 @@ export class TestApi {
       tokenEvents: events,
       providers: providers.providers,
       regionId: "local",
-      hasBridges: false,
+      policy: DEFAULT_PLACEMENT_POLICY,
       defaultReplicationFactor: 1,
       initialBrokers: 0,
       draining: this.draining.signal,

@@ -19,6 +19,7 @@ import { addNodeRoutes } from "./node_routes.ts";
 import { addPlacementRoutes } from "./placement_routes.ts";
 import { addRbacRoutes } from "./rbac_routes.ts";
 import { addResourceRoutes } from "./resource_routes.ts";
+import { addSettingRoutes } from "./setting_routes.ts";
 import { addSystemRoutes } from "./system_routes.ts";
 import { addTenantRoutes } from "./tenant_routes.ts";
 import { addTokenRoutes } from "./token_routes.ts";
@@ -43,6 +44,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addMembershipRoutes(app, options);
   addPlacementRoutes(app, options);
   addFleetRoutes(app, options);
+  addSettingRoutes(app, options);
   addTokenRoutes(app, options);
   addCredentialRoutes(app, options);
   addKeyRoutes(app, options);

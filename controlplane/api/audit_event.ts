@@ -12,6 +12,8 @@ export type AuditEventName =
   | `node.${"register" | "drain" | "deregister" | "delete" | "adopt"}`
   | `move.${"start" | "cancel"}`
   | `placement.${"pause" | "resume" | "abandon"}`
+  | `bridge.${"add" | "remove"}`
+  | "setting.patch"
   | "auth.refused"
   | "bootstrap.initialize"
   | "fleet.finalize"

@@ -34,6 +34,9 @@ export const NAMES: Readonly<Record<string, string>> = {
   node: "n1",
   region: "local",
   feature: "jump_hash_routing",
+  setting: "shard_move_timeout_ms",
+  source: "east",
+  destination: "west",
 };
 
 /** Whom `ISSUER` vouches for in these tests. */
@@ -193,6 +196,27 @@ const CLUSTER: readonly ContractRow[] = [
     rights: ["ops", "node.manage:node:n1", "node.manage:node:x"],
     status: 200,
     missing: { node: "x" },
+  },
+  { route: "GET /v1/settings", rights: VIEWER, status: 200 },
+  {
+    route: "PATCH /v1/settings/{setting}",
+    rights: MANAGER,
+    body: { value: 1000 },
+    status: 200,
+    missing: { setting: "x" },
+  },
+  {
+    route: "POST /v1/bridges",
+    rights: MANAGER,
+    body: { source: "east", destination: "west" },
+    status: 204,
+  },
+  { route: "GET /v1/bridges", rights: VIEWER, status: 200 },
+  {
+    route: "DELETE /v1/bridges/{source}/{destination}",
+    rights: MANAGER,
+    status: 204,
+    missing: { source: "x" },
   },
   { route: "GET /v1/fleet/features", rights: VIEWER, status: 200 },
   { route: "POST /v1/fleet/features/{feature}/finalize", rights: MANAGER, status: 200 },

@@ -9,6 +9,7 @@ import { tenantObject, within } from "../auth/rbac_object.ts";
 import type { Cache, Stream } from "../model/records.ts";
 import type { CreatedResources } from "../state/catalog_commands.ts";
 import type { CatalogCommand } from "../state/command.ts";
+import { storedNumber } from "../state/setting_commands.ts";
 import { keyOf } from "../state/table.ts";
 import type { Table } from "../state/table.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
@@ -209,7 +210,8 @@ function withFactor<Given extends NewResource>(
   const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
   // Repeating a request from before the default was raised is no conflict.
   const isSingle = given.durable === false || existing?.replication_factor === 1;
-  const factor = given.replication_factor ?? (isSingle ? 1 : defaultReplicationFactor);
+  const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
+  const factor = given.replication_factor ?? (isSingle ? 1 : usual);
   return { ...given, replication_factor: factor };
 }
 

@@ -3,6 +3,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MemberStatus } from "@felix/raft";
+import { bridgesOf } from "../state/setting_commands.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ErrorBody, found, missing } from "./errors.ts";
 import { overCluster } from "./guards.ts";
@@ -55,13 +56,14 @@ const RaftStatus = z.object({
 
 /** Adds the routes. */
 export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
-  const { regionId: region_id, hasBridges: bridges, store } = context;
+  const { regionId: region_id, policy, store } = context;
   const route = routesOf(app, context, "System");
   route("GET /v1/system/info", {
     summary: "What this control plane is",
     answers: { 200: json(Info, "Its region and what it can do") },
     refusals: {},
   }, () => {
+    const bridges = bridgesOf(store.state, policy.bridges).length > 0;
     const durable_storage = store.consensus !== null;
     return {
       region_id,

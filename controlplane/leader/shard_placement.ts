@@ -21,6 +21,7 @@ import type { WriteOutcome } from "../state/shard_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { Clocks } from "./heartbeats.ts";
 import type { NodeLiveness } from "./node_liveness.ts";
+import { policyInForce } from "./stored_policy.ts";
 import { withRests } from "./with_rests.ts";
 
 /**
@@ -123,7 +124,7 @@ export class ShardPlacement {
       nodes,
       assignments: [...state.assignments.values()],
       reports: [...state.reports.values()],
-      policy,
+      policy: policyInForce(state, policy),
       movesLeaders: state.features.has(CACHES),
       paused: state.placement.paused,
       nowMillis,

@@ -97,7 +97,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     heartbeats,
     operators: new OperatorRequests(desk, placement),
     regionId: settings.regionId,
-    hasBridges: settings.regionBridges.length > 0,
+    policy: placementPolicy(settings),
     defaultReplicationFactor: settings.defaultReplicationFactor,
     initialBrokers: settings.initialBrokers,
     changesPerPage: CHANGES_PER_PAGE,

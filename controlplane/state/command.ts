@@ -227,6 +227,24 @@ export interface SeedCommand extends Seed {
   readonly signing_key: SigningKey;
 }
 
+/** Streams of region `source` may be placed on brokers of region `destination`. */
+export interface Bridge {
+  readonly source: string;
+  readonly destination: string;
+}
+
+/** Cluster-wide settings. */
+export type SettingCommand =
+  /** `null` removes the stored value. */
+  | { readonly op: "set_cluster_setting"; readonly name: string; readonly value: number | null }
+  | {
+    readonly op: "set_region_bridge";
+    readonly bridge: Bridge;
+    readonly exists: boolean;
+    /** The proposer's configured bridges: the list to change if none is stored yet. */
+    readonly initial: readonly Bridge[];
+  };
+
 /** Everything that can be asked. */
 export type Command =
   | CatalogCommand
@@ -236,6 +254,7 @@ export type Command =
   | AuthCommand
   | RefreshCommand
   | CredentialCommand
+  | SettingCommand
   | SeedCommand;
 
 /** What a command may know besides itself and the state. */

@@ -117,6 +117,8 @@ export class Metadata {
   readonly credentials: Table<Credential> = new Table();
   /** Features of the fleet that are in use for good. */
   readonly features: Table<true> = new Table();
+  /** Cluster-wide settings that an operator has stored, by name. */
+  readonly settings: Table<unknown> = new Table();
   placement: Placement = { token: 0, holder: null, paused: false };
 
   /** Counts what placement should see at once and no feed tells; not kept. */

@@ -13,6 +13,7 @@ import { Metadata } from "./metadata.ts";
 import { applyNode } from "./node_commands.ts";
 import { applyRefresh } from "./refresh_commands.ts";
 import { applySeed } from "./seed_command.ts";
+import { applySetting } from "./setting_commands.ts";
 import { applyShard } from "./shard_commands.ts";
 import { restoreMetadata, saveMetadata } from "./snapshot.ts";
 
@@ -62,6 +63,8 @@ const APPLIERS = {
   create_credential: applyCredential,
   rotate_credential: applyCredential,
   delete_credential: applyCredential,
+  set_cluster_setting: applySetting,
+  set_region_bridge: applySetting,
   seed_cluster: applySeed,
 } as const satisfies Record<Command["op"], unknown>;
 
@@ -79,7 +82,8 @@ export function decodeAnswer(bytes: Uint8Array): CommandAnswer {
 export class MetadataMachine implements StateMachine {
   /**
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
-   * administrators has had a token. 4: policies may name keys of a cache. 5: credentials.
+   * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
+   * cluster-wide settings.
    */
   readonly level = 5;
   /** What has been applied. Another object after a snapshot was restored. */

@@ -25,6 +25,7 @@ const TABLES: Readonly<Tables> = {
   policies: 1,
   refreshTokens: 1,
   reports: 1,
+  settings: 1,
   streams: 1,
   tenants: 1,
 };

@@ -4,13 +4,28 @@
 import { join } from "@std/path";
 import { run } from "./run.ts";
 
+/** Type imports and interfaces, which are declarations as they stand. */
+const TYPES = /^import (?:type .*|\{ AdminClient \}.*)$|^\/\*\*.*\nexport interface [^]*?^\}$/gm;
+/** Written out, because `deno transpile --declaration` fails on modules that import Node's. */
+const VALUES = `/** The broker did not start; the message has its log. */
+export declare class TestBrokerError extends Error {
+  readonly code: "broker_not_started";
+}
+/** Starts a broker and connects to it. It also stops when this process ends. */
+export declare function startFelix(options?: TestBrokerOptions): Promise<TestBroker>;
+`;
+
 /** Writes `testing.js` and `testing.d.ts` to `folder`, which holds the client in `lib/`. */
 export async function writeTestingEntry(root: string, folder: string): Promise<void> {
-  const flags = ["--quiet", "--declaration", "--source-map", "none", "--outdir", folder];
+  const script = join(folder, "testing.js");
+  const flags = ["--quiet", "--source-map", "none", "--output", script];
   await run(Deno.execPath(), ["transpile", ...flags, "testing.ts"], root);
-  for (const [file, client] of [["testing.js", "lib"], ["testing.d.ts", "lib/cjs"]] as const) {
-    const text = await Deno.readTextFile(join(folder, file));
-    const linked = text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`);
-    await Deno.writeTextFile(join(folder, file), linked);
-  }
+  await Deno.writeTextFile(script, linked(await Deno.readTextFile(script), "lib"));
+  const types = (await Deno.readTextFile(join(root, "testing.ts"))).match(TYPES)!;
+  const declarations = linked([...types, VALUES].join("\n"), "lib/cjs");
+  await Deno.writeTextFile(join(folder, "testing.d.ts"), declarations);
+}
+
+function linked(text: string, client: string): string {
+  return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`);
 }

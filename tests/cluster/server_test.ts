@@ -46,6 +46,8 @@ Deno.test("one machine grows to three with its data, and never founds again", as
   assertMatch(await machines.status(), /felix cluster add/);
   await felix("stream create orders");
   await felix("pub orders alone");
+  await felix("setting set max_concurrent_shard_moves 2");
+  await felix("bridge add east west");
   const withoutData = "felix server machines/1/prod/node-1 --data empty";
   await assertRejects(() => shell.type(withoutData), Error, "the cluster has started before");
   await assertRejects(() => shell.type("felix server original"), Error, "running already");
@@ -59,6 +61,11 @@ Deno.test("one machine grows to three with its data, and never founds again", as
     machines.start(id);
   }
   assertEquals((await machines.status()).match(/(leader|follower) +node-\d live/g)?.length, 3);
+
+  assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
+  assertMatch(await felix("setting reset max_concurrent_shard_moves"), /stored +no/);
+  assertMatch(await felix("bridge list"), /east +west/);
+  await felix("bridge remove east west");
 
   await machines.kill(1);
   await machines.install(1, "original");

@@ -1,0 +1,59 @@
+// Cluster-wide settings and region bridges (spec/controlplane.md §9.10).
+
+import { pathOf } from "./rest.ts";
+import type { Rest } from "./rest.ts";
+
+/** A setting that all members of the control plane share. */
+export interface ClusterSetting {
+  /** Its key in the configuration file, as `default_replication_factor`. */
+  readonly name: string;
+  /** The value in force. */
+  readonly value: number;
+  /** False: the value is the configuration of the member that answered. */
+  readonly stored: boolean;
+}
+
+/** Cluster-wide settings. Needs `node.view` over the cluster, and `node.manage` to change one. */
+export interface ClusterSettings {
+  /** All of them, by name. */
+  list(): Promise<readonly ClusterSetting[]>;
+  /** Stores a value; `null` returns to the configuration. @throws {AdminError} `not_found` */
+  set(name: string, value: number | null): Promise<ClusterSetting>;
+}
+
+/** Streams of region `source` may also be placed on brokers of region `destination`. */
+export interface Bridge {
+  /** The region of the streams. */
+  readonly source: string;
+  /** The region of the brokers. */
+  readonly destination: string;
+}
+
+/** Region bridges. Needs `node.view` over the cluster, and `node.manage` to change them. */
+export interface Bridges {
+  /** All of them. */
+  list(): Promise<readonly Bridge[]>;
+  /** Adds one, unless it exists. */
+  add(bridge: Bridge): Promise<void>;
+  /** Removes one. @throws {AdminError} `not_found` */
+  remove(bridge: Bridge): Promise<void>;
+}
+
+/** Settings over `rest`. */
+export function settingsOver(rest: Rest): ClusterSettings {
+  return {
+    list: async () => (await rest.get<{ items: ClusterSetting[] }>("/v1/settings")).items,
+    set: async (name, value) =>
+      await rest.change("PATCH", pathOf("/v1/settings", name), { body: { value } }),
+  };
+}
+
+/** Bridges over `rest`. */
+export function bridgesOver(rest: Rest): Bridges {
+  return {
+    list: async () => (await rest.get<{ items: Bridge[] }>("/v1/bridges")).items,
+    add: (bridge) => rest.change("POST", "/v1/bridges", { body: bridge }),
+    remove: async ({ source, destination }) =>
+      await rest.change("DELETE", pathOf("/v1/bridges", source, destination)),
+  };
+}

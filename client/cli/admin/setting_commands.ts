@@ -1,0 +1,62 @@
+// `felix setting` and `felix bridge`: what all members of the control plane share.
+
+import type { Command } from "../command.ts";
+import { misused } from "../flags.ts";
+import { doing, listing, showing } from "./command_forms.ts";
+
+/** Commands about cluster-wide settings and bridges. */
+export const SETTING_COMMANDS: readonly Command[] = [
+  listing({
+    name: "setting list",
+    summary: "the cluster-wide settings in force",
+    examples: ["setting list"],
+    items: "settings",
+    list: (admin) => admin.settings.list(),
+    columns: {
+      SETTING: ({ name }) => name,
+      VALUE: ({ value }) => value,
+      STORED: ({ stored }) => stored,
+    },
+  }),
+  showing({
+    name: "setting set",
+    takes: "SETTING VALUE",
+    summary: "change a setting for the whole cluster, without a restart",
+    examples: ["setting set max_concurrent_shard_moves 4"],
+    show(admin, { args: [name, value] }) {
+      if (!/^\d{1,15}$/.test(value!)) misused(`VALUE is a whole number, not "${value}"`);
+      return admin.settings.set(name!, Number(value));
+    },
+  }),
+  showing({
+    name: "setting reset",
+    takes: "SETTING",
+    summary: "return a setting to the control planes' configuration",
+    examples: ["setting reset max_concurrent_shard_moves"],
+    show: (admin, { args }) => admin.settings.set(args[0]!, null),
+  }),
+  listing({
+    name: "bridge list",
+    summary: "which regions' streams may use which other regions' brokers",
+    examples: ["bridge list"],
+    items: "bridges",
+    list: (admin) => admin.bridges.list(),
+    columns: { SOURCE: ({ source }) => source, DESTINATION: ({ destination }) => destination },
+  }),
+  doing({
+    name: "bridge add",
+    takes: "SOURCE DESTINATION",
+    summary: "let streams of one region be placed on brokers of another",
+    examples: ["bridge add eu-west eu-north"],
+    done: "added",
+    run: (admin, { args }) => admin.bridges.add({ source: args[0]!, destination: args[1]! }),
+  }),
+  doing({
+    name: "bridge remove",
+    takes: "SOURCE DESTINATION",
+    summary: "remove a bridge; shards that used it move back",
+    examples: ["bridge remove eu-west eu-north"],
+    done: "removed",
+    run: (admin, { args }) => admin.bridges.remove({ source: args[0]!, destination: args[1]! }),
+  }),
+];
