@@ -16,7 +16,7 @@ export interface HandleOptions {
   /** Default: the client's. */
   namespace?: string;
   /**
-   * Creates it at the first call if it is missing, with the cluster's defaults; a stream is durable.
+   * Creates it at the first call if it is missing, with default settings; a stream is durable.
    * That takes `stream.manage` or `cache.manage`, and credentials or `felix dev`. Default false.
    */
   create?: boolean;

@@ -25,7 +25,7 @@ const THING = {
     [
       ["tenant", "tenant_id", "namespace", "stream", "cache", "name", "display_name", "kind"],
       ["leader", "reason", "step", "action", "subject", "object", "user", "role", "issuer"],
-      ["state", "consistency"],
+      ["state", "consistency", "source", "destination"],
     ].flat().map((name) => [name, HOSTILE]),
   ),
   shard: 0,

@@ -44,7 +44,7 @@ Deno.test("the configured bridges are the initial value, and count no more after
   applySetting(state, command);
   restoreMetadata(restored, Uint8Array.from([...saveMetadata(state)].flatMap((it) => [...it])));
   const configured = { ...DEFAULT_PLACEMENT_POLICY, bridges: [c!] };
-  assertEquals(policyInForce(restored, configured).bridges, [a, b]);
+  assertEquals(policyInForce(restored, configured).bridges, [a!, b!]);
   assertEquals(levelOf(command), 5);
   assertEquals(levelOf({ op: "set_cluster_setting", name: "n", value: 1 }), 5);
 });

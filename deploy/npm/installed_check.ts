@@ -140,6 +140,16 @@ async function tourInCluster(runtimes: readonly string[], cwd: string): Promise<
   });
 }
 
+const DENO_TEST = `
+import { startFelix } from "@felix/felix/testing";
+
+Deno.test("a cache is created", async () => {
+  await using felix = await startFelix();
+  await felix.client.cache("users", { create: true }).put("ada", "here");
+  await felix.admin.caches.get("users");
+});
+`;
+
 Deno.test("the package made here, in an empty folder: the README's tour", async (context) => {
   await using folder = await temporaryFolder();
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
@@ -171,10 +181,10 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
       ]);
     });
     await context.step("the testing entry, in node:test and with its types in Deno", async () => {
-      await Deno.writeTextFile(`${folder.path}/mail.test.mjs`, await readme("startFelix"));
-      await run("node", ["--test", "mail.test.mjs"], folder.path);
-      await Deno.copyFile(`${folder.path}/mail.test.mjs`, `${folder.path}/mail_test.ts`);
-      await run(Deno.execPath(), ["test", "-A", "mail_test.ts"], folder.path);
+      await Deno.writeTextFile(`${folder.path}/mail_check.mjs`, await readme("startFelix"));
+      await run("node", ["--test", "mail_check.mjs"], folder.path);
+      await Deno.writeTextFile(`${folder.path}/cache_test.ts`, DENO_TEST);
+      await run(Deno.execPath(), ["test", "-A", "cache_test.ts"], folder.path);
     });
     const devFile = `${folder.path}/.felix/dev.json`;
     await checkTools(context, devFile, {

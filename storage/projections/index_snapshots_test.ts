@@ -96,7 +96,7 @@ class Shard {
   }
 }
 
-Deno.test("S18: no cut, rebuild, old file or damage makes an index differ from a replay", async () => {
+Deno.test("S18: cuts, old files and damage never make an index differ from a replay", async () => {
   const kinds = ["put", "expiring", "delete", "sweep", "truncate", "reset", "old", "flip", "tear"];
   const step = fc.record({
     kind: fc.constantFrom("put", "put", "put", "restart", ...kinds),
