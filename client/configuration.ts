@@ -276,11 +276,23 @@ export function developmentOptions(
 
 /** The options of `connect()` without arguments. @throws {InvalidArgumentError} */
 export function ambientOptions(): ConnectOptions {
-  const given = configFromEnv();
+  const mayRead = mayReadEnvironment();
+  const given = mayRead ? configFromEnv() : {};
   const isSaid = given.addresses !== undefined || given.controlPlane !== undefined;
   const development = isSaid ? null : readDevelopment();
   const options = development === null ? given : under(given, developmentOptions(development));
-  return complete(options, " or FELIX_CREDENTIALS_FILE, or run `felix dev` in this directory");
+  const variables = ` or FELIX_CREDENTIALS_FILE${mayRead ? "" : " and pass --allow-env"}`;
+  return complete(options, `${variables}, or run \`felix dev\` in this directory`);
+}
+
+/** False in Deno without `--allow-env`. */
+function mayReadEnvironment(): boolean {
+  try {
+    environmentVariable("FELIX_BROKERS");
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function complete(options: Partial<ConnectOptions>, advice = ""): ConnectOptions {

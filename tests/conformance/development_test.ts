@@ -80,7 +80,7 @@ import { connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 await using client = await connect();
 console.log((await client.stream("orders").read()).records[0].text());
-console.log((await new AdminClient().caches.get("users")).shards);
+if (Deno.args.length === 0) console.log((await new AdminClient().caches.get("users")).shards);
 `;
 
 Deno.test("what the command line creates in dev survives a restart", async () => {
@@ -112,6 +112,7 @@ Deno.test("what the command line creates in dev survives a restart", async () =>
   });
   await whileServing("", async () => {
     assertEquals(await shell.type(`NO_COLOR=1 ${deno} program.ts`), "kept\n2\n");
+    assertEquals(await shell.type(`${deno} --deny-env program.ts client`), "kept\n");
     const admin = new AdminClient(
       (configFromEnv({ FELIX_DEV_FILE }) as ConnectOptions).controlPlane,
     );
