@@ -10,8 +10,11 @@ import type { CredentialsSource } from "../token/credentials.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
+import { ambientAdminOptions } from "./ambient_options.ts";
 import { cachesOver } from "./caches.ts";
 import type { Caches } from "./caches.ts";
+import { bridgesOver, settingsOver } from "./cluster_settings.ts";
+import type { Bridges, ClusterSettings } from "./cluster_settings.ts";
 import { credentialsOver } from "./credentials.ts";
 import type { CredentialAdmin } from "./credentials.ts";
 import { featuresOver } from "./features.ts";
@@ -143,11 +146,19 @@ export class AdminClient implements Disposable {
   readonly tokens: Tokens;
   /** What the whole fleet can do. */
   readonly features: Features;
+  /** Cluster-wide settings. */
+  readonly settings: ClusterSettings;
+  /** Bridges between regions. */
+  readonly bridges: Bridges;
   readonly #rest: Rest;
   readonly #trusting: TrustingFetch | null;
 
-  /** Asks nobody yet. @throws {InvalidArgumentError} an address is none */
-  constructor(options: AdminOptions | CredentialAdminOptions) {
+  /**
+   * Sends no request yet. Without options it reads the environment (`FELIX_CREDENTIALS_FILE`, or
+   * `FELIX_CONTROLPLANE_URL` and a token), else `.felix/dev.json`.
+   * @throws {InvalidArgumentError} an address is invalid, or there is none
+   */
+  constructor(options: AdminOptions | CredentialAdminOptions = ambientAdminOptions()) {
     if ("credentials" in options) options = adminOptionsOf(options);
     const { url, token, tenant, namespace = "default", caCerts } = options;
     this.#trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
@@ -176,6 +187,8 @@ export class AdminClient implements Disposable {
     this.keys = keysOver(rest);
     this.tokens = tokensOver(rest);
     this.features = featuresOver(rest);
+    this.settings = settingsOver(rest);
+    this.bridges = bridgesOver(rest);
   }
 
   /** Whether the control plane answers, and whether it may be asked; `reason` says why not. */
