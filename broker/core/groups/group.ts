@@ -145,7 +145,10 @@ export class Group {
     const { nowMs, settings } = this.#on.environment;
     const delay = Math.min(delayMs, settings.maxVisibilityMs);
     const released = tracker.release(offset, attempts, delay, nowMs());
-    if (released === "stale") throw stale(offset, attempts);
+    // A client that repeats a nack takes this refusal to mean that the first one is committed.
+    if (released === "stale") {
+      return state.commit().then(() => Promise.reject(stale(offset, attempts)));
+    }
     this.#waiting.changed();
     return released === "spent"
       ? this.#operate(() => this.#setAside(state, [offset], reason))
@@ -542,6 +545,11 @@ export class Group {
       }));
     } catch (error) {
       tracker.unbury(offsets);
+      for (const offset of offsets) {
+        if (tracker.stateOf(offset) === "waiting") {
+          state.returned(offset, tracker.attemptsOf(offset), 0);
+        }
+      }
       throw error;
     }
     this.#on.environment.counters.deadLetters += offsets.length;

@@ -110,6 +110,25 @@ test("QU14, QU16 a delayed return", 1, async (world) => {
   }
 });
 
+for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
+  test(
+    `a repeated nack is stale only once the first is committed: ${maxAttempts} attempts`,
+    1,
+    async (world) => {
+      await world.poll(1);
+      const nack = () => resultOf(() => world.group().nack(0, 1, 1000));
+      world.disk.capacityBytes = 0;
+      assertEquals([await nack(), await nack()], ["storage full", "storage full"]);
+      world.disk.capacityBytes = Infinity;
+      assertEquals(await nack(), "stale_claim fatal");
+      await world.crash();
+      await world.time.pass(1000);
+      assertEquals(await world.poll(1), expected);
+    },
+    { maxAttempts },
+  );
+}
+
 test("QU15 what was returned for later takes nobody's place", 3, async (world) => {
   for (const offset of [0, 1]) {
     assertEquals(await world.poll(1), `${offset}#1`);
