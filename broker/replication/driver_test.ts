@@ -5,6 +5,7 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "@felix/storage";
 import { SHARD, TestDrivers } from "./driver_fixture.ts";
 import type { TestDriver } from "./driver_fixture.ts";
+import type { LogRequest } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 
 const record = (text: string) => ({ payload: new TextEncoder().encode(text) });
@@ -64,6 +65,20 @@ Deno.test("driver: nobody promises anything about a shard that it has not heard 
   await brokers.assign({});
   assertEquals(await refusalOf(b!, "a", 1), "fenced");
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
+});
+
+Deno.test("driver: a replica without the new assignment sends its log to whom it promised", async () => {
+  const [brokers, a] = await three();
+  await brokers.assign({});
+  await a!.write([record("x")]);
+  const ask = async (request: LogRequest) => {
+    const answer = await a!.driver.answer({ node: "b", generation: 2 }, SHARD, request);
+    return answer.kind === "refused" ? answer.code : answer.kind;
+  };
+  const fetch = { kind: "fetch", from: 0, maxBytes: 1 } as const;
+  const answers = [await ask(fetch), await ask({ kind: "fence" }), await ask(fetch)];
+  assertEquals(answers, ["stale_route", "fenced", "fetched"]);
+  assertEquals(await ask({ kind: "rebuild", base: 0 }), "stale_route");
 });
 
 Deno.test("driver: who has no part any more closes its log and still knows who leads", async () => {

@@ -198,7 +198,7 @@ export class Replica {
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
     const logs = this.#logs;
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
-    const refused = judgeSender(this.set, this.#setup.self, sender, request.kind === "fence");
+    const refused = judgeSender(this.set, this.#setup.self, sender, request.kind);
     if (refused !== null) return refused;
     // Local writers stop before the logs become the other leader's.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
@@ -359,7 +359,7 @@ export class Replica {
   #refuseClosed(sender: Leadership, { kind }: LogRequest): Refusal {
     const { self, storeId } = this.#setup;
     const { set, stores } = this.#assigned;
-    const refused = stores[self] === storeId && judgeSender(set, self, sender, kind === "fence");
+    const refused = stores[self] === storeId && judgeSender(set, self, sender, kind);
     if (refused) return refused;
     // The leader then reports this replica as halted. A learner is about to be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);

@@ -1,9 +1,9 @@
 // Whether a replica listens to a broker at all (spec/replication.md §7). Pure. Rule: the newest
-// assignment that this broker knows says who leads; another one may only ask for a promise ahead of
-// it, because the feed of assignments may be later than the new leader.
+// assignment that this broker knows says who leads; another one may only fence and fetch ahead of
+// it, because this broker may hear of the new leader late, or be cut off from the control plane.
 
 import { refusal } from "../messages.ts";
-import type { Leadership, Refusal } from "../messages.ts";
+import type { Leadership, LogRequest, Refusal } from "../messages.ts";
 
 /** Who has a shard, as the control plane assigned it. */
 export interface ReplicaSet {
@@ -29,14 +29,15 @@ export function judgeSender(
   set: ReplicaSet | null,
   self: string,
   { node, generation }: Leadership,
-  isPromise: boolean,
+  kind: LogRequest["kind"],
 ): Refusal | null {
   // The two hear of a changed set at different times, and writes do not wait for that. Not so with
   // a learner: at another generation it may be counted for a copy that it has lost, or gives up.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {
-    return isPromise ? null : refusal("stale_route", "this broker has not heard of it yet");
+    const isElection = kind === "fence" || kind === "fetch";
+    return isElection ? null : refusal("stale_route", "this broker has not heard of it yet");
   }
   if (generation < set.generation) {
     // Its own next assignment is on its way to the leader: it is late, not replaced.
