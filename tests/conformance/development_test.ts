@@ -6,6 +6,7 @@ import type { ConnectOptions } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals, assertMatch, assertRejects, assertThrows } from "@std/assert";
 import { startFelix, TestBrokerError } from "../../testing.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { installFelix, Shell } from "../support/shell_page.ts";
@@ -15,65 +16,70 @@ async function codeOf(call: Promise<unknown>): Promise<unknown> {
   return await call.then(() => "accepted", (error) => error.code);
 }
 
-Deno.test("a test broker creates what handles ask for, and leaves nothing behind", async (test) => {
-  await using felix = await startFelix();
-  const { client, admin } = felix;
-  const create = { create: true };
+testWithPermissions(
+  "a test broker creates what handles ask for, and leaves nothing behind",
+  async (test) => {
+    await using felix = await startFelix();
+    const { client, admin } = felix;
+    const create = { create: true };
 
-  await test.step("calls wait for the creation, in order", async () => {
-    const orders = client.stream("orders", create);
-    const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
-    await client.flush();
-    assertEquals((await orders.read()).records.map((record) => record.text()), ["0", "1", "2"]);
-    await Promise.all(sent);
-    await client.cache("users", create).put("ada", "here");
-    assertEquals(await client.namespace("shop").counters("hits", create).add("home", 2), 2n);
-    const batcher = client.stream("batched", create).batcher();
-    batcher.add("one");
-    await batcher.flush();
-    assertEquals((await client.stream("batched").read()).records.length, 1);
-    assertEquals(await client.stream("grouped", create).group("workers").poll(), []);
-    assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
-  });
+    await test.step("calls wait for the creation, in order", async () => {
+      const orders = client.stream("orders", create);
+      const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
+      await client.flush();
+      assertEquals((await orders.read()).records.map((record) => record.text()), ["0", "1", "2"]);
+      await Promise.all(sent);
+      await client.cache("users", create).put("ada", "here");
+      assertEquals(await client.namespace("shop").counters("hits", create).add("home", 2), 2n);
+      const batcher = client.stream("batched", create).batcher();
+      batcher.add("one");
+      await batcher.flush();
+      assertEquals((await client.stream("batched").read()).records.length, 1);
+      assertEquals(await client.stream("grouped", create).group("workers").poll(), []);
+      assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
+    });
 
-  await test.step("a worker alone creates its queue", async () => {
-    const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
-    assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);
-    assertEquals(await (await client.queue("mail").add(1)).result(), 2);
-    await worker.stop();
-  });
+    await test.step("a worker alone creates its queue", async () => {
+      const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
+      assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);
+      assertEquals(await (await client.queue("mail").add(1)).result(), 2);
+      await worker.stop();
+    });
 
-  await test.step("without a control plane, only what exists can be used", async () => {
-    const { controlPlane: _, ...options } = felix.options;
-    await using plain = await connect(options);
-    await plain.stream("wide", create).publish("exists");
-    await assertRejects(() => plain.stream("new", create).publish("x"), Error, "credentials");
-    assertThrows(() => plain.stream("new", { create: {} as never }), Error, "true or false");
-  });
+    await test.step("without a control plane, only what exists can be used", async () => {
+      const { controlPlane: _, ...options } = felix.options;
+      await using plain = await connect(options);
+      await plain.stream("wide", create).publish("exists");
+      await assertRejects(() => plain.stream("new", create).publish("x"), Error, "credentials");
+      assertThrows(() => plain.stream("new", { create: {} as never }), Error, "true or false");
+    });
 
-  await test.step("the admin API updates, deletes with the data, and refuses", async () => {
-    const { retention } = await admin.streams.update("mail", { retention: { maxAgeSeconds: 60 } });
-    assertEquals(retention, { maxAgeSeconds: 60, maxSizeBytes: null });
-    await admin.streams.delete("orders");
-    await admin.caches.delete("users");
-    await admin.streams.create({ name: "orders" });
-    await admin.caches.create({ name: "users" });
-    assertEquals((await client.stream("orders").publish("again")).offset, 0n);
-    assertEquals(await client.cache("users").get("ada"), null);
-    assertEquals(await codeOf(admin.streams.create({ name: "orders", shards: 2 })), "conflict");
-    assertEquals(await codeOf(admin.streams.delete("events")), "conflict");
-    assertEquals(await codeOf(admin.caches.get("none")), "not_found");
-    assertEquals(await codeOf(client.stream("a b", create).publish("x")), "validation_error");
-    assertEquals(await codeOf(Array.fromAsync(admin.nodes.list())), "unsupported");
-    const { controlPlane, token } = felix.options;
-    const wrong = new AdminClient({ url: controlPlane!.url, token: token as never });
-    assertEquals(await codeOf(wrong.streams.get("events")), "unauthorized");
-  });
+    await test.step("the admin API updates, deletes with the data, and refuses", async () => {
+      const { retention } = await admin.streams.update("mail", {
+        retention: { maxAgeSeconds: 60 },
+      });
+      assertEquals(retention, { maxAgeSeconds: 60, maxSizeBytes: null });
+      await admin.streams.delete("orders");
+      await admin.caches.delete("users");
+      await admin.streams.create({ name: "orders" });
+      await admin.caches.create({ name: "users" });
+      assertEquals((await client.stream("orders").publish("again")).offset, 0n);
+      assertEquals(await client.cache("users").get("ada"), null);
+      assertEquals(await codeOf(admin.streams.create({ name: "orders", shards: 2 })), "conflict");
+      assertEquals(await codeOf(admin.streams.delete("events")), "conflict");
+      assertEquals(await codeOf(admin.caches.get("none")), "not_found");
+      assertEquals(await codeOf(client.stream("a b", create).publish("x")), "validation_error");
+      assertEquals(await codeOf(Array.fromAsync(admin.nodes.list())), "unsupported");
+      const { controlPlane, token } = felix.options;
+      const wrong = new AdminClient({ url: controlPlane!.url, token: token as never });
+      assertEquals(await codeOf(wrong.streams.get("events")), "unauthorized");
+    });
 
-  await felix.stop();
-  await assertRejects(() => Deno.stat(`${felix.env.FELIX_DEV_FILE}/..`), Deno.errors.NotFound);
-  await assertRejects(() => startFelix({ catalog: "none.yml" }), TestBrokerError, "none.yml");
-});
+    await felix.stop();
+    await assertRejects(() => Deno.stat(`${felix.env.FELIX_DEV_FILE}/..`), Deno.errors.NotFound);
+    await assertRejects(() => startFelix({ catalog: "none.yml" }), TestBrokerError, "none.yml");
+  },
+);
 
 const PROGRAM = `
 import { connect } from "@felix/client";
@@ -83,7 +89,7 @@ console.log((await client.stream("orders").read()).records[0].text());
 if (Deno.args.length === 0) console.log((await new AdminClient().caches.get("users")).shards);
 `;
 
-Deno.test("what the command line creates in dev survives a restart", async () => {
+testWithPermissions("what the command line creates in dev survives a restart", async () => {
   await using folder = await temporaryFolder();
   const { path } = folder;
   await installFelix(path);
