@@ -67,7 +67,7 @@ Deno.test("driver: nobody promises anything about a shard that it has not heard 
   assertEquals(await refusalOf(b!, "a", 1, { ...SHARD, incarnation: 6 }), "stale_route");
 });
 
-Deno.test("driver: a replica without the new assignment sends its log to whom it promised", async () => {
+Deno.test("driver: a fenced replica sends its log before its assignment arrives", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
