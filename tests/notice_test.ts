@@ -1,4 +1,4 @@
-// Tells whoever runs plain `deno test` that it is only a part of the tests.
+// Prints a notice that plain `deno test` runs only some of the tests.
 
 import { IN_MEMORY } from "./support/permissions.ts";
 import { print } from "./support/print.ts";

@@ -20,7 +20,7 @@ export interface RecentRecords {
   /** Offset of the first one. */
   readonly first: number;
   readonly payloads: Uint8Array[];
-  /** Key and headers of each; `null`: none has any. */
+  /** Key and headers of each record; `null` if no record has them. */
   readonly blocks: Uint8Array[] | null;
   /** When they were appended, microseconds since 1970. */
   readonly timestampMicros: number;

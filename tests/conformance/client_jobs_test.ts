@@ -46,7 +46,7 @@ testsOnOneBroker("job queues", { durable: true }, {
     assertEquals(await codeOf(() => mail.job("b").result()), "job_unknown");
   }),
 
-  "an id is accepted once, whoever asks at the same time": async (broker, namespace) => {
+  "concurrent adds of one id are accepted once": async (broker, namespace) => {
     await using one = await connectTo(broker, { namespace });
     await using other = await connectTo(broker, { namespace });
     const adds = [one, other, one, other].map((client, n) =>
