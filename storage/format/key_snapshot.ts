@@ -16,6 +16,8 @@ export const MAX_SNAPSHOT_BYTES = 2 ** 30;
 /** Bounds the work that keys chosen to collide can cause; such an index gets no snapshot. */
 const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
+/** A slot holds its row in these bits, and in the others those of its key's hash. */
+const ROW_MASK = 2 ** 25 - 1;
 
 /** Which records a snapshot stands for. */
 export interface SnapshotRange {
@@ -74,12 +76,13 @@ export function* encodeKeySnapshot(
     setU64Le(view, at + 16, expiresAtMs);
     view.setUint32(at + 24, bytes, true);
     view.setUint32(at + 28, end - keysAt, true);
-    let slot = hashOf(key, range.payloadCrc) & (slots - 1);
+    const hash = hashOf(key, range.payloadCrc);
+    let slot = hash & (slots - 1);
     for (let probes = 1; view.getUint32(slotsAt + 4 * slot, true) !== 0; probes++) {
       if (probes === MAX_PROBES) return null;
       slot = (slot + 1) & (slots - 1);
     }
-    view.setUint32(slotsAt + 4 * slot, row + 1, true);
+    view.setUint32(slotsAt + 4 * slot, hash & ~ROW_MASK | row + 1, true);
     if ((row + 1) % ROWS_PER_STEP !== 0) continue;
     yield ROW_BYTES * ROWS_PER_STEP + end - reported;
     reported = end;
@@ -144,8 +147,10 @@ export class KeySnapshot {
     const hash = hashOf(key, this.range.payloadCrc);
     for (let probe = 0; probe < MAX_PROBES; probe++) {
       const slot = (hash + probe) & (this.#slots - 1);
-      const row = this.#view.getUint32(this.#slotsAt + 4 * slot, true) - 1;
-      if (row === -1 || this.#hasKey(row, key)) return row;
+      const word = this.#view.getInt32(this.#slotsAt + 4 * slot, true);
+      const row = (word & ROW_MASK) - 1;
+      // The hash bits spare most misses two reads from memory that is not in the CPU's cache.
+      if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
     }
     return -1;
   }
