@@ -35,7 +35,7 @@ if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
 if (values.crashes) {
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]
-      .concat(import.meta.dirname!),
+      .concat(["storage", "raft/journal_test.ts"].map((path) => `${import.meta.dirname}/${path}`)),
     env: { FELIX_EVERY_CRASH: "1" },
   }).spawn().status;
   Deno.exit(code);
