@@ -16,6 +16,7 @@ import type {
   SendStream,
 } from "../transport.ts";
 import type { WebSocketFraming } from "../websocket/framing.ts";
+import { ChunkQueue } from "./chunk_queue.ts";
 
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
@@ -67,10 +68,16 @@ export class TcpConnection implements Connection {
       },
     });
     socket.setNoDelay(true);
-    socket.on("data", (chunk: Uint8Array) => this.receive(chunk));
-    socket.on("error", (error) => session.lose(error.message));
+    const receive = (chunk: Uint8Array): void => this.receive(chunk);
+    const chunks = "Deno" in globalThis ? new ChunkQueue(receive) : null;
+    const lose = (reason: string): void => {
+      chunks?.flush();
+      session.lose(reason);
+    };
+    socket.on("data", chunks === null ? receive : (chunk) => chunks.push(chunk));
+    socket.on("error", (error) => lose(error.message));
     for (const event of ["end", "close"]) {
-      socket.on(event, () => session.lose("the peer closed the TCP connection"));
+      socket.on(event, () => lose("the peer closed the TCP connection"));
     }
     this.#flush();
   }

@@ -1,0 +1,51 @@
+// Deno delivers all that a socket holds, megabytes at times, before any promise continues, and in
+// a new buffer for each chunk. Passed on at once, most of it would be copied into the queues of
+// streams and out again, and the buffers would keep the garbage collector busy. Rule: every chunk
+// is passed on, in order, before the event loop's next turn.
+
+/** Smaller chunks are not worth waiting for or freeing. */
+const LARGE_BYTES = 16_384;
+/** Microtasks that a stream's reader gets to handle a chunk and read again. */
+const READER_STEPS = 12;
+
+/** Passes a socket's chunks on one at a time, and frees them. */
+export class ChunkQueue {
+  readonly #receive: (bytes: Uint8Array) => void;
+  readonly #chunks: Uint8Array<ArrayBuffer>[] = [];
+  #isPacing = false;
+
+  /** `receive` must keep no reference to its argument. */
+  constructor(receive: (bytes: Uint8Array) => void) {
+    this.#receive = receive;
+  }
+
+  /** Takes a chunk that nothing else uses. */
+  push(chunk: Uint8Array<ArrayBuffer>): void {
+    if (this.#isPacing) return void this.#chunks.push(chunk);
+    const isLarge = chunk.length >= LARGE_BYTES;
+    this.#pass(chunk);
+    if (isLarge) void this.#pace();
+  }
+
+  /** Passes on what is waiting, at once. */
+  flush(): void {
+    for (const chunk of this.#chunks.splice(0)) this.#pass(chunk);
+  }
+
+  async #pace(): Promise<void> {
+    this.#isPacing = true;
+    for (;;) {
+      for (let step = 0; step < READER_STEPS; step++) await null;
+      const chunk = this.#chunks.shift();
+      if (chunk === undefined) break;
+      this.#pass(chunk);
+    }
+    this.#isPacing = false;
+  }
+
+  #pass(chunk: Uint8Array<ArrayBuffer>): void {
+    this.#receive(chunk);
+    const { buffer, length } = chunk;
+    if (length >= LARGE_BYTES && length === buffer.byteLength) buffer.transfer(0);
+  }
+}
