@@ -23,13 +23,16 @@ const MAX_CLIENT_BYTES = 2_000_000;
 
 Deno.test.beforeAll(async () => void await run(Deno.execPath(), ["task", "package"], ROOT));
 
-/** The block of the README that holds `line`. */
+/** The README, and the pages that continue its tour. */
+const PAGES = ["README.md", "docs/getting-started.md", "docs/standalone.md"];
+
+/** The first block of those pages that holds `line`. */
 async function readme(line: string): Promise<string> {
-  const text = await Deno.readTextFile(`${ROOT}README.md`);
+  const text = (await Promise.all(PAGES.map((page) => Deno.readTextFile(ROOT + page)))).join("");
   const block = [...text.matchAll(/```(?:sh|js|yaml)\n([\s\S]*?)```/g)].find(([, code]) =>
     code!.includes(line)
   );
-  assertExists(block, `the README has no ${line}`);
+  assertExists(block, `no page has ${line}`);
   return block[1]!;
 }
 
@@ -101,7 +104,7 @@ function installRuntimes(folder: string): Promise<string[]> {
   }));
 }
 
-/** The README's production broker, on loopback, in a new folder `cwd` below an installation. */
+/** The broker of docs/standalone.md, on loopback, in a new folder `cwd` below an installation. */
 async function tourInProduction(runtimes: readonly string[], cwd: string): Promise<void> {
   await Deno.mkdir(`${cwd}/.felix`, { recursive: true });
   const [port, [metricsPort]] = [await freeUdpPort(), await freePorts(1)];

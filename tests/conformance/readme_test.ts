@@ -1,7 +1,7 @@
-// The README does what it says: its TypeScript and its Python run as printed, against a development
-// broker, and print what it promises; and a broker that is not for development starts as it says.
+// The examples of the README and the guides run as printed, against one development broker, and
+// print what the pages say; and a standalone broker starts as its page says.
 
-import { assertEquals, assertExists, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertExists, assertMatch, assertStringIncludes } from "@std/assert";
 import { ensurePython } from "../interop/venv.ts";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
@@ -11,53 +11,85 @@ import { installFelix, Shell, shellBlocks, stopServers } from "../support/shell_
 import { temporaryFolder } from "../support/temporary_folder.ts";
 
 const PROMISED = "hello\njob: hello\nonline\n";
+/** Pages with a program whose output is in the comments after its `console.log` calls. */
+const GUIDES = ["streams", "caches", "queues", "tuning"];
 
-/** The first code block of a language, pointed at this broker's `dev.json`. */
-async function snippet(language: string, broker: DevBroker): Promise<string> {
-  const readme = await Deno.readTextFile(new URL("README.md", REPOSITORY_ROOT));
-  const block = new RegExp("```" + language + "\n([\\s\\S]*?)```").exec(readme);
-  assertExists(block, `the README has no ${language} block`);
-  return block[1]!.replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
+function read(page: string): Promise<string> {
+  return Deno.readTextFile(new URL(page, REPOSITORY_ROOT));
 }
 
-async function run(command: string, args: readonly string[], env = {}): Promise<string> {
-  const { code, stdout, stderr } = await new Deno.Command(command, {
-    args: [...args],
-    cwd: REPOSITORY_ROOT,
-    env,
-  }).output();
-  assertEquals(code, 0, new TextDecoder().decode(stderr));
-  return new TextDecoder().decode(stdout);
+/** A page's code blocks in one language, joined, from the first one that contains `first`. */
+async function code(page: string, language: string, first = ""): Promise<string> {
+  const pattern = new RegExp("```" + language + "\n([^]*?)```", "g");
+  const blocks = [...(await read(page)).matchAll(pattern)].map(([, block]) => block!);
+  const start = blocks.findIndex((block) => block.includes(first));
+  assert(start >= 0, `${page} has no ${language} block with "${first}"`);
+  return blocks.slice(start).join("\n");
+}
+
+/** Makes `folder` the Deno project of docs/installation.md, and returns a shell in it. */
+async function project(folder: string, broker: DevBroker): Promise<Shell> {
+  const config = await code("docs/installation.md", "json");
+  const linked = config.replaceAll("../felix/", REPOSITORY_ROOT.pathname);
+  await Deno.writeTextFile(`${folder}/deno.json`, linked);
+  await installFelix(folder);
+  return new Shell(folder, folder, { FELIX_DEV_FILE: `${broker.state}/dev.json` });
 }
 
 Deno.test({
-  name: "the README's tour works as printed",
+  name: "the README's tour and the guides work as printed",
   sanitizeOps: true,
   sanitizeResources: true,
   fn: async (test) => {
-    await using broker = await DevBroker.start({ durable: true });
+    // The launcher serves the admin API, which `create: true` needs.
+    await using broker = await DevBroker.start({ durable: true, launcher: true });
+    await using folder = await temporaryFolder();
+    const shell = await project(folder.path, broker);
+    const deno = `'${Deno.execPath()}'`;
+    const run = async (command: string, file: string, program: string) => {
+      await Deno.writeTextFile(`${folder.path}/${file}`, program);
+      return await shell.type(`${command} ${file}`);
+    };
     await test.step("TypeScript", async () => {
-      const file = `${broker.state}/tour.ts`;
-      await Deno.writeTextFile(file, await snippet("ts", broker));
-      const config = new URL("deno.json", REPOSITORY_ROOT).pathname;
-      const args = ["run", "--quiet", "--config", config, "-A", file];
-      const env = { FELIX_DEV_FILE: `${broker.state}/dev.json` };
-      assertEquals(await run(Deno.execPath(), args, env), PROMISED);
+      assertEquals(await run(`${deno} run -A`, "tour.ts", await code("README.md", "ts")), PROMISED);
     });
     await test.step("Python", async () => {
-      const file = `${broker.state}/tour.py`;
-      await Deno.writeTextFile(file, await snippet("python", broker));
-      assertEquals(await run(await ensurePython(), [file]), PROMISED);
+      const program = (await code("docs/getting-started.md", "python"))
+        .replaceAll(".felix/dev.json", `${broker.state}/dev.json`);
+      assertEquals(await run(`'${await ensurePython()}'`, "tour.py", program), PROMISED);
+    });
+    for (const guide of GUIDES) {
+      await test.step(guide, async () => {
+        const program = await code(`docs/${guide}.md`, "ts", "import { connect }");
+        const lines = [...program.matchAll(/console\.log\(.*; \/\/ (.*\n)/g)];
+        const expected = lines.map(([, line]) => line).join("");
+        assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
+      });
+    }
+    await test.step("permissions", async () => {
+      const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
+      const script = (await code("docs/permissions.md", "sh"))
+        .replace("deno task dev token", `${dev} --state '${broker.state}'`);
+      assertMatch(await shell.type(`exec 2>&1\n${script}`), /^\d+\n.*forbidden[^]*\nrefused\n$/);
+    });
+    await test.step("metrics", async () => {
+      const script = (await code("docs/metrics.md", "sh"))
+        .replace("http://127.0.0.1:8080", broker.metrics);
+      assertEquals(await shell.type(script), "felix_ready_state 1\n");
+      const served = await (await fetch(`${broker.metrics}/metrics`)).text();
+      const section = /## On every broker([^]*?)\n## /.exec(await read("docs/metrics.md"));
+      assertExists(section);
+      const names = section[1]!.match(/felix_\w+/g)!;
+      assertEquals(names.filter((name) => !served.includes(`# TYPE ${name} `)), []);
     });
   },
 });
 
-Deno.test("a broker that is not for development is set up as the README says", async () => {
+Deno.test("a broker is set up as docs/standalone.md says", async () => {
   await using folder = await temporaryFolder();
   const { path } = folder;
   const [port, metrics] = await freePorts(2);
-  const readme = await Deno.readTextFile(new URL("README.md", REPOSITORY_ROOT));
-  const page = readme.split("## Running one that is not for development")[1]!
+  const page = (await read("docs/standalone.md"))
     .replaceAll("broker.example.com", "localhost")
     .replaceAll(":5000", `:${port}`)
     .replaceAll("/var/lib/felix", `${path}/data`)
