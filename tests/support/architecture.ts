@@ -1,4 +1,4 @@
-// Which room may know which (docs/architecture.md, "Rooms"), as data, and the check that holds
+// Which room may know which (docs/architecture.md, "Packages"), as data, and the check that holds
 // every file to it. A pure function of the files: it answers sentences, empty when all is well.
 
 import { importCircles, resolveRelative } from "./import_circles.ts";
