@@ -1,5 +1,5 @@
 // A cluster that an earlier release has stored gets copies of its streams, step by step as an
-// operator does it (controlplane/README.md, "Give a cluster copies") and while clients use it. Its
+// operator does it (controlplane/README.md, "Add replicas") and while clients use it. Its
 // brokers begin without certificates: so they are members as those of that release were.
 
 import { assertEquals, assertMatch } from "@std/assert";
