@@ -8,14 +8,14 @@ import manifest from "./package.json" with { type: "json" };
 const SERVERS = {
   dev: "start a broker for development on this machine",
   server: "start one machine of a cluster that `cluster init` prepared",
-  broker: "start a broker with the settings you give it",
-  controlplane: "start a member of a control plane",
+  broker: "start a broker with your own settings",
+  controlplane: "start a control plane member",
 };
 
 const OTHERS = {
   ...SERVERS,
-  log: "look at a log of this machine, without a broker",
-  raft: "look at a Raft group and change it",
+  log: "dump, verify or repair a local log, without a broker",
+  raft: "inspect and manage a Raft group",
 };
 
 async function run(args: readonly string[]): Promise<number> {

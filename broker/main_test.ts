@@ -195,7 +195,7 @@ test("a member that waits for its control plane stops when it is told to", async
   const broker = start(MAIN, [], env);
   await eventually(
     "it says that it waits",
-    () => broker.stdout().includes("does not answer") || null,
+    () => broker.stdout().includes("control plane unreachable") || null,
   );
   broker.kill("SIGTERM");
   assertEquals((await broker.finished).code, 0);

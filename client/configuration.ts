@@ -193,7 +193,7 @@ function tls(source: Source): ConnectOptions["tls"] {
   const certFile = source.text("FELIX_CLIENT_CERT_FILE");
   const keyFile = source.text("FELIX_CLIENT_KEY_FILE");
   if ((certFile === undefined) !== (keyFile === undefined)) {
-    refuse("FELIX_CLIENT_CERT_FILE and FELIX_CLIENT_KEY_FILE go together");
+    refuse("FELIX_CLIENT_CERT_FILE and FELIX_CLIENT_KEY_FILE must be set together");
   }
   return some(present<NonNullable<ConnectOptions["tls"]>>({
     caCerts: undefined,

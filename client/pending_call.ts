@@ -109,7 +109,7 @@ export class PendingCall<Work extends CallWork, Answer> implements RetryState {
     if (this.state === "done") return;
     const isCertain = this.work.reads || (this.state !== "sent" && !this.ambiguous);
     if (isCertain) return this.fail(reason);
-    this.fail(this.unknown(reason, undefined, "given up before the answer came"));
+    this.fail(this.unknown(reason, undefined, "cancelled before the response arrived"));
   }
 
   /** Gives it up when its time is over. */

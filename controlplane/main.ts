@@ -56,7 +56,7 @@ function isInvalidConfig(error: unknown): error is Error {
 type Local = Extract<Command, { kind: "local" }>;
 
 function greet(file: string): void {
-  err(`\ncontrol plane: it serves; ${file} says where, and where an operator's token is\n\n`);
+  err(`\ncontrol plane: ready; ${file} has its address and the path of an operator token\n\n`);
 }
 
 async function runAlone({ state, isInMemory }: Local): Promise<number> {

@@ -323,7 +323,7 @@ export class LogStore {
     await Promise.all(Array.from({ length: CLOSED_AT_ONCE }, closeSome));
     this.#slots.clear();
     this.#lock?.release();
-    if (failures.length > 0) throw new AggregateError(failures, "some logs did not close well");
+    if (failures.length > 0) throw new AggregateError(failures, "some logs did not close cleanly");
   }
 
   #of(kind: LogKind): LogEnvironment {

@@ -80,7 +80,7 @@ export class FileKeySource implements KeySource {
       this.#version = version;
       metrics.keySetLoads++;
       metrics.malformedKeys += keys.malformed;
-      if (keys.keys.length === 0) throw new KeySetError("no key in it can be used");
+      if (keys.keys.length === 0) throw new KeySetError("it has no usable key");
       if (keys.fingerprint !== this.#keys?.fingerprint) {
         this.#keys = keys;
         log.info("token keys loaded", { keys: keys.keys.length, skipped: keys.malformed });

@@ -89,7 +89,9 @@ export function checkClaims(
   if (typeof sub !== "string" || sub === "") throw claims("sub");
   if (typeof tid !== "string") throw claims("tid");
   if (!isStrings(perms)) throw claims("perms");
-  if (tid !== tenant) throw new AuthRefused("tenant_mismatch", "the token is another tenant's");
+  if (tid !== tenant) {
+    throw new AuthRefused("tenant_mismatch", "the token belongs to another tenant");
+  }
   return { tenant, subject: sub, expiresAtSeconds: exp, permissions: perms };
 }
 

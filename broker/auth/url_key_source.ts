@@ -80,7 +80,7 @@ export class UrlKeySource implements KeySource {
     const cached = this.#cached.get(tenant);
     const serves = cached !== undefined && this.#mayServeStale(cached, now);
     if (failure !== undefined && !serves && now - failure.atMs < FAILURE_MS) {
-      throw new AuthRefused(failure.reason, "the tenant's keys could not be fetched just now");
+      throw new AuthRefused(failure.reason, "the tenant's keys are temporarily unavailable");
     }
     try {
       return await this.#fetchShared(tenant);
@@ -186,7 +186,7 @@ export class UrlKeySource implements KeySource {
       return;
     }
     if (this.#waiting.length >= MAX_WAITING) {
-      throw new AuthRefused("keys_unavailable", "too many tenants wait for their keys");
+      throw new AuthRefused("keys_unavailable", "too many tenants are waiting for their keys");
     }
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }

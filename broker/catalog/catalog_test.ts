@@ -145,7 +145,7 @@ Deno.test("a changed width or routing is refused by name and stays as it was", a
     "stream t1/default/wide",
     "cache t1/default/events",
   ]);
-  assertStringIncludes(change.refused[0]!.error, "exists with another width");
+  assertStringIncludes(change.refused[0]!.error, "exists with a different shard count");
   assertEquals([change.added, change.removed], [[], []]);
   assertEquals(catalog.streams.find("t1", "default", "wide")!.shards.length, 8);
   assertEquals(catalog.caches.find("t1", "default", "events")!.shards.length, 4);

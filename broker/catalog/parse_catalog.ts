@@ -99,7 +99,7 @@ function listOf<Entry>(entry: z.ZodType<Entry>, key: keyof Entry) {
     const seen = new Set<unknown>();
     for (const [at, { [key]: name }] of entries.entries()) {
       if (seen.has(name)) {
-        const message = `${JSON.stringify(name)} is there twice`;
+        const message = `${JSON.stringify(name)} appears twice`;
         context.addIssue({ code: "custom", path: [at, key], message });
       }
       seen.add(name);

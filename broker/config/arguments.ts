@@ -16,7 +16,7 @@ export interface Arguments {
 }
 
 /** What `--help` prints. */
-export const USAGE = `felix-broker: serves Felix streams and caches over QUIC
+export const USAGE = `felix-broker: serves streams, queues and caches over QUIC, TCP and WebSocket
 
 Usage: felix-broker [options]
 
@@ -24,12 +24,11 @@ Usage: felix-broker [options]
                     /usr/local/felix/config.yml if present)
   --set KEY=VALUE   one setting, by YAML key or variable name; may be repeated
   --print-config    print the effective settings with their sources, and exit
-  --check           check the settings and the files they name, and exit
+  --check           check the settings and the files they refer to, and exit
   --version         print the version, and exit
-  --help            print this, and exit
+  --help            print this help, and exit
 
-A setting is looked up on the command line, in the environment, in the file; then its default
-counts. docs/configuration.md lists them all.
+Precedence: command line, environment, file, default. docs/configuration.md lists all settings.
 `;
 
 const OPTIONS = {
@@ -64,7 +63,7 @@ function parseSet(text: string): [string, string] {
     throw new ConfigError("unknown_key", `--set: ${SETTINGS.unknownKey(key, known)}`);
   }
   if (setting.secret) {
-    throw new ConfigError("bad_argument", `--set ${key}: a secret is not taken from arguments`);
+    throw new ConfigError("bad_argument", `--set ${key}: secrets cannot be passed as arguments`);
   }
   return [setting.name, text.slice(equals + 1)];
 }

@@ -115,14 +115,14 @@ function checkMembership(settings: ResolvedSettings): void {
   }
   if (isSet("FELIX_CATALOG_FILE")) {
     throw conflict(
-      "FELIX_CATALOG_FILE is set, but a member has its catalog from the control plane",
+      "FELIX_CATALOG_FILE is set, but a member gets its catalog from the control plane",
     );
   }
   const node = settings.textOrNull("FELIX_NODE_ID")!;
   if (isSet("FELIX_INTERNAL_TLS_CERT") && !DNS_NAME.test(node)) {
     throw conflict(
-      `FELIX_NODE_ID ${JSON.stringify(node)} is no DNS name, so that no certificate in ` +
-        "FELIX_INTERNAL_TLS_CERT can be for it",
+      `FELIX_NODE_ID ${JSON.stringify(node)} is not a DNS name, so the certificate in ` +
+        "FELIX_INTERNAL_TLS_CERT cannot match it",
     );
   }
 }

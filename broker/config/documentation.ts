@@ -11,23 +11,23 @@ const INTRODUCTION = `<!-- deno-fmt-ignore-file -->
 
 This page is generated from the settings tables in \`broker/config/\`.
 
-A setting is looked up in this order, the first place that has it wins:
+Order of precedence:
 
 1. the command line: \`--set KEY=VALUE\`, by YAML key or variable name
 2. the environment
 3. the YAML file: \`--config PATH\`, else \`$FELIX_BROKER_CONFIG\`, else
-   \`/usr/local/felix/config.yml\` if it is there
+   \`/usr/local/felix/config.yml\` if it exists
 4. its default
 
 \`--print-config\` prints the effective settings with the source of each and exits; \`--check\` does
-the same without printing. Both bind nothing. A setting that is wrong ends the process with status 2
+the same without printing. Neither binds a port. An invalid setting exits with status 2
 and one line that names it.
 
-- An empty value counts as unset, and a key without a value in the file too. Space around a value
-  does not count.
+- An empty value counts as unset, as does a key without a value in the file. Whitespace around a
+  value is ignored.
 - Booleans are \`1\`, \`true\`, \`yes\`, \`0\`, \`false\`, \`no\`, in any case.
 - Whole numbers may have \`_\` between digits. Sizes are bytes; in the file also as \`64 MiB\`.
-- A zero in the file leaves a size or count that cannot be zero as it was.
+- In the file, zero is ignored for a size or count that cannot be zero.
 - An unknown key in the file is an error. An unknown \`FELIX_*\` variable is a warning.
 - Dots in a key below are sections of the file: \`tls.cert\` is \`cert\` inside \`tls\`.
 
@@ -47,8 +47,8 @@ tenants:
 \`\`\`
 
 \`shards\` is 1 to 1024, \`routing\` is \`modulo\` or \`jump_hash\`, and \`durable: true\` needs
-\`FELIX_DURABLE_STORAGE_DIR\`. On SIGHUP the file is read again: what is new is
-added, what is gone is removed, and a changed shard count, routing or durability is refused and
+\`FELIX_DURABLE_STORAGE_DIR\`. On SIGHUP the file is reloaded: new entries are
+added, missing ones are removed, and a changed shard count, routing or durability is refused and
 logged.
 `;
 
@@ -64,16 +64,16 @@ export function configurationPage(): string {
     ...sections,
     `## Without effect
 
-These are known, so that settings of other builds can stay where they are. All but the refused ones
-are named once at the start.
+These are recognized so that configurations written for other builds keep working. Those that are
+ignored are logged once at startup.
 
-| What becomes of it | Variables, with their keys in the file |
+| Effect | Variables, with their keys in the file |
 |---|---|
-| it ends the start | ${namesOfEffect("refused")} |
-| nothing: this runtime has no such lever | ${namesOfEffect("accepted")} |
-| nothing: its feature is not in this build | ${namesOfEffect("absent")} |
+| the broker refuses to start | ${namesOfEffect("refused")} |
+| ignored: not tunable in this runtime | ${namesOfEffect("accepted")} |
+| ignored: its feature is not in this build | ${namesOfEffect("absent")} |
 `,
-    `## For tests only\n\nA start with one of these warns: ${tests}.\n`,
+    `## For tests only\n\nSetting one of these logs a warning: ${tests}.\n`,
   ].join("\n");
 }
 

@@ -66,7 +66,7 @@ export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   checkCombinations(resolved);
   const warnings = combinationWarnings(resolved);
   for (const { setting: { key } } of file.values.values()) {
-    if (DEPRECATED_KEYS.includes(key!)) warnings.push(`${path}: ${key} is an old key; drop it`);
+    if (DEPRECATED_KEYS.includes(key!)) warnings.push(`${path}: ${key} is obsolete; remove it`);
   }
   for (const name of TEST_ONLY_NAMES) {
     if ((env[name] ?? "") !== "") warnings.push(`${name} is set, which only tests should do`);

@@ -158,7 +158,7 @@ Deno.test("what is set without effect is named", () => {
   assertEquals(notApplied, ["FELIX_CORE_SHARDS", "FELIX_CACHE_CONN_RECV_WINDOW"]);
   assertEquals(absent, ["FELIX_KAFKA_TLS"]);
   assertEquals(warnings.length, 2);
-  assertStringIncludes(warnings[0]!, "cache_conn_recv_window is an old key");
+  assertStringIncludes(warnings[0]!, "cache_conn_recv_window is obsolete");
   assertStringIncludes(warnings[1]!, "FELIX_CLOCK_FAULT_FILE is set");
 });
 

@@ -207,7 +207,7 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
       bare: true,
     },
     "conflict",
-    "no DNS name",
+    "not a DNS name",
   ],
   [
     "inbound per source",

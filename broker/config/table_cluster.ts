@@ -19,17 +19,17 @@ import {
 export const CLUSTER_SETTINGS = {
   nodeId: setting("FELIX_NODE_ID", TEXT, null, {
     key: "node.id",
-    summary: "Stable identity in a cluster: the broker registers with the control plane, has its " +
-      "catalog from there and serves the shards that it is given. Unset: it stands alone.",
+    summary: "Stable identity in a cluster. The broker registers with the control plane, gets " +
+      "its catalog from it and serves the shards assigned to it. Unset: a standalone broker.",
   }),
   nodeAdvertiseAddr: setting("FELIX_NODE_ADVERTISE_ADDR", HOST_PORT, null, {
     key: "node.advertise_addr",
-    summary: "`IP:port` at which the other brokers reach this one; no other may have it. Clients " +
-      "are sent to the same IP, unless `FELIX_CLIENT_ADVERTISE_ADDR` says otherwise.",
+    summary: "`IP:port` at which other brokers reach this one; must be unique. Clients are " +
+      "directed to the same IP unless `FELIX_CLIENT_ADVERTISE_ADDR` is set.",
   }),
   nodeZone: setting("FELIX_NODE_ZONE", TEXT, null, {
     key: "node.zone",
-    summary: "What fails together with this broker; copies of a shard are spread over zones.",
+    summary: "Failure domain of this broker; the replicas of a shard are spread across zones.",
   }),
   nodeCredentialsFile: setting("FELIX_NODE_CREDENTIALS_FILE", PATH, null, {
     key: "node.credentials_file",
@@ -42,19 +42,19 @@ export const CLUSTER_SETTINGS = {
   }),
   nodeTokenFile: setting("FELIX_NODE_TOKEN_FILE", PATH, null, {
     key: "node.token_file",
-    summary: "A file with that token, read again when it changes.",
+    summary: "File with the node token; reloaded when it changes.",
   }),
   nodeRefreshTokenFile: setting("FELIX_NODE_REFRESH_TOKEN_FILE", PATH, null, {
     key: "node.refresh_token_file",
-    summary: "A file with the refresh token that came with it: the broker renews its token by " +
-      "itself and writes the next refresh token there, since each is good for one renewal.",
+    summary: "File with the node token's refresh token. The broker renews its token and writes " +
+      "the next refresh token to this file, because each is single-use.",
   }),
   controlplaneSyncIntervalMs: setting("FELIX_CONTROLPLANE_SYNC_INTERVAL_MS", MILLISECONDS, "2000", {
     key: "controlplane_sync_interval_ms",
     aliases: ["FELIX_CP_SYNC_INTERVAL_MS"],
     summary:
-      "Milliseconds between two looks at the other brokers, and before a failed request to " +
-      "the control plane is repeated.",
+      "Interval in milliseconds for refreshing the list of brokers, and for retrying a failed " +
+      "control plane request.",
   }),
 };
 
@@ -63,22 +63,23 @@ export const INTERNAL_SETTINGS = {
   bind: setting("FELIX_INTERNAL_BIND", ADDRESS, "0.0.0.0:5001", {
     key: "internal.bind",
     summary:
-      "Listener for the other brokers. Unless it is set, the next free port will do as well.",
+      "Listener for other brokers. When unset and the default port is in use, the next free port " +
+      "is used.",
   }),
   tls: {
     cert: setting("FELIX_INTERNAL_TLS_CERT", PATH, null, {
       key: "internal.tls.cert",
-      summary: "PEM file with this broker's certificate, for the DNS name that is its " +
-        "`FELIX_NODE_ID`. It is read again when it changes. Unset: no streams are copied to or " +
-        "from this broker.",
+      summary: "PEM file with this broker's certificate, issued for `FELIX_NODE_ID` as a DNS " +
+        "name; reloaded when it changes. Unset: no streams are replicated to or from this " +
+        "broker.",
     }),
     key: setting("FELIX_INTERNAL_TLS_KEY", PATH, null, {
       key: "internal.tls.key",
-      summary: "PEM file with its key.",
+      summary: "PEM file with the private key of `FELIX_INTERNAL_TLS_CERT`.",
     }),
     ca: setting("FELIX_INTERNAL_TLS_CA", PATH, null, {
       key: "internal.tls.ca",
-      summary: "PEM file with the authority that signs the certificates of all brokers.",
+      summary: "PEM file with the CA that signs the certificates of all brokers.",
     }),
   },
   transport: setting("FELIX_INTERNAL_TRANSPORT", choice("quic", "tcp"), "quic", {
@@ -89,66 +90,67 @@ export const INTERNAL_SETTINGS = {
   }),
   peers: {
     streamsPerConnection: setting("FELIX_INTERNAL_STREAMS_PER_CONN", COUNT, "4", {
-      summary: "Streams on which another broker is asked, beside the one for control.",
+      summary: "Request streams per connection to another broker, besides the control stream.",
     }),
     maxInFlight: setting("FELIX_INTERNAL_MAX_INFLIGHT", COUNT, "1024", {
-      summary: "Unanswered requests to one broker.",
+      summary: "Maximum in-flight requests to one broker.",
     }),
     requestTimeoutMs: setting("FELIX_INTERNAL_REQUEST_TIMEOUT_MS", MILLISECONDS, "5000", {
-      summary: "Wait for an answer.",
+      summary: "Timeout of a request to another broker.",
     }),
     handshakeTimeoutMs: setting("FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS", MILLISECONDS, "2000", {
-      summary: "Wait until both ends of a new connection have proven who they are.",
+      summary: "Timeout for mutual authentication on a new connection.",
     }),
     idleTimeoutMs: setting("FELIX_INTERNAL_IDLE_TIMEOUT_MS", MILLISECONDS, "60000", {
-      summary: "After this a connection that nobody uses is closed.",
+      summary: "Idle time after which a connection to another broker is closed.",
     }),
     reconnectBaseMs: setting("FELIX_INTERNAL_RECONNECT_BASE_MS", MILLISECONDS, "50", {
-      summary: "Pause after the first failed attempt to connect; it doubles with each.",
+      summary: "Initial reconnect backoff; doubles after each failed attempt.",
     }),
     reconnectMaxMs: setting("FELIX_INTERNAL_RECONNECT_MAX_MS", MILLISECONDS, "5000", {
-      summary: "The longest such pause.",
+      summary: "Maximum reconnect backoff.",
     }),
     maxInbound: setting("FELIX_INTERNAL_MAX_INBOUND_CONNECTIONS", COUNT, "512", {
-      summary: "Connections of other brokers at once.",
+      summary: "Maximum inbound connections from other brokers.",
     }),
     maxInboundPerSource: setting("FELIX_INTERNAL_MAX_INBOUND_PER_SOURCE", COUNT, "16", {
-      summary: "The same from one address.",
+      summary: "Maximum inbound broker connections from one address.",
     }),
   },
   suspectAfterMs: setting("FELIX_LEADER_SUSPECT_AFTER_MS", MILLISECONDS_OR_ZERO, "2000", {
     summary:
-      "Silence of a shard's leader after which its followers name it to the control plane, " +
-      "which has another one lead. `0`: only the control plane listens for it.",
+      "Time without contact after which followers report a shard's leader to the control plane, " +
+      "which starts a failover. `0`: only the control plane detects failures.",
   }),
   leasePolicy: setting("FELIX_LEASE_POLICY", choice("available", "strict"), "available", {
     summary:
-      "What becomes of shards whose leader alone acknowledges (`consistency: Leader`, with " +
-      "copies) while the control plane is not heard. `available`: they are served on as long " +
-      "as a majority of the copies obeys their leader; `strict`: they are not.",
+      "Behaviour of replicated shards with `consistency: Leader` while the control plane is " +
+      "unreachable. `available`: they are served as long as a majority of the replicas " +
+      "follows the leader; `strict`: they become unavailable.",
   }),
   copies: {
     maxRebuilds: setting("FELIX_REPLICATION_REBUILD_MAX_CONCURRENT", COUNT_OR_ZERO, "1", {
       summary:
-        "Copies of its shards that a broker makes anew at a time because they cannot go on. " +
-        "`0`: none.",
+        "Maximum concurrent rebuilds of halted replicas of the shards that this broker leads. " +
+        "`0`: never rebuild.",
     }),
     rebuildBytesPerSecond: setting("FELIX_REPLICATION_REBUILD_BYTES_PER_SEC", BYTES_OR_ZERO, "0", {
-      summary: "Bytes a second that each of them is sent; `0`: as fast as it goes.",
+      summary: "Throttle for each replica rebuild, in bytes per second; `0`: unlimited.",
     }),
     moveBytesPerSecond: setting("FELIX_SHARD_MOVE_BYTES_PER_SEC", BYTES_OR_ZERO, "0", {
-      summary: "The same for a broker that is to have a copy, until the shard waits for it.",
+      summary: "Throttle for each destination of a shard move, in bytes per second, until the " +
+        "shard has to wait for that replica; `0`: unlimited.",
     }),
   },
   moveHoldMs: setting("FELIX_SHARD_MOVE_HOLD_MS", MILLISECONDS_OR_ZERO, "2000", {
     summary:
-      "How long a request for a shard waits that is on its way to another broker; `0`: not " +
-      "at all.",
+      "Maximum time a request is held while its shard moves to another broker; `0`: requests are " +
+      "not held.",
   }),
   moveHoldMax: setting("FELIX_SHARD_MOVE_HOLD_MAX", COUNT_OR_ZERO, "1024", {
-    summary: "Requests that wait for that at once.",
+    summary: "Maximum requests held for shard moves.",
   }),
   quorumTimeoutMs: setting("FELIX_PUBLISH_QUORUM_TIMEOUT_MS", MILLISECONDS, "5000", {
-    summary: "Wait until a majority has a record; then its publisher is told that nobody knows.",
+    summary: "Maximum wait for a quorum. On timeout the outcome of the publish is unknown.",
   }),
 };

@@ -30,8 +30,8 @@ export const REFUSED_SETTINGS: readonly Setting[] = [
   setting("FELIX_NODE_REFRESH_TOKEN", TEXT, null, {
     effect: "refused",
     secret: true,
-    summary: "a refresh token is never taken by value, a restart would replay a spent one; " +
-      "use FELIX_NODE_REFRESH_TOKEN_FILE",
+    summary: "a refresh token cannot be passed by value, because a restart would replay a used " +
+      "one; use FELIX_NODE_REFRESH_TOKEN_FILE",
   }),
 ];
 

@@ -29,10 +29,9 @@ export const LISTENER_SETTINGS = {
   workers: setting("FELIX_BROKER_WORKERS", integer(1, 64), "1", {
     key: "workers",
     summary:
-      "Workers of this broker: each uses up to one core, listens on a port of its own from " +
-      "that of `FELIX_QUIC_BIND` on, and serves its share of the shards. Limits and budgets " +
-      "are those of each worker; the memory of caches and the pace of compactions are shared " +
-      "out.",
+      "Number of workers. Each uses up to one core, listens on its own port (counting up from " +
+      "that of `FELIX_QUIC_BIND`) and serves a share of the shards. Limits and budgets apply " +
+      "per worker; cache memory and the compaction rate are divided among the workers.",
   }),
   quicAlpnBind: setting("FELIX_QUIC_ALPN_BIND", ADDRESS, null, {
     key: "quic_alpn_bind",
@@ -51,8 +50,8 @@ export const LISTENER_SETTINGS = {
   }),
   tcpIdleTimeoutMs: setting("FELIX_TCP_IDLE_TIMEOUT_MS", MILLISECONDS, "60000", {
     key: "tcp_idle_timeout_ms",
-    summary: "Milliseconds of silence after which a TCP client counts as dead. A client " +
-      "process that exits is noticed immediately.",
+    summary: "Idle timeout of TCP clients, in milliseconds. A client process that exits is " +
+      "noticed immediately.",
   }),
   webOrigins: setting("FELIX_WEB_ORIGINS", ORIGINS, null, {
     key: "web.origins",
@@ -77,8 +76,8 @@ export const LISTENER_SETTINGS = {
   }),
   tlsCert: setting("FELIX_TLS_CERT", PATH, null, {
     key: "tls.cert",
-    summary: "PEM file with the served chain, read again when it changes. Unset: a certificate " +
-      "is generated at every start.",
+    summary: "PEM file with the server certificate chain; reloaded when it changes. Unset: a " +
+      "certificate is generated at every start.",
   }),
   tlsKey: setting("FELIX_TLS_KEY", PATH, null, {
     key: "tls.key",
@@ -86,11 +85,11 @@ export const LISTENER_SETTINGS = {
   }),
   tlsRequireCert: setting("FELIX_TLS_REQUIRE_CERT", BOOLEAN, "false", {
     key: "tls.require_cert",
-    summary: "Refuse to start on a generated certificate.",
+    summary: "Refuse to start with a generated certificate.",
   }),
   tlsCertExport: setting("FELIX_TLS_CERT_EXPORT", PATH, null, {
     key: "tls.cert_export",
-    summary: "File to write the authority of generated certificates to, for clients to trust.",
+    summary: "File to write the CA of generated certificates to, for clients to trust.",
   }),
   tlsRequireAlpn: setting("FELIX_TLS_REQUIRE_ALPN", BOOLEAN, "false", {
     key: "tls.require_alpn",
@@ -111,7 +110,7 @@ export const LISTENER_SETTINGS = {
     summary: "Milliseconds between keep-alive packets; keep it under half the idle timeout.",
   }),
   maxIdleTimeoutMs: setting("FELIX_MAX_IDLE_TIMEOUT_MS", MILLISECONDS, "6000", {
-    summary: "Milliseconds of silence after which a QUIC peer counts as dead.",
+    summary: "Idle timeout of QUIC connections, in milliseconds.",
   }),
 };
 
@@ -120,13 +119,13 @@ export const IDENTITY_SETTINGS = {
   controlplaneUrl: setting("FELIX_CONTROLPLANE_URL", URLS, null, {
     key: "controlplane_url",
     aliases: ["FELIX_CP_URL"],
-    summary: "Base URL of the control plane whose tenant keys verify client tokens; of several " +
-      "instances all, separated by commas. One of this, `FELIX_JWKS_FILE` and " +
-      "`FELIX_JWKS_URL` is needed.",
+    summary: "Base URL of the control plane whose tenant keys verify client tokens; list all " +
+      "instances, separated by commas. One of this, `FELIX_JWKS_FILE` and `FELIX_JWKS_URL` is " +
+      "required.",
   }),
   controlplaneCa: setting("FELIX_CONTROLPLANE_CA", PATH, null, {
     key: "controlplane_ca",
-    summary: "PEM file with further roots for an https control plane or JWKS URL.",
+    summary: "PEM file with additional CA certificates for an https control plane or JWKS URL.",
   }),
   jwksFile: setting("FELIX_JWKS_FILE", PATH, null, {
     key: "jwks_file",
@@ -138,7 +137,8 @@ export const IDENTITY_SETTINGS = {
   }),
   jwksStaleMaxSeconds: setting("FELIX_JWKS_STALE_MAX_SECONDS", COUNT_OR_ZERO, "86400", {
     key: "jwks_stale_max_seconds",
-    summary: "Seconds that fetched keys serve on past their hour while no new ones can be fetched.",
+    summary: "Seconds that cached keys stay in use after their one-hour lifetime while they " +
+      "cannot be refreshed.",
   }),
   catalogFile: setting("FELIX_CATALOG_FILE", PATH, null, {
     key: "catalog_file",
@@ -146,7 +146,7 @@ export const IDENTITY_SETTINGS = {
   }),
   clientAdvertiseAddr: setting("FELIX_CLIENT_ADVERTISE_ADDR", HOST_PORT, null, {
     key: "node.client_advertise_addr",
-    summary: "`host:port` given to clients in discovery answers.",
+    summary: "`host:port` advertised to clients in discovery responses.",
   }),
   regionId: setting("FELIX_REGION_ID", TEXT, "local", {
     key: "node.region",
@@ -158,11 +158,12 @@ export const IDENTITY_SETTINGS = {
 export const LIFECYCLE_SETTINGS = {
   shutdownDrainTimeoutMs: setting("FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS", MILLISECONDS, "25000", {
     key: "shutdown_drain_timeout_ms",
-    summary: "One budget for everything that drains at shutdown, in milliseconds.",
+    summary: "Total timeout of a graceful shutdown, in milliseconds.",
   }),
   shutdownPredrainMs: setting("FELIX_SHUTDOWN_PREDRAIN_MS", MILLISECONDS_OR_ZERO, "0", {
     key: "shutdown_predrain_ms",
-    summary: "Milliseconds of serving on after readiness went off.",
+    summary:
+      "Milliseconds that the broker keeps serving at shutdown after `/ready` starts to fail.",
   }),
   readinessCatchUpMs: setting("FELIX_READINESS_CATCH_UP_MS", MILLISECONDS_OR_ZERO, "0", {
     key: "readiness_catch_up_ms",
@@ -170,10 +171,10 @@ export const LIFECYCLE_SETTINGS = {
       "replicas are behind, so that a rolling restart waits for them. It serves meanwhile.",
   }),
   devFile: setting("FELIX_DEV_FILE", PATH, null, {
-    summary: "Development: JSON file that says where the broker serves, removed when it stops.",
+    summary: "Development: JSON file to write the broker's addresses to; removed at shutdown.",
   }),
   devInfo: setting("FELIX_DEV_INFO", TEXT, null, {
-    summary: "Development: a JSON object whose members `FELIX_DEV_FILE` holds as well.",
+    summary: "Development: JSON object whose members are added to `FELIX_DEV_FILE`.",
   }),
   ...PROCESS_SETTINGS,
 };

@@ -37,27 +37,27 @@ export const STORAGE_SETTINGS = {
     "on_commit",
     {
       key: "storage.fsync_mode",
-      summary: "When an acked record is on the device: before the ack (`on_commit`), within the " +
-        "interval, or when the system likes.",
+      summary: "When records are fsynced: before the ack (`on_commit`), within the interval " +
+        "(`periodic`), or when the operating system decides (`none`).",
     },
   ),
   fsyncIntervalMs: setting("FELIX_DURABLE_FSYNC_INTERVAL_MS", MILLISECONDS, "250", {
     key: "storage.fsync_interval_ms",
-    summary: "Milliseconds between two flushes of the `periodic` mode.",
+    summary: "Milliseconds between fsyncs in `periodic` mode.",
   }),
   segmentBytes: setting("FELIX_DURABLE_SEGMENT_BYTES", BYTES, "268435456", {
     key: "storage.segment_bytes",
-    summary: "Size after which a log goes on in a new segment file.",
+    summary: "Size at which a log rolls to a new segment file.",
   }),
   retentionBytes: setting("FELIX_DURABLE_RETENTION_BYTES", BYTES, null, {
     key: "storage.retention_bytes",
-    summary: "Bytes a stream's shard may hold before old segments go; its `max_size_bytes` " +
-      "overrides.",
+    summary: "Size of a stream shard above which old segments are deleted; a stream's " +
+      "`max_size_bytes` overrides it.",
   }),
   retentionSeconds: setting("FELIX_DURABLE_RETENTION_SECONDS", COUNT, null, {
     key: "storage.retention_seconds",
-    summary: "Age of its newest record at which a segment goes; a stream's `max_age_seconds` " +
-      "overrides.",
+    summary: "A segment is deleted when its newest record is this old; a stream's " +
+      "`max_age_seconds` overrides it.",
   }),
   retentionIntervalSeconds: setting(
     "FELIX_DURABLE_RETENTION_INTERVAL_SECONDS",
@@ -65,7 +65,7 @@ export const STORAGE_SETTINGS = {
     "60",
     {
       key: "storage.retention_interval_seconds",
-      summary: "Seconds between two looks at what retention removes; above 2000000: 2000000.",
+      summary: "Seconds between retention checks; capped at 2000000.",
     },
   ),
   compactionBytesPerSecond: setting(
@@ -73,29 +73,29 @@ export const STORAGE_SETTINGS = {
     BYTES_OR_ZERO,
     "67108864",
     {
-      summary:
-        "Bytes per second that compactions of caches and counters may read and write; 0: no " +
-        "bound.",
+      summary: "I/O throttle for the compaction of caches and counters, in bytes per second; 0: " +
+        "unlimited.",
     },
   ),
   recordHeaders: setting("FELIX_RECORD_HEADERS", BOOLEAN, "true", {
     key: "record_headers",
     summary:
-      "Take records with keys and headers. In a cluster the feature `record_headers` says it.",
+      "Accept records with keys and headers. In a cluster the feature `record_headers` controls " +
+      "this.",
   }),
   recordPublishers: setting("FELIX_RECORD_PUBLISHERS", BOOLEAN, "false", {
     key: "record_publishers",
-    summary: "Store with every record who published it. In a cluster the feature " +
-      "`publisher_principal` says it.",
+    summary: "Store the publisher's principal with every record. In a cluster the feature " +
+      "`publisher_principal` controls this.",
   }),
   indexSpacingBytes: setting("FELIX_DURABLE_INDEX_SPACING_BYTES", BYTES, "4096", {
     summary: "Bytes between two entries of a segment's index.",
   }),
   maxRecordsPerRead: setting("FELIX_DURABLE_MAX_RECORDS_PER_READ", COUNT, "10000", {
-    summary: "Most records of one read of a log.",
+    summary: "Maximum records per log read.",
   }),
   verifyAllOnOpen: setting("FELIX_DURABLE_VERIFY_ALL_ON_OPEN", BOOLEAN, "false", {
-    summary: "Read every segment in full at the start, not only the newest.",
+    summary: "Verify every segment at startup, not only the newest.",
   }),
   scrubBytesPerSecond: setting("FELIX_DURABLE_SCRUB_BYTES_PER_SEC", BYTES_OR_ZERO, "2097152", {
     summary: "Bytes per second read in the background to find corrupt records; 0: no scrub.",
@@ -104,7 +104,7 @@ export const STORAGE_SETTINGS = {
     summary: "Seconds between the end of one scrub of a log and the start of the next.",
   }),
   repairChecksumTail: setting("FELIX_DURABLE_REPAIR_CHECKSUM_TAIL", BOOLEAN, "false", {
-    summary: "Cut a damaged last record even where it may have been acknowledged.",
+    summary: "Truncate a corrupt last record even if it may have been acknowledged.",
   }),
 };
 
@@ -113,11 +113,13 @@ export const GROUP_SETTINGS = {
   groups: {
     visibilityMs: setting("FELIX_GROUP_VISIBILITY_TIMEOUT_MS", MILLISECONDS, "30000", {
       key: "groups.visibility_timeout_ms",
-      summary: "Milliseconds after which a claimed record that nobody settled is handed out again.",
+      summary: "Visibility timeout: milliseconds after which a claimed, unacknowledged record is " +
+        "redelivered.",
     }),
     maxVisibilityMs: setting("FELIX_GROUP_MAX_VISIBILITY_MS", MILLISECONDS, "43200000", {
       key: "groups.max_visibility_ms",
-      summary: "Most milliseconds that a consumer may ask for, for a claim or a delayed return.",
+      summary: "Maximum visibility timeout or redelivery delay that a consumer may request, in " +
+        "milliseconds.",
     }),
     maxAttempts: setting("FELIX_GROUP_MAX_ATTEMPTS", COUNT, "5", {
       key: "groups.max_attempts",
@@ -125,11 +127,11 @@ export const GROUP_SETTINGS = {
     }),
     maxWaitMs: setting("FELIX_GROUP_MAX_WAIT_MS", MILLISECONDS_OR_ZERO, "30000", {
       key: "groups.max_wait_ms",
-      summary: "Most milliseconds that a poll may wait for a record.",
+      summary: "Maximum long-poll time, in milliseconds.",
     }),
     maxInFlight: setting("FELIX_GROUP_MAX_IN_FLIGHT", COUNT, "10000", {
       key: "groups.max_in_flight",
-      summary: "Records of one group and shard that may be claimed and not settled.",
+      summary: "Maximum claimed, unacknowledged records per group and shard.",
     }),
   },
   jobMemoryBytes: setting("FELIX_JOB_MEMORY_BYTES", BYTES, "536870912", {
@@ -138,8 +140,7 @@ export const GROUP_SETTINGS = {
   }),
   groupAckFsync: setting("FELIX_GROUP_ACK_FSYNC", choice("on_commit", "periodic"), "on_commit", {
     key: "groups.ack_fsync",
-    summary:
-      "When a finished record is on the device: before its ack is answered (`on_commit`), or " +
-      "within FELIX_DURABLE_FSYNC_INTERVAL_MS.",
+    summary: "When a consumer's ack is fsynced: before the response (`on_commit`), or within " +
+      "`FELIX_DURABLE_FSYNC_INTERVAL_MS` (`periodic`).",
   }),
 };

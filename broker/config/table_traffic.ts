@@ -18,11 +18,13 @@ import {
 export const PUBLISH_SETTINGS = {
   pubWorkersPerConn: setting("FELIX_BROKER_PUB_WORKERS_PER_CONN", integer(1, 1024), "4", {
     key: "pub_workers_per_conn",
-    summary: "Executors of the publish scheduler, for the whole process despite the name.",
+    summary: "Multiplier of the publish queue's capacity (see `pub_queue_depth`). Despite the " +
+      "name it starts no workers and is not per connection.",
   }),
   pubQueueDepth: setting("FELIX_BROKER_PUB_QUEUE_DEPTH", COUNT, "512", {
     key: "pub_queue_depth",
-    summary: "Publish queue slots guaranteed per tenant; the queue holds this times the executors.",
+    summary: "Publish queue slots guaranteed per tenant; the total capacity is this times " +
+      "`pub_workers_per_conn`.",
   }),
   publishInflightBytes: setting("FELIX_BROKER_PUBLISH_INFLIGHT_BYTES", BYTES, "67108864", {
     key: "pub_inflight_bytes",
@@ -30,19 +32,20 @@ export const PUBLISH_SETTINGS = {
   }),
   publishConnInflightBytes: setting("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES", BYTES, "16777216", {
     key: "pub_conn_inflight_bytes",
-    summary: "Share of that budget of one identity on one connection.",
+    summary: "Maximum in-flight publish bytes per identity and connection.",
   }),
   publishWindow: setting("FELIX_BROKER_PUBLISH_WINDOW", integer(0, 65535), "256", {
     key: "publish_window",
-    summary: "Acked publishes one stream may have unanswered; 0: no pipelining.",
+    summary: "Maximum publishes awaiting an ack per transport stream; 0: no pipelining.",
   }),
   pubIngressWait: setting("FELIX_PUB_INGRESS_WAIT", BOOLEAN, "false", {
     key: "pub_ingress_wait",
-    summary: "Unacked publishes wait for room instead of being shed.",
+    summary: "Publishes without an ack wait for queue capacity instead of being dropped.",
   }),
   publishQueueWaitMs: setting("FELIX_PUBLISH_QUEUE_WAIT_MS", MILLISECONDS, "2000", {
     key: "publish_queue_wait_timeout_ms",
-    summary: "Milliseconds a commit-acked publish waits for room before it is refused.",
+    summary: "Milliseconds a publish that is acked on commit waits for queue capacity before it " +
+      "is rejected.",
   }),
   ackOnCommit: setting("FELIX_ACK_ON_COMMIT", BOOLEAN, "true", {
     key: "ack_on_commit",
@@ -50,7 +53,7 @@ export const PUBLISH_SETTINGS = {
   }),
   ackWaitTimeoutMs: setting("FELIX_ACK_WAIT_TIMEOUT_MS", MILLISECONDS, "2000", {
     key: "ack_wait_timeout_ms",
-    summary: "Milliseconds an answer may wait for a commit.",
+    summary: "Maximum wait for a commit before the broker responds, in milliseconds.",
   }),
   maxFrameBytes: setting("FELIX_MAX_FRAME_BYTES", bytes(1024, 2 ** 32 - 1, true), "16777216", {
     key: "max_frame_bytes",
@@ -67,7 +70,8 @@ export const PUBLISH_SETTINGS = {
           settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           settings.number("FELIX_MAX_FRAME_BYTES"),
         ),
-      summary: "Receive window of one connection, over TCP and with the quiche engine.",
+      summary: "Receive window of one connection, over TCP, WebSocket and the quiche engine. The " +
+        "native QUIC engine ignores it: its windows are fixed.",
     },
   ),
   pubStreamRecvWindow: setting(
@@ -85,8 +89,9 @@ export const PUBLISH_SETTINGS = {
             settings.number("FELIX_BROKER_PUBLISH_CONN_INFLIGHT_BYTES"),
           ),
         ),
-      summary: "Receive window of one stream, over TCP and with the quiche engine. Over TCP " +
-        "it is capped at an eighth of the connection's.",
+      summary: "Receive window of one transport stream. Over TCP and WebSocket it is capped at " +
+        "an eighth of the connection's window; quiche uses it as given; the native QUIC engine " +
+        "ignores it.",
     },
   ),
 };
@@ -111,7 +116,7 @@ export const LIMIT_SETTINGS = {
   ),
   preauthMaxStreamsPerConn: setting("FELIX_PREAUTH_MAX_STREAMS_PER_CONN", integer(1, 1024), "16", {
     key: "preauth_max_streams_per_conn",
-    summary: "Unauthenticated streams of one connection that are read at once.",
+    summary: "Maximum unauthenticated streams read concurrently per connection.",
   }),
   authTimeoutMs: setting("FELIX_AUTH_TIMEOUT_MS", MILLISECONDS_OR_ZERO, "10000", {
     key: "auth_timeout_ms",
@@ -119,18 +124,18 @@ export const LIMIT_SETTINGS = {
   }),
   maxClientConnections: setting("FELIX_MAX_CLIENT_CONNECTIONS", COUNT, "8192", {
     key: "max_client_connections",
-    summary: "Client connections; further ones are refused before the handshake.",
+    summary: "Maximum client connections; further ones are refused before the handshake.",
   }),
   maxConnectionsPerIp: setting("FELIX_MAX_CONNECTIONS_PER_IP", COUNT_OR_ZERO, "512", {
     key: "limits.max_connections_per_ip",
-    summary: "Client connections of one source address; 0: unlimited.",
+    summary: "Maximum client connections per source address; 0: unlimited.",
   }),
   maxSubscriptionsPerConn: setting("FELIX_MAX_SUBSCRIPTIONS_PER_CONN", COUNT, "4096", {
     key: "max_subscriptions_per_conn",
-    summary: "Subscriptions of one identity on one connection.",
+    summary: "Maximum subscriptions per identity and connection.",
   }),
   tenantMetricsMax: setting("FELIX_TENANT_METRICS_MAX", integer(0, 10000), "100", {
-    summary: "Tenants with a metric label of their own; later ones share `_overflow`.",
+    summary: "Maximum tenants with their own metric label; later ones share `_overflow`.",
   }),
 };
 
@@ -138,11 +143,11 @@ export const LIMIT_SETTINGS = {
 export const DELIVERY_SETTINGS = {
   eventBatchMaxEvents: setting("FELIX_EVENT_BATCH_MAX_EVENTS", COUNT, "64", {
     key: "event_batch_max_events",
-    summary: "Most events in one delivery frame.",
+    summary: "Maximum events in one delivery frame.",
   }),
   eventBatchMaxBytes: setting("FELIX_EVENT_BATCH_MAX_BYTES", BYTES, "65536", {
     key: "event_batch_max_bytes",
-    summary: "Most payload bytes in one delivery frame.",
+    summary: "Maximum payload bytes in one delivery frame.",
   }),
   eventBatchMaxDelayUs: setting("FELIX_EVENT_BATCH_MAX_DELAY_US", integer(0, 10000000), "250", {
     key: "event_batch_max_delay_us",
@@ -153,17 +158,17 @@ export const DELIVERY_SETTINGS = {
   subscriberQueueCapacity: setting("FELIX_SUBSCRIBER_QUEUE_CAPACITY", COUNT, "512", {
     key: "subscriber_queue_capacity",
     aliases: ["FELIX_SUB_QUEUE_CAPACITY"],
-    summary: "Queue of one subscriber, in published batches.",
+    summary: "Capacity of each subscriber's queue, in published batches.",
   }),
   subscriberQueueCapacityMax: setting("FELIX_SUBSCRIBER_QUEUE_CAPACITY_MAX", COUNT, "4096", {
     key: "subscriber_queue_capacity_max",
-    summary: "Most batches a client may ask for with `queue_capacity`.",
+    summary: "Maximum batches a client may ask for with `queue_capacity`.",
   }),
   subscriberQueueBytes: setting("FELIX_SUBSCRIBER_QUEUE_BYTES", BYTES, "16777216", {
     key: "subscriber_queue_bytes",
     summary:
-      "Queue of one subscriber, in payload bytes; under `block` publishes that can wait do " +
-      "so from 512 KiB on.",
+      "Capacity of each subscriber's queue, in payload bytes. Under `block`, backpressure on " +
+      "publishes that can wait starts at 512 KiB.",
   }),
   subQueuePolicy: setting(
     "FELIX_SUB_QUEUE_POLICY",
@@ -171,27 +176,30 @@ export const DELIVERY_SETTINGS = {
     "drop_new",
     {
       key: "subscriber_queue_policy",
-      summary: "What a full subscriber queue does with the next batch.",
+      summary: "Overflow policy of a subscriber's queue: `drop_new` drops the incoming batch, " +
+        "`block` makes publishers wait. `drop_old` behaves like `drop_new`.",
     },
   ),
   subFlushMaxItems: setting("FELIX_SUB_FLUSH_MAX_ITEMS", COUNT, "16", {
     key: "subscriber_flush_max_items",
-    summary: "Most frames coalesced into one write.",
+    summary: "Maximum frames coalesced into one write.",
   }),
   subMaxBytesPerWrite: setting("FELIX_SUB_MAX_BYTES_PER_WRITE", BYTES, "65536", {
     key: "subscriber_max_bytes_per_write",
-    summary: "Most bytes in one write call.",
+    summary: "Maximum bytes in one write call.",
   }),
   streamRingRecords: setting("FELIX_STREAM_RING_RECORDS", COUNT, "1024", {
     key: "stream_ring_records",
-    summary: "Most recent records that a stream shard keeps in memory.",
+    summary: "Maximum recent records that a stream shard keeps in memory.",
   }),
   streamRingBytes: setting("FELIX_STREAM_RING_BYTES", BYTES, "8388608", {
     key: "stream_ring_bytes",
-    summary: "Most bytes of records that a stream shard keeps in memory.",
+    summary: "Maximum bytes of records that a stream shard keeps in memory.",
   }),
   cacheMemoryBytes: setting("FELIX_CACHE_MEMORY_BYTES", BYTES, "268435456", {
     key: "cache_memory_bytes",
-    summary: "Memory of all caches together; past it the least recently used entries go.",
+    summary: "Memory for all caches together. Above it, in-memory caches evict the least " +
+      "recently used entries; durable caches only drop values from memory and read them from " +
+      "the log.",
   }),
 };

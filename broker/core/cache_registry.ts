@@ -96,7 +96,7 @@ export class CacheRegistry {
     const known = this.#caches.get(key);
     if (known !== undefined) {
       if (known.definition.shards === shards) return known;
-      const message = `cache ${tenant}/${namespace}/${name} exists with another width`;
+      const message = `cache ${tenant}/${namespace}/${name} exists with a different shard count`;
       throw new CoreError("definition_changed", message);
     }
     const cache = new Cache({ ...definition }, logs);

@@ -42,8 +42,8 @@ export class UnkeptError extends Error {
   ) {
     super(
       code === "leadership_lost"
-        ? "this broker lost the shard before a majority had the records"
-        : "no majority had the records in time",
+        ? "this broker lost leadership before a quorum had the records"
+        : "timed out waiting for a quorum",
     );
   }
 }
@@ -53,7 +53,7 @@ export class NotReadyError extends Error {
   override readonly name = "NotReadyError";
 
   constructor() {
-    super("too few copies answer, or another broker leads the shard");
+    super("too few replicas respond, or another broker leads the shard");
   }
 }
 

@@ -45,7 +45,7 @@ export function refused(failure: KeepFailure): PublishOutcome {
   // A failed flush leaves it open whether the records are there; everything else wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure
-    ? "the log failed; whether the records are kept is known after a restart"
-    : `the log did not take the records: ${code}`;
+    ? "the log failed; whether the records were stored is known after a restart"
+    : `the log rejected the records: ${code}`;
   return { kind: "failed", code: "storage", message, unsure };
 }

@@ -20,5 +20,8 @@ export function checkScope(tenant: string, namespace: string, name: string): voi
 /** Refuses a width outside 1 to `MAX_SHARDS` (`invalid_definition`). */
 export function checkShards(shards: number): void {
   if (Number.isInteger(shards) && shards >= 1 && shards <= MAX_SHARDS) return;
-  throw new CoreError("invalid_definition", `a width must be 1 to ${MAX_SHARDS}, not ${shards}`);
+  throw new CoreError(
+    "invalid_definition",
+    `the shard count must be 1 to ${MAX_SHARDS}, not ${shards}`,
+  );
 }

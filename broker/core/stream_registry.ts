@@ -156,8 +156,9 @@ export function noDeliveries(): DeliveryCounters {
 function checkUnchanged(known: StreamDefinition, wanted: StreamDefinition): void {
   const { durable, shards, routing } = wanted;
   if (known.durable === durable && known.shards === shards && known.routing === routing) return;
-  const message = `stream ${nameOf(known)} exists with another width, routing or durability; ` +
-    "remove it first";
+  const message =
+    `stream ${nameOf(known)} exists with a different shard count, routing or durability; remove ` +
+    "it first";
   throw new CoreError("definition_changed", message);
 }
 

@@ -72,7 +72,7 @@ async function restartBroker(
     const { code, signal } = await child.status;
     if (processes.isStopping) return;
     const how = signal === null ? `exit code ${code}` : signal;
-    say(`${plan.id} has ended (${how}); it is started again in ${awayMs / 1000} s`);
+    say(`${plan.id} exited (${how}); restarting in ${awayMs / 1000} s`);
     await processes.rest(awayMs);
     if (processes.isStopping) return;
     child = startBroker(plan, processes);

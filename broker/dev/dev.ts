@@ -158,8 +158,8 @@ async function inState<Result>(directory: string, write: () => Promise<Result>):
     const why = error instanceof Deno.errors.NotCapable ? "it belongs to the system" : error;
     throw new ConfigError(
       "bad_argument",
-      `nothing can be written to the state directory ${resolve(directory)}: ${why}; ` +
-        "name another one with --state",
+      `the state directory ${resolve(directory)} is not writable: ${why}; choose another with ` +
+        "--state",
     );
   }
 }

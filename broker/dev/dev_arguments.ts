@@ -39,16 +39,16 @@ export const DEV_USAGE = `deno task dev: a Felix broker for development, on this
 Usage: deno task dev [options]
        deno task dev token [--tenant T] [--principal P] [--perm ACTION:OBJECT]... [--ttl SECONDS]
 
-  --state DIR          where certificates, keys, data and dev.json live (default .felix)
+  --state DIR          directory for certificates, keys, data and dev.json (default .felix)
   --port N             UDP and TCP port of the broker (default 5000; 0: any free one)
   --metrics-port N     TCP port of metrics and probes (default 8080; 0: any free one)
   --memory             keep everything in memory: nothing survives a restart
-  --catalog FILE       YAML file with further tenants, streams and caches
-  --cluster            three control planes and three brokers, which take the ports from N on
-  --help               print this
+  --catalog FILE       YAML file with additional tenants, streams and caches
+  --cluster            three control planes and three brokers, on ports counting up from N
+  --help               print this help
 
 \`token\` prints a token signed with the key in the state directory. Settings in the environment
-(FELIX_*) reach the broker; a flag wins over FELIX_QUIC_BIND and FELIX_BROKER_METRICS_BIND.
+(FELIX_*) are passed to the broker; flags override FELIX_QUIC_BIND and FELIX_BROKER_METRICS_BIND.
 `;
 
 const DEFAULT_STATE = ".felix";

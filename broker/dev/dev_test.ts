@@ -116,7 +116,7 @@ Deno.test("a state directory that cannot be written is named", async () => {
   for (const args of [[], ["--cluster"], ["token"]]) {
     const { code, stderr } = await run(DEV, [...args, "--state", `${file}/state`]);
     assertEquals(code, 2);
-    assertStringIncludes(stderr, `to the state directory ${file}/state`);
+    assertStringIncludes(stderr, `the state directory ${file}/state is not writable`);
     assertStringIncludes(stderr, "--state");
   }
 });

@@ -16,9 +16,9 @@ Runs the control-plane member and the broker of one machine. DIR is a directory 
 \`felix cluster init\` or \`felix cluster add\` wrote, such as prod/node-1.
 
   --data DIR   where metadata and records are stored; default DIR/data
-  --bind IP    address to listen on, as behind NAT; default the machine's host
+  --bind IP    address to listen on, e.g. behind NAT; default the machine's host
 
-FELIX_* variables reach both processes, except those for identity, addresses and TLS.
+FELIX_* variables apply to both processes, except those for identity, addresses and TLS.
 `;
 
 const err = lineWriter(Deno.stderr);

@@ -65,7 +65,7 @@ export async function supervise(
     children.unshift(child);
     say(`started the ${program}, pid ${child.pid}`);
     void child.ended.then((ended) => {
-      if (!stopping.signal.aborted) say(`the ${program} ended with code ${ended}; see its log`);
+      if (!stopping.signal.aborted) say(`the ${program} exited with code ${ended}; see its log`);
       code ||= stopping.signal.aborted ? ended : ended || 1;
       stopping.abort();
     });

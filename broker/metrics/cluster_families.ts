@@ -37,7 +37,7 @@ export function clusterFamilies(metrics: ClusterMetrics): Family[] {
     ),
     labelled(
       "felix_broker_heartbeat_failures_total",
-      "Heartbeats that were refused or not answered",
+      "Heartbeats that were rejected or got no response",
       "kind",
       () => Object.entries(metrics.heartbeatFailures),
     ),
@@ -53,22 +53,22 @@ export function clusterFamilies(metrics: ClusterMetrics): Family[] {
     ),
     gauge(
       "felix_broker_credential_expires_in_seconds",
-      "Seconds for which the token for the control plane holds; -1: no end",
+      "Seconds until the control plane token expires; -1: never",
       metrics.credentialExpiresInSeconds,
     ),
     labelled(
       "felix_broker_credential_refreshes_total",
-      "Renewals of that token with the refresh token",
+      "Refreshes of the control plane token",
       "outcome",
       () => Object.entries(metrics.refreshes),
     ),
     labelled(
       "felix_broker_credential_rotations_total",
-      "Replacements of that token in its file",
+      "Reloads of a replaced control plane token file",
       "outcome",
       () => Object.entries(metrics.rotations),
     ),
-    gauge("felix_broker_shard_assignments", "Shards with a broker", metrics.assignments),
+    gauge("felix_broker_shard_assignments", "Shards assigned to a broker", metrics.assignments),
     gauge(
       "felix_broker_shards_refused",
       "Shards of this broker whose records are in another data directory",

@@ -72,14 +72,14 @@ function publishFamilies({ publish, pipeline }: BrokerMetrics): Family[] {
       () => Object.entries(publish.requests),
     ),
     counter("felix_publish_bytes_total", "Payload bytes accepted", () => publish.bytes),
-    histogram("felix_publish_latency_ms", "Receipt to answer, in milliseconds", [
+    histogram("felix_publish_latency_ms", "Time from request to response, in milliseconds", [
       [{ mode: "enqueue" }, publish.latencyEnqueue],
       [{ mode: "commit" }, publish.latencyCommit],
     ]),
     ...ingressFamilies(publish, pipeline),
     samples(
       "felix_tenant_publish_queue_full_total",
-      "Publishes of a tenant that found no room",
+      "Publishes that found the publish queue full, by tenant",
       () => queueFullSamples(pipeline.tenantQueueFull),
     ),
     labelled(
@@ -90,13 +90,13 @@ function publishFamilies({ publish, pipeline }: BrokerMetrics): Family[] {
     ),
     labelled(
       "felix_broker_json_publishes_total",
-      "Publishes that came as JSON",
+      "Publishes received as JSON",
       "frame",
       () => Object.entries(publish.jsonFrames),
     ),
     counter(
       "felix_broker_publish_worker_restarts_total",
-      "Appends that threw; the lane went on",
+      "Appends that threw an exception; publishing continued",
       () => pipeline.workerRestarts,
     ),
     appendFamily(pipeline.claimJobs),
@@ -110,36 +110,40 @@ function ingressFamilies(
 ): Family[] {
   const ingress = "felix_broker_ingress";
   return [
-    gauge(`${ingress}_queue_depth`, "Publish jobs waiting", () => publish.queueDepth()),
-    counter(`${ingress}_dropped_total`, "Unacked publishes shed", () => pipeline.ingressDropped),
+    gauge(`${ingress}_queue_depth`, "Publishes waiting in the queue", () => publish.queueDepth()),
+    counter(
+      `${ingress}_dropped_total`,
+      "Publishes without an ack that were dropped",
+      () => pipeline.ingressDropped,
+    ),
     counter(
       `${ingress}_rejected_total`,
-      "Publishes refused for want of room",
+      "Publishes rejected for lack of capacity",
       () => pipeline.ingressRejected,
     ),
     counter(
       `${ingress}_waited_total`,
-      "Publishes that waited for room",
+      "Publishes that waited for capacity",
       () => pipeline.ingressWaited,
     ),
     counter(
       `${ingress}_queue_full_total`,
-      "No room in the publish queue",
+      "Times the publish queue was full",
       () => pipeline.queueFull,
     ),
     counter(
       `${ingress}_bytes_full_total`,
-      "No room in the byte budget of the process",
+      "Times the process's in-flight byte limit was reached",
       () => pipeline.bytesFull,
     ),
     counter(
       `${ingress}_conn_bytes_full_total`,
-      "No room in the byte budget of a connection",
+      "Times a connection's in-flight byte limit was reached",
       () => pipeline.connBytesFull,
     ),
     counter(
       `${ingress}_backpressure_cancelled_total`,
-      "Publishes that waited when their connection ended",
+      "Publishes still waiting when their connection closed",
       () => pipeline.backpressureCancelled,
     ),
   ];
@@ -199,21 +203,21 @@ function subscribeFamilies({ subscribe, delivery, encodes }: BrokerMetrics): Fam
     ),
     counter(
       `${queue}_drop_old_emulated_total`,
-      "Events that drop_old discarded",
+      "Events dropped under drop_old, which behaves like drop_new",
       () => delivery.dropOldEmulated,
     ),
     counter(
       `${queue}_enqueued_total`,
-      "Batches put into subscriber queues",
+      "Batches added to subscriber queues",
       () => delivery.enqueued,
     ),
     counter(
       `${queue}_dequeued_total`,
-      "Batches taken out of subscriber queues",
+      "Batches removed from subscriber queues",
       () => delivery.dequeued,
     ),
     gauge(`${queue}_len`, "Batches queued over all subscribers", () => delivery.queueLength),
-    gauge("felix_sub_connection_subscribers", "Subscriptions in all", () => subscribe.active),
+    gauge("felix_sub_connection_subscribers", "Open subscriptions", () => subscribe.active),
     counter(
       "felix_subscriber_disconnect_total",
       "Subscriptions ended by a failed write",
@@ -284,7 +288,7 @@ function connectionFamilies({ connections, wire, auth }: BrokerMetrics): Family[
     ),
     labelled(
       "felix_quic_preauth_closed_total",
-      "Connections closed for what they cost before a stream authenticated",
+      "Connections closed for exceeding a limit before authentication",
       "reason",
       () => [
         ["streams", auth.excesses["too many streams before authentication"]],
@@ -304,8 +308,8 @@ function cacheFamilies({ cache }: BrokerMetrics, { caches }: ProcessReadings): F
   const requests = "felix_cache_requests_total";
   const size = caches === undefined ? [] : [
     gauge("felix_cache_bytes", "Memory of all caches in bytes", () => caches.bytes),
-    counter("felix_cache_evicted_total", "Entries that made room for others", () => caches.evicted),
-    counter("felix_cache_expired_total", "Entries whose time had passed", () => caches.expired),
+    counter("felix_cache_evicted_total", "Entries evicted to free memory", () => caches.evicted),
+    counter("felix_cache_expired_total", "Entries that expired", () => caches.expired),
   ];
   return [
     samples(requests, "Cache requests; a failed one counts under its operation too", () => [
@@ -337,12 +341,12 @@ function authFamilies({ auth }: BrokerMetrics): Family[] {
     counter(signatures, "Token signatures checked", () => auth.signaturesChecked),
     counter(
       "felix_auth_verdicts_remembered_total",
-      "Tokens known from an earlier stream",
+      "Token verifications served from the cache",
       () => auth.verdictsRemembered,
     ),
     counter(
       "felix_broker_unknown_permissions_total",
-      "Permissions in tokens that mean nothing to this broker",
+      "Unrecognized permissions in tokens",
       () => auth.unknownPermissions,
     ),
     labelled("felix_auth_key_set_loads_total", "Loads of token keys, by result", "result", () => [
@@ -351,7 +355,7 @@ function authFamilies({ auth }: BrokerMetrics): Family[] {
     ]),
     counter(
       "felix_auth_stale_keys_total",
-      "Looks at keys past their life",
+      "Uses of cached keys past their lifetime",
       () => auth.staleKeySets,
     ),
     counter(
@@ -367,19 +371,19 @@ function processFamilies({ process }: BrokerMetrics, readings: ProcessReadings):
     processGauge("felix_ready_state", "1 while ready", () => process.ready),
     processGauge(
       "felix_drain_duration_ms",
-      "How long the last drain took",
+      "Duration of the last shutdown drain",
       () => process.drainDurationMs,
     ),
     labelled(
       "felix_drain_forced_total",
-      "Work cut off at shutdown",
+      "Work cancelled at the shutdown deadline",
       "subsystem",
       () => Object.entries(process.drainForced),
     ),
-    histogram("felix_event_loop_lag_seconds", "How late a coarse timer ran", [
+    histogram("felix_event_loop_lag_seconds", "Event loop lag, measured by a coarse timer", [
       [{}, process.eventLoopLag],
     ]),
-    info("felix_build_info", "What is running", {
+    info("felix_build_info", "Build information", {
       version: readings.version,
       commit: readings.commit,
     }),

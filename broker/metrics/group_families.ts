@@ -12,7 +12,7 @@ export function groupFamilies(
   return [
     labelled(
       "felix_group_polls_total",
-      "Polls of consumer groups, by what they brought",
+      "Consumer group polls, by outcome",
       "result",
       () => Object.entries(polls),
     ),
@@ -22,11 +22,11 @@ export function groupFamilies(
       "how",
       () => Object.entries(settled),
     ),
-    gauge("felix_group_in_flight", "Records claimed, delayed or being set aside", inFlight),
-    counter("felix_group_claims_total", "Records handed out", () => records.claims),
+    gauge("felix_group_in_flight", "Records claimed, delayed or being dead-lettered", inFlight),
+    counter("felix_group_claims_total", "Records delivered to consumers", () => records.claims),
     counter(
       "felix_group_redeliveries_total",
-      "Records handed out that had been handed out before",
+      "Records redelivered to consumers",
       () => records.redeliveries,
     ),
     counter(
@@ -36,12 +36,12 @@ export function groupFamilies(
     ),
     counter(
       "felix_group_polls_capped_total",
-      "Polls that got less because too much was in flight",
+      "Polls limited by the in-flight maximum",
       () => records.capped,
     ),
     counter(
       "felix_group_trimmed_records_total",
-      "Records that retention removed before a group was done with them",
+      "Records that retention deleted before a group had finished them",
       () => records.trimmed,
     ),
   ];

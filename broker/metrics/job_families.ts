@@ -14,10 +14,18 @@ export function jobFamilies(groups: DurableGroups | null): Family[] {
     labelled(name, help, "shard", () => highest(groups, read), "gauge");
   return [
     counter("felix_jobs_added_total", "Jobs added, delayed ones included", total("added")),
-    counter("felix_jobs_duplicates_total", "Jobs whose id was taken", total("duplicates")),
+    counter(
+      "felix_jobs_duplicates_total",
+      "Jobs not added because of a duplicate id",
+      total("duplicates"),
+    ),
     counter("felix_jobs_fired_total", "Delayed jobs and ticks that came due", total("fired")),
     counter("felix_jobs_refused_total", "Requests refused for lack of memory", total("refused")),
-    gauge("felix_jobs_memory_bytes", "Use of the job budget", () => groups?.jobs.usedBytes ?? 0),
+    gauge(
+      "felix_jobs_memory_bytes",
+      "Memory used for delayed jobs, job ids and schedules",
+      () => groups?.jobs.usedBytes ?? 0,
+    ),
     byShard(
       "felix_jobs_delayed",
       "Jobs that are not due yet",

@@ -69,29 +69,29 @@ export function peerFamilies(read: () => PeerReadings | null): Family[] {
     ),
     counter(
       "felix_broker_peer_requests_shed_total",
-      "Those of them that were not sent because too many were unanswered",
+      "Requests to other brokers that were shed at the in-flight limit",
       () => counters().requests.shed,
     ),
     labelled(
       "felix_broker_forwards_total",
-      "Requests of clients that were handed on to the shard's broker",
+      "Client requests forwarded to the shard's leader",
       "outcome",
       () => Object.entries(counters().forwards),
     ),
     counter(
       "felix_broker_forward_retries_total",
-      "Further attempts at such requests",
+      "Retries of forwarded requests",
       () => counters().forwardRetries,
     ),
     labelled(
       "felix_broker_peer_served_total",
-      "Requests of other brokers",
+      "Requests received from other brokers",
       "outcome",
       () => Object.entries(counters().served),
     ),
     labelled(
       "felix_broker_peer_inbound_rejected_total",
-      "Connections of other brokers that were turned away",
+      "Connections from other brokers that were rejected",
       "reason",
       () => Object.entries(counters().rejected),
     ),
@@ -103,41 +103,41 @@ function copyFamilies(copies: () => CopyReadings): Family[] {
   return [
     labelled(
       "felix_broker_replication_shipped_total",
-      "What was sent to followers, by what they answered",
+      "Replication requests sent to followers, by response",
       "outcome",
       () => Object.entries(copies().shipped),
     ),
     labelled(
       "felix_broker_replicated_total",
-      "Requests of leaders, by what this broker did as a follower",
+      "Replication requests received from leaders, by outcome",
       "outcome",
       () => Object.entries(copies().replicated),
     ),
     labelled(
       "felix_broker_promotions_opened_total",
-      "Shards with several copies that this broker has begun to serve",
+      "Replicated shards that this broker started to serve as leader",
       "path",
       () => [["fenced", copies().opened]],
     ),
     labelled(
       "felix_broker_publish_quorum_failed_total",
-      "Writes of publishes that nobody can say a majority has",
+      "Publish writes not confirmed by a quorum; their outcome is unknown",
       "reason",
       () => Object.entries(copies().failed),
     ),
     gauge(
       "felix_broker_replication_lag_records",
-      "Records that the slowest follower of a shard of this broker lacks",
+      "Lag in records of the slowest follower of this broker's shards",
       () => copies().followers.lagRecords,
     ),
     gauge(
       "felix_broker_replication_halted",
-      "Followers of this broker's shards that cannot go on",
+      "Followers of this broker's shards whose replication has halted",
       () => copies().followers.halted,
     ),
     gauge(
       "felix_broker_replication_rebuilding",
-      "Followers of this broker's shards that are copied anew",
+      "Followers of this broker's shards that are being rebuilt",
       () => copies().rebuilding,
     ),
     labelled(
@@ -149,7 +149,7 @@ function copyFamilies(copies: () => CopyReadings): Family[] {
     ),
     labelled(
       "felix_broker_shard_phase",
-      "Shards with several copies that this broker is to lead, by how far it is",
+      "Replicated shards assigned to this broker as leader, by phase",
       "phase",
       () => Object.entries(copies().phases),
       "gauge",

@@ -21,15 +21,15 @@ export function storageFamilies(store: LogStore): Family[] {
       "Bytes appended, record headers included",
       () => counters.appendedBytes,
     ),
-    counter("felix_storage_sync_total", "Flushes that reached the device", () => counters.syncs),
+    counter("felix_storage_sync_total", "Completed fsyncs", () => counters.syncs),
     counter(
       "felix_storage_synced_records_total",
-      "Records that those flushes covered",
+      "Records covered by fsyncs",
       () => counters.syncedRecords,
     ),
     counter(
       "felix_storage_sync_failures_total",
-      "Flushes that failed; each ends its log",
+      "Failed fsyncs; each takes its log offline",
       () => counters.syncFailures,
     ),
     counter(
@@ -39,12 +39,12 @@ export function storageFamilies(store: LogStore): Family[] {
     ),
     counter(
       "felix_storage_segment_roll_total",
-      "Segments left for a new one",
+      "Segment rolls",
       () => counters.segmentRolls,
     ),
     counter(
       "felix_storage_segment_roll_failed_total",
-      "Segments that could not be made",
+      "Failed segment rolls",
       () => counters.segmentRollFailures,
     ),
     counter(
@@ -58,7 +58,7 @@ export function storageFamilies(store: LogStore): Family[] {
     gauge("felix_storage_logs", "Logs that are open", () => store.logs.length),
     gauge(
       "felix_storage_failed_logs",
-      "Open logs that take nothing until a restart",
+      "Open logs that reject writes until a restart",
       () => store.logs.filter((log) => log.failure !== null).length,
     ),
     gauge(
@@ -72,10 +72,14 @@ export function storageFamilies(store: LogStore): Family[] {
       () => store.replicas.setAsideLogs,
     ),
     gauge("felix_storage_segment_count", "Segment files of open logs", sum((log) => log.segments)),
-    gauge("felix_storage_bytes", "Bytes of those files", sum((log) => log.bytes)),
+    gauge(
+      "felix_storage_bytes",
+      "Size of the segment files of open logs, in bytes",
+      sum((log) => log.bytes),
+    ),
     gauge(
       "felix_storage_unsynced_records",
-      "Records not known to be on the device",
+      "Records not known to be fsynced",
       sum((log) => log.tail - log.durable),
     ),
   ];
@@ -100,7 +104,7 @@ function upkeepFamilies({ counters }: LogStore): Family[] {
     ),
     counter(
       "felix_storage_recovery_truncated_bytes",
-      "Bytes of unfinished writes cut at opening",
+      "Bytes of incomplete writes truncated during recovery",
       () => counters.recoveryTruncatedBytes,
     ),
     counter(
@@ -110,17 +114,17 @@ function upkeepFamilies({ counters }: LogStore): Family[] {
     ),
     counter(
       "felix_storage_recovery_index_rebuilds_total",
-      "Index files made again",
+      "Index files rebuilt",
       () => counters.recoveryIndexRebuilds,
     ),
     counter(
       "felix_storage_producer_state_rebuilt_total",
-      "Logs whose producers had to be read from sealed segments",
+      "Logs whose producer state was rebuilt from sealed segments",
       () => counters.producerStateRebuilds,
     ),
     counter(
       "felix_storage_producer_write_failures_total",
-      "Files of producers that could not be written",
+      "Producer state files that could not be written",
       () => counters.producerWriteFailures,
     ),
   ];

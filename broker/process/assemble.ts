@@ -87,7 +87,7 @@ function cacheEnvironment(
     nowMs: () => Date.now(),
     onCompactionFailed: (shard, error) => {
       const code = error instanceof StorageError ? error.code : "internal";
-      log.error("a compaction failed; it is tried again", { shard, code, error });
+      log.error("compaction failed; will retry", { shard, code, error });
     },
   };
 }

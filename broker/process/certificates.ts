@@ -56,8 +56,8 @@ export function readPeerFiles(node: string, paths: PeerIdentity): PeerIdentity {
   if (new X509Certificate(pair.cert).checkHost(node) === undefined) {
     throw new ConfigError(
       "bad_file",
-      `FELIX_INTERNAL_TLS_CERT: the certificate in ${paths.cert} is not for ${node}, ` +
-        "which is FELIX_NODE_ID",
+      `FELIX_INTERNAL_TLS_CERT: the certificate in ${paths.cert} is not valid for ${node}, which ` +
+        "is FELIX_NODE_ID",
     );
   }
   return { ...pair, ca: readPem("FELIX_INTERNAL_TLS_CA", paths.ca) };

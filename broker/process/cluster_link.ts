@@ -140,7 +140,7 @@ export class ClusterLink {
     if (identity === null) {
       // What is in memory has one copy anyhow.
       const level = this.#storeId === null ? "debug" : "warn";
-      log[level]("no durable stream is copied to or from this broker", {
+      log[level]("durable streams are not replicated to or from this broker", {
         hint: "set FELIX_INTERNAL_TLS_CERT, FELIX_INTERNAL_TLS_KEY and FELIX_INTERNAL_TLS_CA",
       });
       return true;
@@ -167,7 +167,7 @@ export class ClusterLink {
       return true;
     } catch (error) {
       if (!(error instanceof TransportError)) throw error;
-      log.error("other brokers cannot be listened to", {
+      log.error("internal listener cannot be started", {
         addr: formatAddress(settings.internal.bind),
         setting: "FELIX_INTERNAL_BIND",
         code: error.code,
@@ -323,7 +323,7 @@ function memoryFile(host: BrokerHost, path: string, log: Logger): MemoryFile {
     try {
       return run();
     } catch (error) {
-      log.warn(`what is known of the cluster cannot be ${what}`, { path, error, code: "bad_file" });
+      log.warn(`the cached cluster metadata cannot be ${what}`, { path, error, code: "bad_file" });
       return null;
     }
   };

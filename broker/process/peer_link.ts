@@ -215,7 +215,7 @@ export class PeerLink {
 
   readonly #answer: AnswerReplica = async (from, shard, log, request) => {
     if (this.replicas !== null) return await this.replicas.answer(from, shard, request, log);
-    return refusal("unavailable", "this broker keeps no copies");
+    return refusal("unavailable", "this broker holds no replicas");
   };
 }
 

@@ -73,7 +73,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
     const why = cause instanceof Error ? cause.message : String(cause);
     throw new ConfigError(
       "bad_file",
-      `${name}: ${refreshFile} cannot be replaced, and each token in it is good for one renewal: ` +
+      `${name}: ${refreshFile} cannot be replaced, and each token in it is single-use: ` +
         why,
       { cause },
     );

@@ -203,7 +203,7 @@ async function stopped(
   let shutdown: Shutdown | null = null;
   const stop = (cause: string): void => {
     if (shutdown !== null) {
-      log.warn("second stop request; cutting the waits short", { reason: cause });
+      log.warn("second stop request; forcing shutdown", { reason: cause });
       return shutdown.hurry();
     }
     shutdown = beginShutdown(cause, {
@@ -237,7 +237,7 @@ async function stopped(
     },
   });
   cluster?.join(broker.port, (error) => {
-    log.error("the cluster does not take this broker", { error, code: "membership_refused" });
+    log.error("the control plane rejected this broker", { error, code: "membership_refused" });
     code = EXIT.failed;
     if (shutdown === null) stop("membership refused");
   });

@@ -74,7 +74,7 @@ export async function openStorage(
         await store.close();
         return true;
       } catch (error) {
-        log.error("storage did not close well", { code: "storage", error });
+        log.error("storage did not close cleanly", { code: "storage", error });
         return false;
       }
     },
@@ -90,7 +90,9 @@ async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
       directory,
       code: error.code,
       error,
-      ...(isDamaged ? { hint: "`felix log repair DIRECTORY --dry-run` says what is left" } : {}),
+      ...(isDamaged
+        ? { hint: "`felix log repair DIRECTORY --dry-run` shows what can be recovered" }
+        : {}),
     });
   }
   return refusals.every(({ error }) => error.code === "corruption");

@@ -60,7 +60,7 @@ Deno.test("commit tracker: the verdict on a write is for whoever wants it", asyn
   const late = its.commit({ next: 8 });
   elapse();
   elapse();
-  await assertRejects(() => late, UnkeptError, "in time");
+  await assertRejects(() => late, UnkeptError, "timed out");
   kept[0]!.reject(new NotLeadingError(true));
   // A failure that nobody takes would end the process in this turn.
   await new Promise((resolve) => setTimeout(resolve));

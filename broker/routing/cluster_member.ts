@@ -75,7 +75,7 @@ export class ClusterMember {
     while (!signal.aborted) {
       if (await this.#round(0, signal)) return;
       if (memory.map !== null) {
-        log.warn("serving what the control plane said last");
+        log.warn("serving from cached control plane metadata");
         map.restore(memory.map);
         return await this.#apply();
       }
@@ -104,7 +104,9 @@ export class ClusterMember {
       wait = 0,
     ) => {
       const reason = await followFeed(ask, name, table, wait);
-      if (reason !== null) log.warn("began anew with a feed", { feed: name, reason });
+      if (reason !== null) {
+        log.warn("metadata feed restarted from a snapshot", { feed: name, reason });
+      }
     };
     try {
       await follow("shard-assignments", map.assignments, waitMs);
@@ -116,13 +118,13 @@ export class ClusterMember {
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
       if (!this.#isAway && !signal.aborted) {
-        log.warn("the control plane does not answer", { error });
+        log.warn("control plane unreachable", { error });
       }
       this.#isAway = true;
       map.trustAll();
       return false;
     }
-    if (this.#isAway) log.info("the control plane answers again");
+    if (this.#isAway) log.info("control plane reachable again");
     this.#isAway = false;
     await this.#apply();
     this.#tellRefused();
@@ -147,7 +149,7 @@ export class ClusterMember {
         // A later change of the same shard has its turn in the next round.
         if (assignments.changed.get(key) === assignment) assignments.changed.delete(key);
         if (this.#unopened.delete(key)) {
-          log.info("a shard could be opened after all", { shard: key });
+          log.info("shard opened after an earlier failure", { shard: key });
         }
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
@@ -171,7 +173,7 @@ export class ClusterMember {
       code: "wrong_data_directory",
       shards: refused.slice(0, 10).map(shardText).join(", "),
       count: refused.length,
-      hint: "start with that directory; `felix shard abandon` begins a shard anew",
+      hint: "start with that directory; `felix shard abandon` resets a shard",
     });
   }
 

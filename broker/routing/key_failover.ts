@@ -54,6 +54,6 @@ export function keyFailover(options: KeyFailoverOptions): typeof fetch {
     if (kept !== undefined && wallMs() - kept.atMs < keepMs) {
       return new Response(kept.text, { headers: { "content-type": "application/json" } });
     }
-    throw new TypeError("no instance of the control plane answers");
+    throw new TypeError("no control plane instance is reachable");
   };
 }

@@ -110,7 +110,7 @@ export class Membership {
       const next = await this.#beat(incarnation, signal);
       if (next === "stay_out") {
         this.#options.log.warn(
-          "this broker was taken out of the cluster; a restart brings it back",
+          "this broker was removed from the cluster; a restart brings it back",
         );
         return;
       }
@@ -131,7 +131,7 @@ export class Membership {
     try {
       await controlPlane.ask("POST", path, { timeoutMs: REGISTER_TIMEOUT_MS, signal });
     } catch (error) {
-      log.warn("the control plane was not told that this broker goes", { error });
+      log.warn("could not notify the control plane of this broker's shutdown", { error });
     }
   }
 
@@ -160,7 +160,9 @@ export class Membership {
         const mayPass = error instanceof ControlPlaneError &&
           (error.status === null || error.status === 401);
         if (!mayPass) throw error;
-        if (failures === 1) log.warn("the control plane does not take this broker yet", { error });
+        if (failures === 1) {
+          log.warn("the control plane has not accepted this broker yet", { error });
+        }
         await sleep(heartbeatDelayMs(this.#times, failures, random()), signal);
       }
     }

@@ -111,11 +111,11 @@ export class NodeCredential {
       refreshes[isRefused ? "rejected" : "unavailable"]++;
       const expires_in_seconds = Math.round(this.expiresInSeconds());
       if (isRefused) {
-        log.error("the refresh token is not taken any more; put a new one into its file", {
+        log.error("the refresh token is no longer accepted; write a new one to its file", {
           error,
           code: "refresh_refused",
           expires_in_seconds,
-          hint: "`felix token exchange ID-TOKEN --save FILE` writes both files anew",
+          hint: "`felix token exchange ID-TOKEN --save FILE` rewrites both files",
         });
       } else log.warn("the token could not be renewed", { error, expires_in_seconds });
       return false;
@@ -155,7 +155,7 @@ export class NodeCredential {
     const holds = tenant !== null && expiresMs > nowMs();
     rotations[holds ? "ok" : "rejected"]++;
     if (holds) this.#take(token, expiresMs - nowMs());
-    else log.warn("a new token for the control plane does not hold; the one before stays");
+    else log.warn("the new control plane token is invalid; keeping the previous one");
   }
 
   async #renew(file: RefreshTokenFile): Promise<void> {

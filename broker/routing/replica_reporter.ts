@@ -128,7 +128,9 @@ export class ReplicaReporter {
         if (!(error instanceof ControlPlaneError)) throw error;
         // Some were overtaken by a newer assignment, which is on its way here.
         if (error.status !== 409) {
-          if (!this.#isAway && !signal.aborted) log.warn("copies cannot be reported", { error });
+          if (!this.#isAway && !signal.aborted) {
+            log.warn("replica status cannot be reported", { error });
+          }
           this.#isAway = true;
           return;
         }

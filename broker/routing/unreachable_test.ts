@@ -23,9 +23,9 @@ Deno.test("a control plane that is not reached: the line says what is the matter
   using trusting = Deno.createHttpClient({ caCerts: [authority.cert] });
   const [http, https] = [plain.addr.port, secure.addr.port];
   const cases: [string, string, Deno.HttpClient?][] = [
-    [`https://localhost:${http}`, "there it speaks http"],
-    [`http://localhost:${https}`, "there it speaks https"],
-    [`https://localhost:${https}`, "an authority that is not trusted"],
+    [`https://localhost:${http}`, "the server speaks http"],
+    [`http://localhost:${https}`, "the server speaks https"],
+    [`https://localhost:${https}`, "an untrusted CA"],
     [`https://localhost:${https}`, 'not valid for name "localhost"', trusting],
     ["http://nowhere.invalid", "no such host"],
   ];

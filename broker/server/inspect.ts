@@ -17,7 +17,7 @@ import type { Refusal } from "./refusal.ts";
 
 const FORBIDDEN: Refusal = {
   code: "forbidden",
-  message: "forbidden: inspection needs the right node.view:cluster:*",
+  message: "forbidden: inspection needs the permission node.view:cluster:*",
 };
 
 /** A shard as the catalog has it. */

@@ -65,7 +65,7 @@ export const REFUSAL = {
   moving: {
     code: "shard_unavailable",
     reason: "moving",
-    message: "the shard is on its way to another broker",
+    message: "the shard is moving to another broker",
   },
   overfull: {
     code: "limit_exceeded",
@@ -85,13 +85,13 @@ export const REFUSAL = {
   },
   staleWidth: {
     code: "stale_width",
-    message: "the key was routed by a width that the stream does not have; ask for stream_shards",
+    message: "the key was routed with an outdated shard count; request stream_shards",
   },
   endWithoutOffsets: {
     code: "invalid_request",
     message: "an end needs a durable stream and a client that reads offsets",
   },
-  shardRange: { code: "invalid_request", message: "shard is outside the stream's width" },
+  shardRange: { code: "invalid_request", message: "shard is out of range for the stream" },
 } as const satisfies Record<string, Refusal>;
 
 /** An unknown stream. */

@@ -118,7 +118,7 @@ class BrokerServer implements RunningBroker {
     this.#pipeline.onStorageFailure = ({ stream, index }, failure): void => {
       const { tenant, namespace, stream: name } = stream.definition;
       const shard = `${tenant}/${namespace}/${name}/${index}`;
-      this.#storageFailed("storage did not keep a publish", failure, { shard });
+      this.#storageFailed("storage failed to persist a publish", failure, { shard });
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
     this.#sweep = setInterval(() => {

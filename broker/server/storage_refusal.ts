@@ -27,7 +27,7 @@ export function storageRefusal(
   // A failed flush leaves it open whether the record is there; everything else wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure
-    ? `${operation} not served: whether it is kept is known after a restart`
+    ? `${operation} not served: whether it was stored is known only after a restart`
     : `${operation} not served: the log refused it: ${code}`;
   return { code: "storage", message, ...(unsure ? {} : { retry: "retry" }) };
 }

@@ -45,7 +45,7 @@ export async function ensured<
     }
     return info;
   }
-  const message = `${spec.name} is there with other settings: ` +
+  const message = `${spec.name} exists with different settings: ` +
     other.map((member) => `${member} ${info[member]}, not ${spec[member]}`).join(", ");
   throw new AdminError(409, "conflict", { message, operation: "ensure", resource: spec.name });
 }

@@ -169,7 +169,10 @@ export function pathOf(base: string, ...names: readonly (string | number)[]): st
     ["", ".", ".."].includes(name) || !name.isWellFormed()
   );
   if (wrong !== undefined) {
-    throw new InvalidArgumentError({ message: `"${wrong}" is no name`, operation: "admin" });
+    throw new InvalidArgumentError({
+      message: `"${wrong}" is not a valid name`,
+      operation: "admin",
+    });
   }
   return [base, ...names.map((name) => encodeURIComponent(name))].join("/");
 }

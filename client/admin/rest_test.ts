@@ -160,7 +160,11 @@ Deno.test("changes of shards go on by number, and say when some are gone", async
 Deno.test("names cannot lead to another path, and an address is a URL", async () => {
   const { client, lines } = clientWith([[404, { code: "not_found", message: "" }]]);
   for (const name of ["", ".", "..", "half \ud83d"]) {
-    await assertRejects(() => client.streams.delete(name), InvalidArgumentError, "is no name");
+    await assertRejects(
+      () => client.streams.delete(name),
+      InvalidArgumentError,
+      "is not a valid name",
+    );
   }
   await assertRejects(() => client.nodes.get("a/../b?c"), AdminError);
   assertEquals(lines(), ["GET a/v1/nodes/a%2F..%2Fb%3Fc"]);

@@ -108,7 +108,7 @@ function checkedDelta(delta: bigint | number): bigint {
   if (fits) return BigInt(delta);
   throw new InvalidArgumentError({
     message: typeof delta === "bigint"
-      ? `delta must fit into 64 bits with a sign, not ${delta}`
+      ? `delta must be a signed 64-bit integer, not ${delta}`
       : `delta must be a safe integer or a bigint, not ${delta}`,
     operation: operationOf("counterAdd"),
   });

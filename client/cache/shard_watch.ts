@@ -266,7 +266,7 @@ export class ShardWatch implements FrameReceiver {
       discardWatch(open);
     } catch (error) {
       if (!restarts || !(error instanceof CursorError)) throw error;
-      this.#log("warn", "watch starts anew", error, error.broker);
+      this.#log("warn", "watch restarted", error, error.broker);
     }
     return { asked: retained, open: await this.#ask(retained, null, guard, policy) };
   }

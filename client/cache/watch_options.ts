@@ -32,7 +32,7 @@ export function resolveWatch(options: WatchOptions): ResolvedWatch {
   if (key === "") refuse("key must not be empty");
   requireText(key ?? prefix!, key === null ? "prefix" : "key", "cache.watch");
   if (retained && from !== undefined) refuse("retained and from exclude each other");
-  if (key !== null && shard !== undefined) refuse("the key says which shard: leave shard out");
+  if (key !== null && shard !== undefined) refuse("key already selects the shard: omit shard");
   if (typeof shard === "number" && !(Number.isSafeInteger(shard) && shard >= 0)) {
     refuse(`shard must be a whole number or "all", not ${shard}`);
   }

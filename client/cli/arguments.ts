@@ -28,7 +28,7 @@ export const EXPECT: FlagTable = {
   expect: { takes: "N", summary: "only if this is the next offset of the shard" },
 };
 /** Do not ask. */
-export const YES: FlagTable = { yes: { short: "y", summary: "do not ask" } };
+export const YES: FlagTable = { yes: { short: "y", summary: "do not ask for confirmation" } };
 
 /** `latest`, `earliest` or an offset. @throws {InvalidArgumentError} */
 export function readPosition(text: string): StartPosition {
@@ -57,7 +57,7 @@ export function shardChoiceOf(flags: FlagValues): ShardChoice {
   const key = flags.text("key");
   const shard = flags.count("shard");
   if (shard === undefined) return key === undefined ? {} : { key };
-  return key === undefined ? { shard } : misused("--key goes without --shard");
+  return key === undefined ? { shard } : misused("--key cannot be combined with --shard");
 }
 
 /** Every `NAME=VALUE` of a flag. @throws {InvalidArgumentError} */

@@ -27,7 +27,7 @@ async function put(call: Call): Promise<void> {
   const [cache, key, text] = call.args as [string, string, string?];
   const file = call.flags.text("file");
   const ttlMs = call.flags.count("ttl-ms");
-  if (text !== undefined && file !== undefined) misused("VALUE goes without --file");
+  if (text !== undefined && file !== undefined) misused("VALUE cannot be combined with --file");
   const value = text ?? await whole(call.host.read(file));
   await using client = await call.connect();
   await client.cache(cache).put(key, value, ttlMs === undefined ? {} : { ttlMs });
@@ -58,7 +58,7 @@ function watchOptions({ flags }: Call): WatchOptions {
   const prefix = flags.text("prefix");
   const from = flags.count("from");
   if (from !== undefined && key === undefined) misused("--from needs --key");
-  if (key !== undefined && prefix !== undefined) misused("--key goes without --prefix");
+  if (key !== undefined && prefix !== undefined) misused("--key cannot be combined with --prefix");
   return {
     ...(key === undefined ? { prefix: prefix ?? "" } : { key }),
     ...(from === undefined ? {} : { from: BigInt(from) }),
@@ -118,10 +118,10 @@ export const CACHE_COMMANDS: readonly Command[] = [
   {
     name: "cache put",
     takes: "CACHE KEY [VALUE]",
-    summary: "store VALUE, or the whole input",
+    summary: "store VALUE, or all of stdin",
     flags: {
-      file: { takes: "FILE", summary: "read this file instead of the input" },
-      "ttl-ms": { takes: "MS", summary: "forget it after this time" },
+      file: { takes: "FILE", summary: "read this file instead of stdin" },
+      "ttl-ms": { takes: "MS", summary: "expire the key after this time" },
     },
     examples: ["cache put sessions alice online --ttl-ms 60000"],
     run: put,
@@ -137,7 +137,7 @@ export const CACHE_COMMANDS: readonly Command[] = [
     name: "cache keys",
     takes: "CACHE",
     summary: "print the keys in order, without their values",
-    flags: { prefix: { takes: "PREFIX", summary: "only keys that begin with it" } },
+    flags: { prefix: { takes: "PREFIX", summary: "only keys with this prefix" } },
     examples: ["cache keys sessions --prefix user-"],
     run: listKeys,
   },
@@ -147,10 +147,10 @@ export const CACHE_COMMANDS: readonly Command[] = [
     summary: "print changes as they come: key, a tab and the value",
     flags: {
       key: { takes: "KEY", summary: "only this key" },
-      prefix: { takes: "PREFIX", summary: "only keys that begin with it" },
-      retained: { summary: "first what is there already" },
-      from: { takes: "N", summary: "go on at this offset; needs --key" },
-      count: { takes: "N", summary: "stop after so many" },
+      prefix: { takes: "PREFIX", summary: "only keys with this prefix" },
+      retained: { summary: "print the current values first" },
+      from: { takes: "N", summary: "resume at this offset; needs --key" },
+      count: { takes: "N", summary: "stop after N" },
     },
     examples: ["cache watch sessions --retained", "cache watch sessions --prefix user- --json"],
     run: watch,
@@ -165,7 +165,7 @@ export const CACHE_COMMANDS: readonly Command[] = [
   {
     name: "counter get",
     takes: "CACHE KEY",
-    summary: "print a sum",
+    summary: "print a counter's value",
     examples: ["counter get sessions logins"],
     run: sum,
   },

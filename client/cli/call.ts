@@ -109,7 +109,7 @@ export class Call {
    */
   confirm(question: string): void {
     if (this.flags.has("yes")) return;
-    if (!this.host.isInputTerminal || this.json) misused(`${question} Say so with --yes`);
+    if (!this.host.isInputTerminal || this.json) misused(`${question} Confirm with --yes`);
     if (this.host.confirm(visible(question))) return;
     throw new FelixError("declined", { message: "nothing was changed", operation: "confirm" });
   }

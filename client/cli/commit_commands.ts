@@ -41,7 +41,7 @@ export const COMMIT_COMMANDS: readonly Command[] = [
   {
     name: "stream commit",
     takes: "STREAM EVENT",
-    summary: "write an event and changes of state, both or neither",
+    summary: "atomically write an event and state changes",
     flags: {
       ...KEY_OR_SHARD,
       put: { takes: "NAME=VALUE", summary: "a value to write; may be repeated" },

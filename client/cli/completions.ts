@@ -78,7 +78,7 @@ export function completionsCommand(commands: readonly Command[]): Command {
   const command: Command = {
     name: "completions",
     takes: "SHELL",
-    summary: "a script that completes commands in bash, zsh or fish",
+    summary: "print a completion script for bash, zsh or fish",
     examples: ["completions bash"],
     run(call: Call): Promise<void> {
       const script = completionScript(call.args[0]!, [...commands, command]);

@@ -13,7 +13,7 @@ import { table } from "./text.ts";
 
 async function keep(call: Call, contexts: Contexts): Promise<void> {
   const path = contextsPath(call.flags, call.host.environment);
-  if (path === null) misused("there is no home directory: say with --config where contexts are");
+  if (path === null) misused("there is no home directory: name the contexts file with --config");
   await call.host.writePrivateFile(path, contextsText(contexts));
 }
 
@@ -29,12 +29,12 @@ async function add(call: Call): Promise<void> {
   const { flags } = call;
   if (!/^[\w-]+$/.test(name)) misused("a context's name has letters, digits, _ and - only");
   const { current, named } = await call.contexts();
-  if (named.has(name) && !flags.has("replace")) misused(`${name} is there already: --replace it`);
+  if (named.has(name) && !flags.has("replace")) misused(`${name} already exists: use --replace`);
   const values = CONTEXT_FLAGS.filter((flag) => flags.has(flag)).map((flag) => {
     const text = flags.text(flag)!;
     return [flag, flag.endsWith("-file") || flag === "credentials" ? resolve(text) : text] as const;
   });
-  if (values.length === 0) misused("give the flags that the context is to hold, as --brokers");
+  if (values.length === 0) misused("give the flags to save in the context, such as --brokers");
   const isCurrent = current === null || flags.has("use");
   const next = isCurrent ? name : current;
   await keep(call, { current: next, named: new Map([...named, [name, new Map(values)]]) });
@@ -70,7 +70,7 @@ async function list(call: Call): Promise<void> {
 async function remove(call: Call): Promise<void> {
   const name = call.args[0]!;
   const { current, named } = await contextsWith(call, name);
-  call.confirm(`Forget the context ${name}?`);
+  call.confirm(`Delete the context ${name}?`);
   const left = new Map([...named].filter(([each]) => each !== name));
   await keep(call, { current: current === name ? null : current, named: left });
   call.printLine({ context: name, done: "removed" }, `removed ${name}`);
@@ -81,10 +81,10 @@ export const CONTEXT_COMMANDS: readonly Command[] = [
   {
     name: "context add",
     takes: "NAME",
-    summary: "keep the general flags of this call under a name",
+    summary: "save the general flags of this call under a name",
     flags: {
-      use: { summary: "make it the current one; the first is anyway" },
-      replace: { summary: "even if there is one of this name" },
+      use: { summary: "make it the current context; automatic for the first one" },
+      replace: { summary: "overwrite an existing context of this name" },
     },
     examples: ["context add shop --brokers shop.example:5000 --tenant acme --token-file token"],
     run: add,
@@ -99,14 +99,14 @@ export const CONTEXT_COMMANDS: readonly Command[] = [
   {
     name: "context ls",
     takes: "",
-    summary: "the contexts there are",
+    summary: "list contexts",
     examples: ["context ls"],
     run: list,
   },
   {
     name: "context rm",
     takes: "NAME",
-    summary: "forget a context",
+    summary: "delete a context",
     flags: YES,
     examples: ["context rm shop --yes"],
     run: remove,

@@ -26,37 +26,37 @@ A file from \`felix credential create\` holds addresses, CA and secret: name it 
 \`--credentials FILE\` or \`FELIX_CREDENTIALS_FILE\`, or with \`--context DIR\` if it is
 \`DIR/credentials.json\`.
 
-Where it connects is said by flags, else by the environment (\`FELIX_BROKERS\`,
+Connection settings come from flags, else the environment (\`FELIX_BROKERS\`,
 \`FELIX_AUTH_TENANT\`, \`FELIX_NAMESPACE\`, \`FELIX_AUTH_TOKEN\` or \`FELIX_AUTH_TOKEN_FILE\`,
-\`FELIX_CA_FILE\`, \`FELIX_SERVER_NAME\`), else by \`.felix/dev.json\`, which \`deno task dev\`
-writes in the folder that it runs in, else by the current context. A context that is named
-(\`--context\`, \`FELIX_CONTEXT\`) counts instead of the development broker. \`.felix/dev.json\`
+\`FELIX_CA_FILE\`, \`FELIX_SERVER_NAME\`), else \`.felix/dev.json\`, which \`deno task dev\`
+writes in the folder that it runs in, else the current context. An explicit context
+(\`--context\`, \`FELIX_CONTEXT\`) overrides the development broker. \`.felix/dev.json\`
 is used for brokers on this machine only.
 
-Commands about the cluster ask its control plane instead: \`tenant\`, \`namespace\`, \`stream\`,
+Cluster commands go to the control plane instead: \`tenant\`, \`namespace\`, \`stream\`,
 \`node\`, \`shard\`, \`placement\`, \`rbac\`, \`key\`, \`issuer\`, \`token\`, \`dev-token\`,
 \`bootstrap\`, \`feature\`, \`setting\`, \`bridge\`, and
 \`cache list\`, \`show\`, \`create\`, \`update\` and \`delete\`.
-They find it, and a token for it, by \`.felix/controlplane/controlplane.json\`, which
-\`deno task controlplane\` writes in the folder that it runs in, else by \`.felix/dev.json\` (a
+They take its address and a token from \`.felix/controlplane/controlplane.json\`, which
+\`deno task controlplane\` writes in the folder that it runs in, else from \`.felix/dev.json\` (a
 single development broker manages namespaces, streams and caches only), unless \`--controlplane\`,
-\`FELIX_CONTROLPLANE_URL\` or a named context says something else. Without \`--tenant\` they are
-about the token's own tenant.
+\`FELIX_CONTROLPLANE_URL\` or a named context overrides that. Without \`--tenant\` they
+apply to the token's own tenant.
 
 Results go to standard output, everything else to standard error. With \`--json\` a result is one
-object, or one a line where there may be many, and an error is \`{"error": "…", "exit": N}\`.
-Payloads and values that are no text are in \`payload_base64\` and \`value_base64\`. Commands that
-cannot be taken back ask on a terminal and need \`--yes\` elsewhere.
+object, or one per line where there may be many, and an error is \`{"error": "…", "exit": N}\`.
+Payloads and values that are not text are in \`payload_base64\` and \`value_base64\`. Commands that
+cannot be undone ask for confirmation on a terminal and need \`--yes\` elsewhere.
 
-Names and errors for people are on one line: line breaks, control characters and invisible
-ones are shown as \`\\n\`, \`\\x1b\` or \`\\u202e\`. With \`--json\` they are exact, and payloads
+In human-readable output, names and errors stay on one line: line breaks and control or invisible
+characters are shown as \`\\n\`, \`\\x1b\` or \`\\u202e\`. With \`--json\` they are exact, and payloads
 are exact bytes in pipes and files.
 `;
 
 const ELSEWHERE = `## Without a broker
 
-\`felix log\` looks at a log of this machine (\`storage/README.md\`), \`felix raft\` at a Raft group
-(\`raft/README.md\`). Both say with \`--help\` how they are used, and have exit codes of their own.
+\`felix log\` inspects a local log (\`storage/README.md\`), \`felix raft\` manages a Raft group
+(\`raft/README.md\`). Both have their own \`--help\` and exit codes.
 `;
 
 /** The whole page. */

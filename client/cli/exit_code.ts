@@ -7,9 +7,9 @@ import { OutputClosedError } from "./host.ts";
 /** What the codes mean, for help and documentation. */
 export const EXIT_CODES: Readonly<Record<number, string>> = {
   0: "done",
-  1: "another failure",
+  1: "other failure",
   2: "bad arguments or settings",
-  3: "nobody could be reached",
+  3: "could not connect",
   4: "refused",
   5: "does not exist",
 };

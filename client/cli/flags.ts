@@ -19,7 +19,10 @@ export type FlagTable = Readonly<Record<string, Flag>>;
 /** Flags that every command takes. */
 export const GENERAL_FLAGS: FlagTable = {
   brokers: { takes: "ADDRESSES", summary: "host:port of one or several brokers" },
-  controlplane: { takes: "URL", summary: "address of the control plane, or several with commas" },
+  controlplane: {
+    takes: "URL",
+    summary: "address of the control plane, or several, comma-separated",
+  },
   "controlplane-file": { takes: "FILE", summary: "the file that `deno task controlplane` writes" },
   tenant: { takes: "NAME", summary: "tenant" },
   namespace: { takes: "NAME", short: "n", summary: "namespace; default `default`" },
@@ -33,7 +36,7 @@ export const GENERAL_FLAGS: FlagTable = {
   transport: { takes: "NAME", summary: "auto (default), quic, tcp or websocket" },
   alpn: { summary: "offer the protocol id felix/1" },
   json: { summary: "JSON for scripts, errors included" },
-  help: { short: "h", summary: "how a command is used" },
+  help: { short: "h", summary: "show help" },
 };
 
 /** The flags of one command line. */

@@ -83,7 +83,7 @@ async function eachDeadLetter(
 ): Promise<void> {
   const [stream, name, ...letters] = call.args as [string, string, ...string[]];
   const references = letters.map(readClaim);
-  if (verb === "discard") call.confirm(`Forget ${letters.join(", ")} of ${name} for good?`);
+  if (verb === "discard") call.confirm(`Discard ${letters.join(", ")} of ${name} permanently?`);
   await using client = await call.connect();
   for (const { shard, offset } of references) {
     await client.group(stream, name)[verb]({ shard, offset });
@@ -98,11 +98,11 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
     takes: "STREAM GROUP",
     summary: "claim records: SHARD:OFFSET:ATTEMPTS and payload",
     flags: {
-      max: { takes: "N", summary: "records at most; default 1" },
+      max: { takes: "N", summary: "maximum number of records; default 1" },
       "wait-ms": { takes: "MS", summary: "wait this long for a record" },
-      "for-ms": { takes: "MS", summary: "how long a claim holds" },
+      "for-ms": { takes: "MS", summary: "visibility timeout of the claims" },
       consumer: { takes: "NAME", summary: "name of this member of the group" },
-      reclaim: { summary: "first what this consumer holds already" },
+      reclaim: { summary: "first return the records that this consumer has already claimed" },
       ...SHARD,
     },
     examples: ["group poll events billing --max 10 --wait-ms 5000"],
@@ -111,30 +111,30 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
   {
     name: "group ack",
     takes: "STREAM GROUP CLAIM...",
-    summary: "finish claimed records",
+    summary: "acknowledge claimed records",
     examples: ["group ack events billing 0:17", "group ack events billing 0:17:1 0:18:1"],
     run: (call) => each(call, "acked", (claim) => claim.ack()),
   },
   {
     name: "group nack",
     takes: "STREAM GROUP CLAIM...",
-    summary: "give claimed records back",
-    flags: { "delay-ms": { takes: "MS", summary: "hand them out again only after this time" } },
+    summary: "release claimed records for redelivery",
+    flags: { "delay-ms": { takes: "MS", summary: "delay the redelivery by this time" } },
     examples: ["group nack events billing 0:17:1 --delay-ms 60000"],
     run: nack,
   },
   {
     name: "group extend",
     takes: "STREAM GROUP CLAIM...",
-    summary: "make claims hold longer, from now on",
-    flags: { "for-ms": { takes: "MS", summary: "how long a claim holds" } },
+    summary: "extend the visibility timeout of claims, counted from now",
+    flags: { "for-ms": { takes: "MS", summary: "visibility timeout of the claims" } },
     examples: ["group extend events billing 0:17:1 --for-ms 600000"],
     run: extend,
   },
   {
     name: "group dead-letters ls",
     takes: "STREAM GROUP",
-    summary: "records that were set aside",
+    summary: "list dead letters",
     flags: SHARD,
     examples: ["group dead-letters ls events billing"],
     run: listDeadLetters,
@@ -142,7 +142,7 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
   {
     name: "group dead-letters show",
     takes: "STREAM GROUP",
-    summary: "dead letters with attempts, reason and payload",
+    summary: "show dead letters with attempts, reason and payload",
     flags: SHARD,
     examples: ["group dead-letters show events billing"],
     run: showDeadLetters,
@@ -150,8 +150,8 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
   {
     name: "group dead-letters add",
     takes: "STREAM GROUP CLAIM...",
-    summary: "set claimed records aside",
-    flags: { reason: { takes: "TEXT", summary: "why; kept with each" } },
+    summary: "dead-letter claimed records",
+    flags: { reason: { takes: "TEXT", summary: "reason to store with each record" } },
     examples: ["group dead-letters add events billing 0:17"],
     run: (call) =>
       each(call, "set aside", (claim) => claim.deadLetter({ reason: call.flags.text("reason") })),
@@ -159,14 +159,14 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
   {
     name: "group dead-letters redrive",
     takes: "STREAM GROUP CLAIM...",
-    summary: "hand dead letters out again",
+    summary: "redeliver dead letters",
     examples: ["group dead-letters redrive events billing 0:17"],
     run: (call) => eachDeadLetter(call, "handed out again", "redrive"),
   },
   {
     name: "group dead-letters discard",
     takes: "STREAM GROUP CLAIM...",
-    summary: "forget dead letters",
+    summary: "discard dead letters",
     flags: YES,
     examples: ["group dead-letters discard events billing 0:17 --yes"],
     run: (call) => eachDeadLetter(call, "forgotten", "discard"),

@@ -40,7 +40,7 @@ async function seek(call: Call): Promise<void> {
   await using client = await call.connect();
   const group = client.group(stream, name, shardsOf(call.flags));
   if (!call.flags.has("yes") && await isBackward(group, to)) {
-    call.confirm(`Hand out again what ${name} has finished?`);
+    call.confirm(`Redeliver records that ${name} has already acknowledged?`);
   }
   printPositions(call, await group.seek(to));
 }
@@ -92,7 +92,7 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group create",
     takes: "STREAM GROUP",
-    summary: "place a new group; one that has begun stays",
+    summary: "create a group at a position; an existing group keeps its position",
     flags: { ...FROM, ...SHARD },
     examples: ["group create events billing", "group create events audit --from latest"],
     run: create,
@@ -100,7 +100,7 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group seek",
     takes: "STREAM GROUP POSITION",
-    summary: "go to latest, earliest or an offset; voids claims",
+    summary: "move a group to latest, earliest or an offset; invalidates claims",
     flags: { ...SHARD, ...YES },
     examples: ["group seek events billing latest", "group seek events billing 17 --shard 0 --yes"],
     run: seek,
@@ -108,7 +108,7 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
   {
     name: "group rm",
     takes: "STREAM GROUP",
-    summary: "remove a group; ends its workers",
+    summary: "delete a group; stops its workers",
     flags: { ...SHARD, ...YES },
     examples: ["group rm events billing --yes"],
     run: remove,

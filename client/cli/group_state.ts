@@ -86,14 +86,14 @@ export const GROUP_STATE_COMMANDS: readonly Command[] = [
   {
     name: "group ls",
     takes: "STREAM",
-    summary: "the groups of a stream and how far each is",
+    summary: "list the groups of a stream with their lag",
     examples: ["group ls events", "group ls events --json"],
     run: list,
   },
   {
     name: "group describe",
     takes: "STREAM GROUP",
-    summary: "how far one group is, by shard",
+    summary: "show a group's position and lag, by shard",
     flags: SHARD,
     examples: ["group describe events billing"],
     run: describe,

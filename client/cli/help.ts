@@ -19,10 +19,10 @@ const COLUMNS = 100;
 const TOUR = ["pub events hello", "sub events --from earliest", "group ls events"];
 
 const CONNECTING = `
-Beside \`deno task dev\`, or \`deno task controlplane\` for commands about the cluster, nothing has
-to be said about the connection. Elsewhere FELIX_BROKERS or FELIX_CONTROLPLANE_URL,
-FELIX_AUTH_TENANT, FELIX_AUTH_TOKEN_FILE and FELIX_CA_FILE say it, or flags, which win.
-A credentials file says all of it: --credentials FILE, or --context DIR for DIR/credentials.json.
+In the directory where \`deno task dev\` runs (or \`deno task controlplane\`, for cluster commands),
+no connection settings are needed. Elsewhere, set FELIX_BROKERS or FELIX_CONTROLPLANE_URL,
+FELIX_AUTH_TENANT, FELIX_AUTH_TOKEN_FILE and FELIX_CA_FILE, or pass flags, which override them.
+A credentials file has them all: --credentials FILE, or --context DIR for DIR/credentials.json.
 `;
 
 /** Help about the commands that begin with `topic`; all of them when it is empty. */
@@ -39,15 +39,18 @@ export function helpText(
     const usage = about.map((command): Line => [usageOf(command).slice(own), command.summary]);
     const examples = about.map((command): Line => [`felix ${command.examples[0]}`, ""]);
     const name = topic.join(" ");
-    return `usage: felix ${name} COMMAND ...\n\n${TOPICS[name]}\n\ncommands\n${lines(usage)}\n` +
-      `examples\n${lines(examples)}\nfelix ${name} COMMAND --help says more about one of them\n`;
+    return `usage: felix ${name} COMMAND ` +
+      `...\n\n${TOPICS[name]}\n\ncommands\n${lines(usage)}\nexamples\n${lines(examples)}\nfelix ` +
+      `${name} COMMAND --help describes a command\n`;
   }
   const shown = [...overview(commands), ...Object.entries(others)];
-  return `usage: felix COMMAND ...\n\ncommands\n${lines(shown)}\n` +
-    `examples\n${lines(TOUR.map((example): Line => [`felix ${example}`, ""]))}\n` +
-    `general flags\n${lines(flagLines(GENERAL_FLAGS))}\n` +
-    `exit codes\n${lines(Object.entries(EXIT_CODES))}${CONNECTING}\n` +
-    "felix COMMAND --help says more about one of them\n";
+  return "usage: felix COMMAND " +
+    `...\n\ncommands\n${lines(shown)}\nexamples\n${
+      lines(TOUR.map((example): Line => [`felix ${example}`, ""]))
+    }\ngeneral ` +
+    `flags\n${lines(flagLines(GENERAL_FLAGS))}\nexit ` +
+    `codes\n${lines(Object.entries(EXIT_CODES))}${CONNECTING}\nfelix COMMAND --help describes ` +
+    "a command\n";
 }
 
 /** One line for each first word. */

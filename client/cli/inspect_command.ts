@@ -82,8 +82,8 @@ function tableOf(rows: readonly object[]): string[] {
 export const INSPECT_COMMAND: Command = {
   name: "shard inspect",
   takes: "SHARD",
-  summary: "a shard as each broker sees it, with its copies and subscribers",
-  flags: { cache: { summary: "SHARD is one of a cache" } },
+  summary: "show each broker's view of a shard, with its replicas and subscribers",
+  flags: { cache: { summary: "SHARD belongs to a cache" } },
   examples: ["shard inspect events/0", "shard inspect t1/default/sessions/0 --cache"],
   run: inspect,
 };

@@ -167,7 +167,7 @@ export const JOB_COMMANDS: readonly Command[] = [
   {
     name: "job add",
     takes: "QUEUE [DATA]",
-    summary: "add DATA, or the whole input, as a job and print its id",
+    summary: "add DATA, or all of stdin, as a job and print its id",
     flags: {
       id: { takes: "ID", summary: "add nothing if this id is taken" },
       "delay-ms": { takes: "MS", summary: "run no earlier than this long from now" },
@@ -183,7 +183,7 @@ export const JOB_COMMANDS: readonly Command[] = [
     summary: "list unfinished and dead jobs, or those in one state",
     flags: {
       state: { takes: "STATE", summary: "for example delayed, dead or completed" },
-      max: { takes: "N", summary: `jobs at most; default ${DEFAULT_LISTED}` },
+      max: { takes: "N", summary: `maximum number of jobs; default ${DEFAULT_LISTED}` },
       ...GROUP,
     },
     examples: ["job list events", "job list events --state dead --json"],

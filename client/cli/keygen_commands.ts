@@ -19,7 +19,7 @@ const CLIENT_RIGHTS = [
   ...["consume", "manage"].map((verb) => [`group.${verb}`, "group", "*/*/*"]),
 ] as [action: string, kind: string, path: string][];
 
-const DAYS: FlagTable = { days: { takes: "N", summary: "how long it holds; default 365" } };
+const DAYS: FlagTable = { days: { takes: "N", summary: "validity in days; default 365" } };
 
 function endOf(call: Call): Date {
   const days = call.flags.count("days") ?? 365;
@@ -29,16 +29,18 @@ function endOf(call: Call): Date {
 async function makeCertificate(call: Call): Promise<void> {
   const { args: names, host } = call;
   const file = names[0]!;
-  if (!/^[\w.-]+$/.test(file)) misused(`the first name is that of the files too, so not ${file}`);
-  if (file === "ca") misused("`ca` is the authority: call the certificate something else");
+  if (!/^[\w.-]+$/.test(file)) {
+    misused(`the first name is also used as the file name, so it cannot be ${file}`);
+  }
+  if (file === "ca") misused("`ca` is reserved for the CA: choose another name");
   const validUntil = endOf(call);
   // Loaded here: no other command needs the packages behind it.
   const certificates = await import("@felix/transport/certificates");
   const [cert, key] = await Promise.all([call.textOf(AUTHORITY.cert), call.textOf(AUTHORITY.key)]);
   if ((cert === null) !== (key === null)) {
     misused(
-      `there is only one of ${AUTHORITY.cert} and ${AUTHORITY.key}: bring the other, or go ` +
-        "to an empty folder for a new authority",
+      `only one of ${AUTHORITY.cert} and ${AUTHORITY.key} exists: restore the other, or use an ` +
+        "empty folder to create a new CA",
     );
   }
   let authority = cert === null || key === null ? null : { cert, key };
@@ -52,7 +54,8 @@ async function makeCertificate(call: Call): Promise<void> {
   await host.writePrivateFile(files.key, made.key);
   await host.writePrivateFile(files.certificate, made.cert);
   const until = validUntil.toISOString().slice(0, 10);
-  const text = `${files.certificate} and ${files.key}, good until ${until} for who trusts ca.pem`;
+  const text =
+    `${files.certificate} and ${files.key}, valid until ${until} for clients that trust ca.pem`;
   call.printLine({ ...files, valid_until: validUntil.toISOString() }, text);
 }
 
@@ -81,7 +84,7 @@ function readSigningKey(text: string): SigningKey {
   } catch {
     // Said below.
   }
-  return misused(`${SIGNING_KEY} is no key that \`felix keygen token\` made`);
+  return misused(`${SIGNING_KEY} is not a key from \`felix keygen token\``);
 }
 
 async function makeToken(call: Call): Promise<void> {
@@ -127,7 +130,8 @@ export const KEYGEN_COMMANDS: readonly Command[] = [
   {
     name: "keygen certificate",
     takes: "NAME...",
-    summary: "a certificate for names and addresses, by the authority ca.pem, made if missing",
+    summary:
+      "issue a certificate for DNS names and IP addresses, signed by ca.pem (created if missing)",
     flags: DAYS,
     examples: ["keygen certificate broker-1 broker-1.example.com 10.0.0.1"],
     run: makeCertificate,
@@ -135,14 +139,14 @@ export const KEYGEN_COMMANDS: readonly Command[] = [
   {
     name: "keygen token",
     takes: "TENANT",
-    summary: "a token for a broker without control plane, which verifies it with jwks.json",
+    summary: "issue a token for a standalone broker, which verifies it with jwks.json",
     flags: {
       permissions: {
         takes: "RIGHTS",
-        summary: "what it allows, as stream.publish:stream:acme/default/orders; default all data",
+        summary: "permissions, such as stream.publish:stream:acme/default/orders; default all data",
       },
-      subject: { takes: "NAME", summary: "whose it is; default client" },
-      save: { takes: "FILE", summary: "write the token there" },
+      subject: { takes: "NAME", summary: "the token's subject; default client" },
+      save: { takes: "FILE", summary: "write the token to this file" },
       ...DAYS,
     },
     examples: ["keygen token acme --save client.token"],

@@ -111,9 +111,9 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     takes: "QUEUE",
     summary: "change settings; 0 restores a default",
     flags: {
-      concurrency: { takes: "N", summary: "active jobs at most, over all workers" },
+      concurrency: { takes: "N", summary: "maximum active jobs, across all workers" },
       "key-concurrency": { takes: "N", summary: "started jobs per key; 1 keeps a key in order" },
-      rate: { takes: "MAX/MS", summary: "deliveries at most within so many milliseconds" },
+      rate: { takes: "MAX/MS", summary: "rate limit: at most MAX deliveries per MS milliseconds" },
       attempts: JOB_FLAGS["attempts"]!,
       "result-ttl-ms": { takes: "MS", summary: "how long results are stored" },
       claims: { takes: "MODE", summary: "leader, or durable to survive a failover" },
@@ -147,7 +147,10 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       cron: { takes: "PATTERN", summary: "five fields, or six with seconds first" },
       "time-zone": { takes: "ZONE", summary: "IANA zone of the pattern; default UTC" },
       "every-ms": { takes: "MS", summary: "at a fixed interval instead" },
-      missed: { takes: "MODE", summary: "ticks to make up after an outage: one, none or all" },
+      missed: {
+        takes: "MODE",
+        summary: "missed runs to catch up after an outage: one, none or all",
+      },
       ...JOB_FLAGS,
     },
     examples: ["schedule create events digest --cron '0 3 * * *' --time-zone Europe/Berlin"],

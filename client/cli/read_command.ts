@@ -16,7 +16,7 @@ async function startOf(
   const since = call.flags.text("since");
   if (since !== undefined) return await stream.offsetAt(new Date(since), { shard });
   const from = readPosition(call.flags.text("from") ?? "earliest");
-  if (from === "latest") misused("--from latest is what felix sub does");
+  if (from === "latest") misused("to read from latest, use felix sub");
   return from === "earliest" ? undefined : from;
 }
 
@@ -26,7 +26,7 @@ async function read(call: Call): Promise<void> {
   const one = flags.count("shard");
   let left = flags.count("count") ?? Infinity;
   if (since !== undefined && flags.text("from") !== undefined) {
-    misused("--since and --from say the same thing");
+    misused("--since cannot be combined with --from");
   }
   if (since !== undefined && Number.isNaN(Date.parse(since))) {
     misused(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
@@ -63,13 +63,13 @@ async function read(call: Call): Promise<void> {
 export const READ_COMMAND: Command = {
   name: "stream read",
   takes: "STREAM",
-  summary: "print what a durable stream holds, shard after shard, and end",
+  summary: "print the records of a durable stream, shard by shard, and exit",
   flags: {
     from: { takes: "POSITION", summary: "earliest (default) or an offset" },
-    since: { takes: "TIME", summary: "begin with the first record from then on" },
+    since: { takes: "TIME", summary: "start at the first record at or after this time" },
     ...SHARD,
-    count: { takes: "N", summary: "stop after so many" },
-    offsets: { summary: "print SHARD:OFFSET in front of each" },
+    count: { takes: "N", summary: "stop after N" },
+    offsets: { summary: "prefix each record with SHARD:OFFSET" },
   },
   examples: [
     "stream read orders --count 10",

@@ -20,7 +20,7 @@ function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   const isWhole = flags.has("whole");
   const copies = flags.count("count");
   if (data !== undefined && (file !== undefined || isWhole)) {
-    misused("DATA goes without --file and --whole");
+    misused("DATA cannot be combined with --file and --whole");
   }
   if (data === undefined && !isWhole) {
     if (copies !== undefined) misused("--count needs DATA or --whole");
@@ -107,16 +107,16 @@ export const STREAM_COMMANDS: readonly Command[] = [
   {
     name: "pub",
     takes: "STREAM [DATA]",
-    summary: "publish DATA, or each line of the input; prints offsets",
+    summary: "publish DATA, or each line of stdin; prints offsets",
     flags: {
-      file: { takes: "FILE", summary: "read this file instead of the input" },
-      whole: { summary: "the whole input is one record" },
+      file: { takes: "FILE", summary: "read this file instead of stdin" },
+      whole: { summary: "publish the whole input as one record" },
       ...KEY_OR_SHARD,
       header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
-      "record-key": { takes: "KEY", summary: "a key that is kept with every record" },
-      count: { takes: "N", summary: "publish it so many times" },
+      "record-key": { takes: "KEY", summary: "a key to store with every record" },
+      count: { takes: "N", summary: "publish it N times" },
       ack: { takes: "WHEN", summary: "message (default) or none" },
-      idempotent: { summary: "written once, whatever fails on the way" },
+      idempotent: { summary: "use an idempotent producer: retries write no duplicates" },
     },
     examples: [
       "pub events hello",
@@ -129,11 +129,11 @@ export const STREAM_COMMANDS: readonly Command[] = [
   {
     name: "sub",
     takes: "STREAM",
-    summary: "print records as they come, of all shards",
+    summary: "print records from all shards as they arrive",
     flags: {
       ...FROM,
       ...SHARD,
-      count: { takes: "N", summary: "stop after so many" },
+      count: { takes: "N", summary: "stop after N" },
       format: { takes: "FORMAT", summary: "raw (default), offsets or json" },
     },
     examples: [

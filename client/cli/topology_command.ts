@@ -57,7 +57,7 @@ async function topology(call: Call): Promise<void> {
 export const TOPOLOGY_COMMANDS: readonly Command[] = [{
   name: "topology",
   takes: "NAME",
-  summary: "who serves the shards of a stream, and which brokers there are",
+  summary: "show the shard leaders of a stream, and the cluster's brokers",
   flags: { cache: { summary: "NAME is a cache" } },
   examples: ["topology events", "topology sessions --cache"],
   run: topology,

@@ -18,7 +18,7 @@ async function trim(call: Call): Promise<void> {
   const shard = flags.count("shard") ?? 0;
   const note = flags.text("note");
   const options = { shard, ...(note === undefined ? {} : { headers: note }) };
-  call.confirm(`Remove the records of ${name} before ${shard}:${before} for good?`);
+  call.confirm(`Remove the records of ${name} before ${shard}:${before} permanently?`);
   await using client = await call.connect();
   const stream = client.stream(name);
   const { shards } = await stream.routing();
@@ -45,7 +45,7 @@ export const TRIM_COMMAND: Command = {
   flags: {
     ...SHARD,
     ...EXPECT,
-    note: { takes: "TEXT", summary: "for readers that ask for a removed record" },
+    note: { takes: "TEXT", summary: "note for readers that request a removed record" },
     ...YES,
   },
   examples: ["stream trim orders 1000 --shard 0 --note snapshot-17 --yes"],

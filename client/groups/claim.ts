@@ -190,7 +190,7 @@ export class FelixClaim implements HeldClaim {
     if (!this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({
-        message: "the claim has lapsed",
+        message: "the claim has expired",
         operation: "group.deadLetter",
         resource: groupResource(this.#parts.scope, this.shard),
       });

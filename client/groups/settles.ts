@@ -108,7 +108,7 @@ export class Settles {
       });
     } catch (cause) {
       if (!sent || !guard.signal.aborted) throw cause;
-      const message = "given up before the answer came";
+      const message = "cancelled before the response arrived";
       throw new OutcomeUnknownError({ message, operation, resource, cause });
     } finally {
       guard.dispose();

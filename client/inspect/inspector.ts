@@ -76,7 +76,7 @@ export function inspectorOf(
 
 function requireShard(shard: number): void {
   if (shard >>> 0 === shard) return;
-  throw new InvalidArgumentError({ message: `${shard} is no index of a shard`, operation });
+  throw new InvalidArgumentError({ message: `${shard} is not a shard index`, operation });
 }
 
 function shardOf(view: ShardView): InspectedShard {

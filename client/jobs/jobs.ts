@@ -95,7 +95,7 @@ export class Jobs {
       };
       call = { operation, isOver: false, isSent: false, added, fail };
     });
-    const message = "given up before the answer came";
+    const message = "cancelled before the response arrived";
     const giveUp = (cause: unknown): void =>
       call.fail(call.isSent ? new OutcomeUnknownError({ message, ...about, cause }) : cause);
     const expire = (): void => giveUp(new TimeoutError(options.timeoutMs!, { message, ...about }));

@@ -129,7 +129,7 @@ async function authenticateOnce(
   if (bytes > MAX_AUTH_BYTES) {
     const error = new AuthError("unauthenticated", {
       message: `the token of ${token.length} characters is too long: brokers read at most ` +
-        `${MAX_AUTH_BYTES} bytes before they know who asks, and this would be ${bytes}`,
+        `${MAX_AUTH_BYTES} bytes before authentication, and this would be ${bytes}`,
       operation: "connect",
       broker: channel.broker,
     });

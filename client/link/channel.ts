@@ -30,7 +30,7 @@ export interface ChannelUser {
 
 const NOBODY: ChannelUser = {
   onFrame: () => {
-    throw new ProtocolError({ message: "a frame that nobody asked for", operation: "read" });
+    throw new ProtocolError({ message: "an unsolicited frame", operation: "read" });
   },
   onEnd: () => undefined,
 };

@@ -98,7 +98,7 @@ export class ProducerBatch implements BudgetWaiter {
   #giveUp(reason: unknown): void {
     if (!this.#settle()) return;
     const sent = this.sequence !== null;
-    this.#reject(sent ? this.#unknown(reason, "given up before the answer came") : reason);
+    this.#reject(sent ? this.#unknown(reason, "cancelled before the response arrived") : reason);
     this.#onGivenUp(this);
   }
 

@@ -151,7 +151,7 @@ export class ProducerShard implements RetryState {
       const error = errorFromRefusal(refusal, init);
       if (refusal.code === "stale_width") {
         // Its numbers count by shards that are no more.
-        const message = "the stream has other shards than when the producer began";
+        const message = "the stream's shard count has changed since the producer started";
         return this.#host.stop(new ProducerError("producer_stopped", { ...init, message }));
       }
       if (error.outcomeUnknown) batch.ambiguous = true;

@@ -75,7 +75,7 @@ export function checkPublishOptions(
   }
   if (ack === "none" && options.expectedOffset !== undefined) {
     throw new InvalidArgumentError({
-      message: 'ack "none" has no answer, so nobody learns whether expectedOffset held',
+      message: 'ack "none" has no response, so it cannot be used with expectedOffset',
       operation,
     });
   }

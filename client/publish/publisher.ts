@@ -265,7 +265,7 @@ export class Publisher implements LaneHost, WriterHost {
   #enqueue(call: PublishCall): void {
     const { scope, key, staysTogether, operation } = call.work;
     if (staysTogether?.() === false) {
-      const message = "the stream has other shards now: add the records of this batch again";
+      const message = "the stream's shard count has changed: add the records of this batch again";
       const { resource } = scope;
       return this.#reject(call, new ShardUnavailableError({ message, operation, resource }));
     }

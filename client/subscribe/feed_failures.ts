@@ -11,7 +11,7 @@ export function laggedError(
   resumeFrom: bigint | null,
 ): SubscriptionLaggedError {
   return new SubscriptionLaggedError({
-    message: "records were lost on the way",
+    message: "records were dropped before delivery",
     operation: "subscribe",
     resource,
     resumeFrom: next ?? resumeFrom,

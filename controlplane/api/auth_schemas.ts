@@ -5,16 +5,19 @@ import { ACTIONS } from "../auth/permissions.ts";
 
 /** A name that somebody else chose: any text without control characters. */
 export const Text = z.string().min(1).max(1024)
-  .refine((text) => text.trim() !== "" && !/\p{Cc}/u.test(text), "it is blank or holds a control");
+  .refine(
+    (text) => text.trim() !== "" && !/\p{Cc}/u.test(text),
+    "it is blank or contains a control character",
+  );
 
 /** What a token is narrowed to. */
 export const NarrowingBody = z.object({
   requested: z.array(z.string()).optional()
     .openapi({ description: "Actions to keep", example: ["stream.publish"] }),
   resources: z.array(z.string()).optional()
-    .openapi({ description: "Objects to keep rights over", example: ["stream:t1/ns/orders"] }),
+    .openapi({ description: "Objects to keep permissions for", example: ["stream:t1/ns/orders"] }),
   permissions: z.array(z.string()).optional()
-    .openapi({ description: "Rights to keep; needs `requested` to be []" }),
+    .openapi({ description: "Permissions to keep; needs `requested` to be []" }),
   audience: z.string().optional().openapi({ example: "felix-broker" }),
 }).openapi("Narrowing");
 
@@ -33,7 +36,7 @@ export const DelegateBody = z.object({
   subject_token: z.string().openapi({ description: "The client's token for brokers" }),
   subject_token_type: z.string().optional()
     .openapi({ example: "urn:ietf:params:oauth:token-type:jwt" }),
-  permissions: z.array(z.string()).optional().openapi({ description: "Rights to keep" }),
+  permissions: z.array(z.string()).optional().openapi({ description: "Permissions to keep" }),
 }).openapi("Delegate");
 
 /** A token to act for somebody. */

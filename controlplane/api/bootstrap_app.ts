@@ -127,12 +127,16 @@ async function initialize(
 ): Promise<string> {
   const unreadable = asked.policies.find(({ object }) => parseObjectOf(tenant_id, object) === null);
   if (unreadable !== undefined) {
-    throw new ApiError(400, "validation_error", `policies: ${unreadable.object} is no object`);
+    throw new ApiError(
+      400,
+      "validation_error",
+      `policies: ${unreadable.object} is not a valid object`,
+    );
   }
   const nobody = asked.initial_admin_principals.find((name) => !PRINCIPAL.test(name));
   // Whoever gets a token for development may be called anything.
   if (nobody !== undefined && !givesDevTokens) {
-    const why = `initial_admin_principals: ${nobody} is no principal`;
+    const why = `initial_admin_principals: ${nobody} is not a valid principal`;
     throw new ApiError(
       400,
       "validation_error",

@@ -74,7 +74,7 @@ export function answerError(
     return answer(error.code.startsWith("unknown_") ? 404 : 409, error.code, error.message);
   }
   if (error instanceof StoreUnavailable) {
-    return answer(503, error.code, "no majority answered in time; the write may have been done");
+    return answer(503, error.code, "no quorum responded in time; the write may have been applied");
   }
   if (error instanceof HTTPException && error.status < 500) {
     return answer(400, "validation_error", error.message);

@@ -39,7 +39,7 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     return { supported: supportedFeatures(state), enabled, serving_nodes };
   });
   route("POST /v1/fleet/features/{feature}/finalize", {
-    summary: "Switch a feature on for good",
+    summary: "Enable a feature permanently",
     guard: overCluster("node.manage"),
     audit: "fleet.finalize",
     query: z.object({ dry_run: z.enum(["true", "false"]).default("false") }),

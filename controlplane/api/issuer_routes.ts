@@ -23,8 +23,9 @@ export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   }, ({ path: { tenant } }) => ({ items: [...store.state.issuers.under([tenant])] }));
   route(`POST ${ALL}`, {
     summary: "Trust an identity provider, or change how",
-    description: "Changing one, and trusting one that another tenant trusts, takes a right " +
-      "over the cluster as well.",
+    description:
+      "Changing one, and trusting one that another tenant trusts, takes a cluster permission as " +
+      "well.",
     guard: overPath("tenant.manage", "tenant"),
     audit: "idp.upsert",
     body: IssuerBody,
@@ -34,9 +35,10 @@ export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     await store.write({ op: "upsert_idp_issuer", tenant_id, issuer, may_take_over });
   });
   route(`DELETE ${ALL}/{issuer}`, {
-    summary: "Trust an identity provider no longer",
-    description: "Takes a right over the cluster as well, unless the caller may write every " +
-      "policy of the tenant.",
+    summary: "Stop trusting an identity provider",
+    description:
+      "Takes a cluster permission as well, unless the caller may write every policy of the " +
+      "tenant.",
     guard: overPath("tenant.manage", "tenant"),
     audit: "idp.delete",
   }, async ({ path: { tenant: tenant_id, issuer }, caller, request }) => {

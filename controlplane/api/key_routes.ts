@@ -55,6 +55,6 @@ export function addKeyRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext
   changeOne(
     `DELETE ${ALL}/{kid}`,
     "retire",
-    "Remove a key that does not sign: its tokens hold no longer",
+    "Remove a key that does not sign: its tokens become invalid",
   );
 }

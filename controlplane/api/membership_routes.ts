@@ -59,7 +59,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   const { store, heartbeats } = context;
   const route = routesOf(app, context, "Membership");
   route("POST /v1/nodes", {
-    summary: "Register a broker, or its new life",
+    summary: "Register a broker, or its restart",
     guard: withinCluster("node.manage"),
     audit: "node.register",
     body: Registration,
@@ -73,13 +73,13 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     return { node: node as Node, ...heartbeats.terms };
   });
   route("POST /v1/nodes/{node}/heartbeat", {
-    summary: "A broker says that it is there",
+    summary: "Send a broker's heartbeat",
     guard: overNode("node.manage"),
     body: z.object({ incarnation: Count, suspects: z.array(z.string()).default([]) }),
     answers: { 200: json(Standing, "What it is taken for, and for how long") },
   }, async ({ path: { node: node_id }, body }) => await heartbeats.take({ node_id, ...body }));
   route("POST /v1/nodes/{node}/replica-status", {
-    summary: "A broker says how far the copies of its shards are",
+    summary: "Report the replica progress of a broker's shards",
     guard: overNode("node.manage"),
     body: z.object({ incarnation: Count.optional(), shards: z.array(Report) }),
     answers: {

@@ -60,7 +60,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     answers: { 200: json(NodeViewBody, "The node") },
   }, ({ path: { node } }) => viewOf(context, found(store.state.nodes.get(node), `node ${node}`)));
   route(`PATCH ${ONE}`, {
-    summary: "Change a node's place, labels or capacity, or have it drain or stay",
+    summary: "Change a node's location, labels or capacity, or start or cancel its drain",
     guard: overNode("node.manage"),
     audit: "node.patch",
     body: NodePatchBody,
@@ -70,7 +70,7 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     return await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
   });
   route(`DELETE ${ONE}`, {
-    summary: "Forget a node that has no shards and does not serve",
+    summary: "Delete a node that has no shards and is not serving",
     guard: overCluster("node.manage"),
     audit: "node.delete",
   }, async ({ path: { node: node_id } }) => {
@@ -89,8 +89,8 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
       async ({ path: { node: node_id }, query }) =>
         await store.write({ op: "set_node_lifecycle", node_id, lifecycle, ...query }) as Node,
     );
-  moveTo("draining", "drain", "Have a node's shards move elsewhere");
-  moveTo("left", "deregister", "Take a node out of the cluster");
+  moveTo("draining", "drain", "Drain a node");
+  moveTo("left", "deregister", "Remove a node from the cluster");
 }
 
 function isMeant({ spec, status }: Node, query: Read<typeof NodeQuery>): boolean {

@@ -39,7 +39,7 @@ export function afterOf({ cursor }: PageRequest): string | null {
   } catch {
     // Answered below.
   }
-  throw new ApiError(400, "validation_error", "the cursor is none that this API gave out");
+  throw new ApiError(400, "validation_error", "the cursor was not issued by this API");
 }
 
 /** The first of `rows`, as many as are asked for; `keyOf` is what the next page goes on behind. */

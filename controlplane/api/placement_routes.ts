@@ -95,7 +95,7 @@ function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     return { paused: store.state.placement.paused, items };
   });
   route("POST /v1/shard-moves", {
-    summary: "Have another broker lead a shard",
+    summary: "Move a shard to another broker",
     guard: overCluster("node.manage"),
     audit: "move.start",
     body: NewMove,
@@ -107,7 +107,7 @@ function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   route(
     `DELETE /v1/shard-moves/${ONE}`,
     {
-      summary: "End a shard's move: the shard stays where it was",
+      summary: "Cancel a shard's move",
       guard: overCluster("node.manage"),
       audit: "move.cancel",
       path: ShardPath,
@@ -139,7 +139,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     return { paused: store.state.placement.paused, items };
   });
   route("GET /v1/placement/replication", {
-    summary: "List how many copies shards have, and should have",
+    summary: "List the actual and desired number of replicas of shards",
     guard: overCluster("node.view"),
     query: z.object({ under_replicated: z.enum(["true", "false"]).default("false") }),
     answers: {
@@ -155,7 +155,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   for (const name of ["pause", "resume"] as const) {
     const paused = name === "pause";
     route(`POST /v1/placement/${name}`, {
-      summary: paused ? "Have placement start no moves by itself" : "Have placement move shards",
+      summary: paused ? "Pause automatic shard moves" : "Resume automatic shard moves",
       guard: overCluster("node.manage"),
       audit: `placement.${name}`,
       answers: { 200: json(z.object({ paused: z.boolean() }), "As it is now") },
@@ -167,8 +167,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   route(
     `POST /v1/placement/abandon/${ONE}`,
     {
-      summary:
-        "Give up a shard that nobody can serve: begin it anew, or go on with the copy to keep",
+      summary: "Reset an unavailable shard to empty, or recover it from one replica",
       guard: overCluster("node.manage"),
       audit: "placement.abandon",
       path: ShardPath,

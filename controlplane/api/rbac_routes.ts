@@ -45,8 +45,8 @@ export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     manage: "rbac.policy.manage",
     summaries: [
       "List the policies within the caller's scopes",
-      "Allow something to a subject",
-      "Allow it no longer",
+      "Grant a permission to a subject",
+      "Revoke a permission",
     ],
     keyOf: policyKey,
     textOf: ({ subject, action, object }) => `${subject} ${action}:${object}`,
@@ -60,8 +60,8 @@ export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     manage: "rbac.assignment.manage",
     summaries: [
       "List who has a role with a policy that the caller sees",
-      "Give a role to somebody",
-      "Take a role from somebody",
+      "Assign a role",
+      "Remove a role assignment",
     ],
     keyOf: groupingKey,
     textOf: ({ user, role }) => `${user} ${role}`,

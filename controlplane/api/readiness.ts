@@ -8,6 +8,6 @@ import { ApiError } from "./errors.ts";
 export function whyNotReady(
   { draining, store }: Pick<ApiContext, "draining" | "store">,
 ): ApiError | null {
-  if (draining.aborted) return new ApiError(503, "draining", "this instance is on its way out");
+  if (draining.aborted) return new ApiError(503, "draining", "this instance is shutting down");
   return store.notReady === null ? null : new ApiError(503, "not_ready", store.notReady);
 }

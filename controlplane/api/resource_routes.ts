@@ -76,9 +76,9 @@ const Status = z.enum(["created", "unchanged"]);
 
 const NewResources = z.object({
   streams: z.array(NewStream).max(MAX_ITEMS).default([])
-    .refine((streams) => areUnique(streams.map(nameOf)), "a name comes twice"),
+    .refine((streams) => areUnique(streams.map(nameOf)), "a name appears twice"),
   caches: z.array(NewCache).max(MAX_ITEMS).default([])
-    .refine((caches) => areUnique(caches.map(nameOf)), "a name comes twice"),
+    .refine((caches) => areUnique(caches.map(nameOf)), "a name appears twice"),
 }).refine(({ streams, caches }) => {
   const count = streams.length + caches.length;
   return count >= 1 && count <= MAX_ITEMS;
@@ -143,7 +143,7 @@ function addKind(
     return pageFrom(rows, query, (resource) => keyOf(tenant, namespace, nameOf(resource)));
   });
   route(`POST ${all}`, {
-    summary: `Create a ${kind}, or find it there with the same settings`,
+    summary: `Create a ${kind}; succeeds if it exists with the same settings`,
     guard: withinNamespace(`${kind}.manage`),
     audit: `${kind}.create`,
     query: CreateQuery,

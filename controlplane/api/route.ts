@@ -87,9 +87,9 @@ const REFUSALS = {
   400: json(ErrorBody, "The request is malformed"),
   401: json(ErrorBody, "No valid token"),
   403: json(ErrorBody, "The token does not allow it"),
-  404: json(ErrorBody, "There is no such thing"),
-  409: json(ErrorBody, "What is there does not allow it"),
-  503: json(ErrorBody, "No majority answered in time; it may have been done"),
+  404: json(ErrorBody, "Not found"),
+  409: json(ErrorBody, "Conflicts with the current state"),
+  503: json(ErrorBody, "No quorum responded in time; the change may have been applied"),
 };
 
 /** Adds routes with these tags to `app`: `route("GET /v1/...", what it is, what it does)`. */

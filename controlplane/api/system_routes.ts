@@ -12,7 +12,7 @@ import { json, routesOf } from "./route.ts";
 
 const PROBES = {
   live: "Whether the process answers",
-  ready: "Whether this instance may be asked",
+  ready: "Whether this instance is ready",
   health: "The same as `ready`",
 };
 const Count = z.number().int();
@@ -37,7 +37,7 @@ const RaftStatus = z.object({
   id: Count,
   role: z.string(),
   term: Count,
-  leader: Count.openapi({ description: "0: nobody is known to lead" }),
+  leader: Count.openapi({ description: "0: no leader is known" }),
   voters: z.array(MemberBody),
   learners: z.array(MemberBody),
   first_index: Count,

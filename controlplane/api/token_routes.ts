@@ -70,7 +70,7 @@ function addIssuing(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   route(
     `POST ${TENANT}/token/exchange`,
     {
-      summary: "Tokens for the token of an identity provider",
+      summary: "Exchange an identity provider's token for tokens",
       guard: (request) => void bearerToken(authorization(request)),
       audit: "token.exchange",
       body: ExchangeBody,
@@ -84,7 +84,7 @@ function addIssuing(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       }),
   );
   route(`POST ${TENANT}/token/refresh`, {
-    summary: "Tokens for a refresh token, which is spent by it",
+    summary: "Exchange a single-use refresh token for new tokens",
     audit: "token.refresh",
     body: RefreshBody,
     answers: { 200: json(TokensBody, "The tokens") },

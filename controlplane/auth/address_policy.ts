@@ -34,8 +34,8 @@ const BLOCKED_V4 = blockList(PRIVATE_V4, "ipv4");
 /** What is wrong with the address `text` before its host is resolved; `null`: nothing. */
 export function faultOfUrl(text: string, policy: AddressPolicy): string | null {
   const url = URL.parse(text);
-  if (url === null) return "it is no URL";
-  if (url.username !== "" || url.password !== "") return "it holds credentials";
+  if (url === null) return "it is not a URL";
+  if (url.username !== "" || url.password !== "") return "it contains credentials";
   const host = hostOf(url);
   const plain = url.protocol === "http:";
   if (!plain && url.protocol !== "https:") return "it is neither https nor http";

@@ -130,13 +130,13 @@ function checkClaims(payload: Readonly<Record<string, unknown>>, rules: TokenRul
   if (nowSeconds > exp + leewaySeconds) throw invalid("it has expired");
   if (!isSeconds(iat)) throw claim("iat");
   if (nbf !== undefined && !isSeconds(nbf)) throw claim("nbf");
-  if (nbf !== undefined && nbf > nowSeconds + leewaySeconds) throw invalid("it does not hold yet");
+  if (nbf !== undefined && nbf > nowSeconds + leewaySeconds) throw invalid("it is not valid yet");
   if (typeof sub !== "string" || sub === "") throw claim("sub");
   if (typeof tid !== "string") throw claim("tid");
   if (!Array.isArray(perms) || !perms.every((each) => typeof each === "string")) {
     throw claim("perms");
   }
-  if (tid !== tenant) throw new Refused("tenant_mismatch", "the token is another tenant's");
+  if (tid !== tenant) throw new Refused("tenant_mismatch", "the token belongs to another tenant");
   const times = { issuedAtSeconds: iat, expiresAtSeconds: exp };
   const others = { actor: subjectIn("act", act), mayAct: subjectIn("may_act", may_act) };
   return { audience: aud, tenant, subject: sub, permissions: perms, ...times, ...others };
@@ -150,7 +150,7 @@ function subjectIn(name: string, value: unknown): string | null {
 }
 
 function invalid(what: string): Refused {
-  return new Refused("invalid_token", `the token does not hold: ${what}`);
+  return new Refused("invalid_token", `the token is invalid: ${what}`);
 }
 
 function claim(name: string): Refused {

@@ -66,7 +66,7 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
   }
   const unreadable = permissions.findIndex((pair) => parsePermission(tenant, pair) === null);
   if (unreadable >= 0) {
-    throw new Refused("bad_request", `permissions[${unreadable}] is no \`action:object\``);
+    throw new Refused("bad_request", `permissions[${unreadable}] is not \`action:object\``);
   }
 }
 

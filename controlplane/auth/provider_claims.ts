@@ -39,7 +39,7 @@ export function checkProviderClaims(
   if (!isTime(iat)) throw invalid("it does not say when it was issued");
   if (iat > nowSeconds + SKEW_SECONDS) throw invalid("it was issued in the future");
   if (nbf !== undefined && !(isTime(nbf) && nbf <= nowSeconds + SKEW_SECONDS)) {
-    throw invalid("it does not hold yet");
+    throw invalid("it is not valid yet");
   }
   const { subject_claim, groups_claim } = issuer.claim_mappings;
   const subject = own(payload, subject_claim);
@@ -64,5 +64,5 @@ function isTime(value: unknown): value is number {
 }
 
 function invalid(what: string): Refused {
-  return new Refused("invalid_token", `the identity provider's token does not hold: ${what}`);
+  return new Refused("invalid_token", `the identity provider's token is invalid: ${what}`);
 }

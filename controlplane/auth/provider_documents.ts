@@ -152,7 +152,7 @@ async function readDocument(response: Response): Promise<ProviderDocument> {
   const text = await boundedText(response, MAX_BYTES);
   if (text === null) throw new ProviderDocumentError("the document is larger than 1 MiB");
   const document = parse(text);
-  if (!isRecord(document)) throw new ProviderDocumentError("the document is no JSON object");
+  if (!isRecord(document)) throw new ProviderDocumentError("the document is not a JSON object");
   return document;
 }
 
@@ -170,7 +170,5 @@ function causeOf(error: unknown): string {
   if (typeof code !== "string") return "";
   if (code === "ABORT_ERR") return ": no answer in time";
   const isUntrusted = /ISSUER|SELF_SIGNED|LEAF_SIGNATURE/.test(code);
-  return isUntrusted
-    ? ": its authority is not trusted; name it in NODE_EXTRA_CA_CERTS"
-    : `: ${code}`;
+  return isUntrusted ? ": its CA is not trusted; name it in NODE_EXTRA_CA_CERTS" : `: ${code}`;
 }

@@ -53,7 +53,7 @@ export function createSigningKey(): SigningKey {
 export function checkSigningKey(key: SigningKey): void {
   if (!/^[0-9a-f]{32}$/.test(key.kid)) throw new SigningKeyError("a signing key has no valid id");
   if (publicKeyOf(key.private_key) !== key.public_key) {
-    throw new SigningKeyError(`signing key ${key.kid}: its two halves do not belong together`);
+    throw new SigningKeyError(`signing key ${key.kid}: its public and private keys do not match`);
   }
 }
 

@@ -95,10 +95,10 @@ export class TokenDelegation {
     const claims = await verifyToken(token, { ...rules, nowSeconds, keys: verifyingKeys(keys) })
       .catch((error) => {
         // 401 would be about the gateway's own token.
-        throw error instanceof Refused ? refused("it does not hold") : error;
+        throw error instanceof Refused ? refused("it is invalid") : error;
       });
     const { mayAct, expiresAtSeconds } = claims;
-    if (claims.actor !== null) throw refused("somebody acts with it already");
+    if (claims.actor !== null) throw refused("it is already delegated");
     if (mayAct === null ? !this.#options.takesUnbound : mayAct !== actor) {
       throw refused("it does not name the caller");
     }
@@ -108,5 +108,5 @@ export class TokenDelegation {
 }
 
 function refused(what: string): Refused {
-  return new Refused("forbidden", `nobody may act with the subject token: ${what}`);
+  return new Refused("forbidden", `the subject token cannot be delegated: ${what}`);
 }

@@ -74,7 +74,7 @@ export class TokenExchange {
     const issuers = state.hasTenant(tenant) ? state.issuers(tenant) : [];
     if (issuers.length === 0) {
       if (!state.isReady()) throw notReady();
-      throw new Refused("forbidden", "the tenant takes no tokens of identity providers");
+      throw new Refused("forbidden", "the tenant does not accept identity provider tokens");
     }
     const { issuer, subject, groups } = await providers.identify(token, issuers);
     return await this.issue(tenant, {

@@ -93,7 +93,7 @@ export class OperatorRequests {
       adopted += written;
       if (written === 0) failures++;
     }
-    throw new StoreUnavailable("the places of the shards change all the time");
+    throw new StoreUnavailable("shard assignments keep changing");
   }
 
   async #carryOut(choose: (input: PlacementInput) => RequestedStep): Promise<RequestedStep> {
@@ -104,6 +104,6 @@ export class OperatorRequests {
         return { ...step, assignment: outcome satisfies ShardAssignment };
       }
     }
-    throw new StoreUnavailable("the shard's place changes all the time");
+    throw new StoreUnavailable("the shard's assignment keeps changing");
   }
 }

@@ -7,14 +7,14 @@ export const USAGE = `usage: deno task controlplane [--state DIR] [--memory]
        deno task controlplane --peers [--state DIR]
        deno task controlplane --peers 1=HOST:PORT,2=... --node-id 1 --data-dir DIR ...
 
-  without --peers     one member with a log of its own
+  without --peers     a single member with its own Raft log
   --peers             a group of three processes on this machine, for development
   --peers 1=...       one member of a group, for production; also from FELIX_RAFT_PEERS
-  --state DIR         where it keeps everything (.felix/controlplane); DIR/controlplane.json says
-                      where it is reached and where an operator's token is
-  --memory            keep nothing
+  --state DIR         state directory (default .felix/controlplane); DIR/controlplane.json has
+                      the address and the path of an operator token
+  --memory            keep all state in memory: nothing survives a restart
 
-Every setting: controlplane/README.md
+controlplane/README.md lists all settings.
 `;
 
 export type Command =

@@ -47,7 +47,7 @@ export function openLocalGroup(
     const group = JSON.parse(Deno.readTextFileSync(path)) as LocalGroup;
     if (group.members.length === count) return group;
     const found = `${directory} holds a control plane of ${group.members.length}, not ${count}`;
-    throw new ConfigError("bad_value", `${found}; take another --state`);
+    throw new ConfigError("bad_value", `${found}; use another --state`);
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) throw error;
   }
@@ -70,7 +70,7 @@ export function holdState(directory: string): void {
   const [disk, path] = [new RealDisk(), join(directory, "LOCK")];
   if (disk.lock(path, `pid ${Deno.pid}`) !== null) return;
   const message = `${directory} is in use by another control plane (${disk.holder(path)})`;
-  throw new ConfigError("bad_value", `${message}; take another --state`);
+  throw new ConfigError("bad_value", `${message}; use another --state`);
 }
 
 function makeState(directory: string): void {
@@ -81,7 +81,7 @@ function makeState(directory: string): void {
   } catch (cause) {
     // The runtime says "run again with --allow-all" of some places that nobody may write to.
     const why = cause instanceof Deno.errors.NotCapable ? "it belongs to the system" : cause;
-    const message = `nothing can be written to ${directory}: ${why}; take another --state`;
+    const message = `${directory} is not writable: ${why}; use another --state`;
     throw new ConfigError("bad_value", message, { cause });
   }
 }

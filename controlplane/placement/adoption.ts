@@ -60,7 +60,7 @@ function sharedStore(fleet: Fleet, { node, from }: AdoptRequest): string {
     throw new PlacementRefusal("other_store", why);
   }
   if (former.standing !== "gone") {
-    const why = `broker ${from} may still serve: stop it, and wait until its lease is over`;
+    const why = `broker ${from} may still be serving: stop it and wait for its lease to expire`;
     throw new PlacementRefusal("source_not_gone", why);
   }
   return heir.storeId;

@@ -81,13 +81,13 @@ function checkDestination(
   if (!fleet.allows(shard.owner.region, broker.region)) {
     refuse("region_not_allowed", `is in region ${broker.region}, which the shard may not use`);
   }
-  if (!fleet.suits(shard, broker)) refuse("no_storage", "keeps nothing on disk");
+  if (!fleet.suits(shard, broker)) refuse("no_storage", "has no durable storage");
   const isMember = current.replicas.includes(destination);
   if (isMember ? isHalted(shard, destination) : !mayReceive(pass, shard, current, destination)) {
-    refuse("destination_halted", "has a copy that cannot go on");
+    refuse("destination_halted", "has a halted replica");
   }
   if (!isMember && !hasRoom(broker)) {
-    refuse("at_capacity", "has as many shards as it takes");
+    refuse("at_capacity", "has reached max_shards");
   }
 }
 
@@ -115,8 +115,8 @@ export function requestMove(
     const why = input.movesLeaders === false
       ? "no shard is moved before the fleet feature `replicated_caches` is enabled"
       : input.policy.maxConcurrentMoves === 0
-      ? "no shard on disk is moved: the limit is 0"
-      : `as many shards move as may: no ${refusal}`;
+      ? "durable shards cannot be moved: the limit is 0"
+      : `the limit of concurrent moves is reached: no ${refusal}`;
     throw new PlacementRefusal("move_limit", why);
   }
   const decision: Decision = shard.owner.durable
@@ -175,7 +175,7 @@ export function keepCopy(input: PlacementInput, key: ShardKey, kept: string): Re
   const refuse = (code: PlacementRefusal["code"], why: string) => {
     throw new PlacementRefusal(code, why);
   };
-  if (!counted.includes(kept)) refuse("unknown_node", `${kept} has no copy of it that counts`);
+  if (!counted.includes(kept)) refuse("unknown_node", `${kept} has no usable replica of it`);
   const canLead = (id: string) =>
     ["live", "draining"].includes(fleet.standing(shard, id)) && !isHalted(shard, id);
   if (!canLead(kept)) refuse("destination_not_live", `${kept} cannot serve it`);
@@ -183,7 +183,7 @@ export function keepCopy(input: PlacementInput, key: ShardKey, kept: string): Re
   const servesAlone = !shard.owner.isQuorum && canLead(current.leader) &&
     (!shard.owner.durable || currentReport(input, shard) !== undefined);
   const isServed = servesAlone || counted.filter(canLead).length > counted.length / 2;
-  if (isServed) refuse("not_stranded", `shard ${keyText(key)} can be served without that`);
+  if (isServed) refuse("not_stranded", `shard ${keyText(key)} can be served without abandoning it`);
   const assignment = assign(shard.key, current.generation, kept, []);
   const held = lastOffset(shard.report, kept);
   const known = held < 0 ? {} : { kept_below: held };
@@ -198,7 +198,7 @@ export function abandonShard(input: PlacementInput, key: ShardKey): RequestedSte
   const [pass, shard] = find(input, key);
   const reason = decide(pass, shard)?.reason;
   if (reason !== UNPLACEABLE.ownerGone && reason !== UNPLACEABLE.noCaughtUp) {
-    const why = `shard ${keyText(key)} is not without a holder of its records`;
+    const why = `shard ${keyText(key)} still has a broker that holds its records`;
     throw new PlacementRefusal("not_stranded", why);
   }
   const decision = placeAnew(pass, shard);

@@ -142,7 +142,7 @@ function loopsOf(
     reconcileIntervalMs: settings.reconcileIntervalMs,
     failed: (task: string, error: unknown) => {
       failed(task);
-      log.warn("a task of the leading instance failed and will be tried again", { task, error });
+      log.warn("a background task of the leader failed; will retry", { task, error });
     },
   };
 }
@@ -177,11 +177,11 @@ function authOf(
         request: `POST /v1/tenants/${tenant}/token/refresh`,
         status: 403,
       });
-      log.warn("a spent refresh token came again", { ...replay });
+      log.warn("a refresh token was reused", { ...replay });
     },
     badSecret(tenant) {
       told.badSecret(tenant);
-      log.warn("a refresh token came with a wrong secret", { tenant });
+      log.warn("a refresh token had a wrong secret", { tenant });
     },
     revoked(count) {
       told.revoked(count);

@@ -84,7 +84,7 @@ export class Instance {
     const { api, bootstrap, metrics } = this.listeners;
     certificates.close();
     this.#draining.abort();
-    log.info("on its way out", { serves_on_ms: predrainMs });
+    log.info("shutting down", { serves_on_ms: predrainMs });
     await pause(predrainMs, hurry);
     this.#closing.abort();
     await this.#loops.stop();
@@ -93,7 +93,9 @@ export class Instance {
     const cut = await Promise.all(listeners.map((listener) => listener.stop(deadline)));
     const lost = cut.reduce((sum, requests) => sum + requests, 0);
     this.#counts.cut(lost);
-    if (lost > 0) log.warn("requests were cut off", { requests: lost, after_ms: drainMs });
+    if (lost > 0) {
+      log.warn("in-flight requests were cancelled", { requests: lost, after_ms: drainMs });
+    }
     await store.close();
     await metrics.stop(AbortSignal.timeout(LAST_SCRAPE_MS));
   }

@@ -25,7 +25,7 @@ export class InstanceMetrics {
   readonly #store: MetadataStore;
   readonly #requests = this.#counts<"status">(
     "felix_controlplane_requests_total",
-    "Answers of the API",
+    "API responses",
   );
   readonly #events = this.#counts<"event" | "outcome">(
     "felix_controlplane_events_total",
@@ -33,7 +33,7 @@ export class InstanceMetrics {
   );
   readonly #refusals = this.#counts<"reason">(
     "felix_controlplane_auth_rejected_total",
-    "Callers that were turned away",
+    "Requests rejected by authentication or authorization",
   );
   readonly #attempts = this.#counts<"outcome" | "reason">(
     "felix_bootstrap_attempts_total",
@@ -41,10 +41,10 @@ export class InstanceMetrics {
   );
   readonly #failures = this.#counts<"task">(
     "felix_leader_failures_total",
-    "Runs of what the leading instance does by itself that failed",
+    "Failed runs of the leader's background tasks",
   );
   /** A shutdown did not wait for this many requests. */
-  readonly cut = this.#counter("felix_drain_forced_total", "Requests that a shutdown ended");
+  readonly cut = this.#counter("felix_drain_forced_total", "Requests cancelled by a shutdown");
   /** What happens to tokens. */
   readonly tokens: TokenEvents = this.#tokenCounts();
   /** What happens to the metadata. */
@@ -78,10 +78,10 @@ export class InstanceMetrics {
 
   #tokenCounts(): TokenEvents {
     const name = (what: string) => `felix_refresh_tokens_${what}_total`;
-    const issued = this.#counts<"via">(name("issued"), "Refresh tokens given out");
+    const issued = this.#counts<"via">(name("issued"), "Refresh tokens issued");
     const replayed = this.#counter(
       "felix_refresh_token_replays_total",
-      "Spent refresh tokens that came again: stolen, or an answer was lost",
+      "Refresh tokens that were reused: stolen, or a response was lost",
     );
     const badSecret = this.#counter(
       "felix_refresh_token_bad_secret_total",
@@ -110,7 +110,7 @@ export class InstanceMetrics {
     );
     const transitions = this.#counts<"from" | "to">(
       "felix_node_transitions_total",
-      "Brokers from one part of their lives to the next; down: they were silent for too long",
+      "Broker lifecycle transitions; down: its heartbeats timed out",
     );
     return {
       changed: (kind, op) => changes[kind].add({ op }),
@@ -150,7 +150,7 @@ function stateFamilies({ store, isReady, certificates }: InstanceReadings): Fami
     ...renamed("felix_tenants_total", "Tenants", () => store.state.tenants.size),
     ...renamed("felix_streams_total", "Streams", () => store.state.streams.size),
     ...renamed("felix_caches_total", "Caches", () => store.state.caches.size),
-    samples("felix_node_count", "Brokers by where they are in their lives", () => {
+    samples("felix_node_count", "Brokers by lifecycle state", () => {
       const nodes = new Counts<"lifecycle" | "region">();
       for (const { spec: { region }, status: { lifecycle } } of store.state.nodes.values()) {
         nodes.add({ lifecycle, region });
@@ -169,7 +169,7 @@ function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[
   const steps = (name: string) =>
     labelled(
       name,
-      "Assignments written here, by what they do",
+      "Assignments written by this instance, by kind of change",
       "step",
       () => Object.entries(placement.steps),
       "gauge",
@@ -179,25 +179,33 @@ function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[
   // Found out once for each scrape, by the family that is read first.
   let now: ShardsLacking;
   return [
-    gauge("felix_shard_assignments", "Shards with a place", () => store.state.assignments.size),
-    ...renamed("felix_shards_placed_total", "Assignments written here", () => placement.written),
-    gauge("felix_shards_unplaceable", "Shards without a place", ofLeader("unplaceable")),
+    gauge(
+      "felix_shard_assignments",
+      "Shards assigned to a broker",
+      () => store.state.assignments.size,
+    ),
+    ...renamed(
+      "felix_shards_placed_total",
+      "Assignments written by this instance",
+      () => placement.written,
+    ),
+    gauge("felix_shards_unplaceable", "Shards that cannot be placed", ofLeader("unplaceable")),
     gauge("felix_shard_moves_waiting", "Shards that wait to be moved", ofLeader("waiting")),
-    ...renamed(late, "Assignments that came too late", () => placement.conflicts),
-    ...renamed(fenced, "Writes that another instance's ended", () => placement.fenced),
+    ...renamed(late, "Assignment writes rejected as stale", () => placement.conflicts),
+    ...renamed(fenced, "Placement writes fenced by another instance", () => placement.fenced),
     ...renamed(
       takeovers,
-      "Times that this instance began to place shards",
+      "Times that this instance took over shard placement",
       () => placement.takeovers,
     ),
     gauge(lease, "1 while this instance places shards", () => Number(store.leads)),
     gauge(
       under,
-      "Shards with fewer copies than they should have",
+      "Under-replicated shards",
       () => (now = lacking()).underReplicated,
     ),
-    gauge("felix_shard_replicas_missing", "Copies that shards lack", () => now.missing),
-    gauge("felix_shard_replicas_halted", "Copies that cannot go on", () => now.halted),
+    gauge("felix_shard_replicas_missing", "Missing replicas", () => now.missing),
+    gauge("felix_shard_replicas_halted", "Replicas whose replication has halted", () => now.halted),
     steps("felix_shard_move_steps_total"),
     steps("felix_shard_move_steps"),
   ];

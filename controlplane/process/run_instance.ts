@@ -101,7 +101,7 @@ async function openStore(
     readTls: readPeers,
     tell: (event, details) => log.info(event, details),
     failed: (error) => {
-      log.error("this member cannot go on", { error });
+      log.error("this member has failed and cannot continue", { error });
       Deno.exit(EXIT.internal);
     },
   });
@@ -133,7 +133,7 @@ async function startInstance(
     log.info("serving", { api: api.port, metrics: metrics.port, bootstrap: bootstrap?.port });
     const { bind: { hostname }, tlsCert } = settings;
     if (tlsCert === null && !hostname.startsWith("127.") && hostname !== "::1") {
-      log.warn("tokens travel in the clear: set FELIX_CONTROLPLANE_TLS_CERT and _KEY");
+      log.warn("tokens are sent unencrypted: set FELIX_CONTROLPLANE_TLS_CERT and _KEY");
     }
     return instance;
   } catch (error) {
@@ -148,7 +148,7 @@ function reload(certificates: CertificateWatch, audit: AuditFile | null, log: Lo
   try {
     audit?.reopen();
   } catch (error) {
-    log.error("the audit log cannot be opened; it goes on where it was", { error });
+    log.error("the audit log cannot be reopened; still writing to the previous file", { error });
   }
 }
 

@@ -71,7 +71,7 @@ function checkTogether(settings: ControlPlaneSettings): void {
   }
   if (settings.defaultReplicationFactor > 9) refuse("FELIX_DEFAULT_REPLICATION_FACTOR is 1 to 9");
   if ((settings.tlsCert === null) !== (settings.tlsKey === null)) {
-    refuse("FELIX_CONTROLPLANE_TLS_CERT and FELIX_CONTROLPLANE_TLS_KEY need each other");
+    refuse("FELIX_CONTROLPLANE_TLS_CERT and FELIX_CONTROLPLANE_TLS_KEY must be set together");
   }
   if (settings.bootstrapToken === null && settings.bootstrapTokenPrevious !== null) {
     refuse("FELIX_BOOTSTRAP_TOKEN_PREVIOUS needs FELIX_BOOTSTRAP_TOKEN");
@@ -82,7 +82,7 @@ function checkTogether(settings: ControlPlaneSettings): void {
   const { bootstrapTlsCert, bootstrapTlsKey, bootstrapTlsClientCa } = settings;
   const ofTls = [bootstrapTlsCert, bootstrapTlsKey, bootstrapTlsClientCa];
   if (new Set(ofTls.map((path) => path === null)).size > 1) {
-    refuse("FELIX_BOOTSTRAP_TLS_CERT, _KEY and _CLIENT_CA need each other");
+    refuse("FELIX_BOOTSTRAP_TLS_CERT, _KEY and _CLIENT_CA must be set together");
   }
   const { hostname } = settings.bootstrapBind;
   const isLoopback = hostname === "::1" || hostname.startsWith("127.");

@@ -56,11 +56,11 @@ export const TABLE = {
   }),
   tlsCert: setting("FELIX_CONTROLPLANE_TLS_CERT", PATH, null, {
     key: "tls_cert",
-    summary: "certificate chain of the API, PEM; without one tokens travel in the clear",
+    summary: "certificate chain of the API, PEM; without one, tokens are sent unencrypted",
   }),
   tlsKey: setting("FELIX_CONTROLPLANE_TLS_KEY", PATH, null, {
     key: "tls_key",
-    summary: "its key",
+    summary: "private key of that certificate, PEM",
   }),
   regionId: setting("FELIX_REGION_ID", TEXT, "local", {
     key: "region_id",
@@ -85,52 +85,52 @@ export const TABLE = {
   }),
   heartbeatIntervalMs: setting("FELIX_NODE_HEARTBEAT_INTERVAL_MS", MILLISECONDS, "5000", {
     key: "node_liveness.heartbeat_interval_ms",
-    summary: "how often brokers say that they are there",
+    summary: "interval between broker heartbeats",
   }),
   expiryTimeoutMs: setting("FELIX_NODE_EXPIRY_TIMEOUT_MS", MILLISECONDS, "15000", {
     key: "node_liveness.expiry_timeout_ms",
-    summary: "silence after which a broker is not counted on",
+    summary: "time without a heartbeat after which a broker is considered down",
   }),
   regrantMarginMs: setting("FELIX_NODE_REGRANT_MARGIN_MS", MILLISECONDS_OR_ZERO, null, {
     key: "node_liveness.regrant_margin_ms",
-    summary: "further silence before its shards go elsewhere; a quarter of the expiry if unset, " +
-      "never less",
+    summary: "additional wait before its shards are reassigned; default and minimum: a quarter " +
+      "of the expiry timeout",
   }),
   sweepIntervalMs: setting("FELIX_NODE_EXPIRY_SWEEP_INTERVAL_MS", MILLISECONDS, "2000", {
     key: "node_liveness.sweep_interval_ms",
-    summary: "how often the leader looks for silent brokers",
+    summary: "how often the leader checks for expired brokers",
   }),
   reconcileIntervalMs: setting("FELIX_SHARD_RECONCILE_INTERVAL_MS", MILLISECONDS, "5000", {
     key: "node_liveness.shard_reconcile_interval_ms",
-    summary: "how often placement runs without news",
+    summary: "how often placement runs when nothing has changed",
   }),
   maxConcurrentMoves: setting("FELIX_SHARD_MOVES_MAX_CONCURRENT", COUNT_OR_ZERO, "1", {
     key: "max_concurrent_shard_moves",
-    summary: "shards on disk that may move at a time",
+    summary: "maximum concurrent moves of durable shards",
   }),
   maxMovesPerNode: setting("FELIX_SHARD_MOVES_MAX_PER_NODE", COUNT_OR_ZERO, "0", {
     key: "max_shard_moves_per_node",
-    summary: "the same for one broker; 0: no limit",
+    summary: "maximum concurrent moves per broker; 0: no limit",
   }),
   fenceMaxLagRecords: setting("FELIX_SHARD_MOVE_FENCE_MAX_LAG_RECORDS", COUNT_OR_ZERO, "1000", {
     key: "shard_move_fence_max_lag_records",
-    summary: "records that a new copy may lack when a shard is stopped for its move",
+    summary: "maximum lag of the new replica, in records, at which a shard is fenced for its move",
   }),
   moveTimeoutMs: setting("FELIX_SHARD_MOVE_TIMEOUT_MS", MILLISECONDS_OR_ZERO, "1800000", {
     key: "shard_move_timeout_ms",
-    summary: "a move is given up after this; 0: never",
+    summary: "timeout of a shard move; 0: none",
   }),
   restoreAfterMs: setting("FELIX_SHARD_RESTORE_AFTER_MS", MILLISECONDS_OR_ZERO, "300000", {
     key: "shard_restore_after_ms",
-    summary: "a missing copy is replaced after this; 0: never",
+    summary: "a missing replica is replaced after this time; 0: never",
   }),
   restoreStallMs: setting("FELIX_SHARD_RESTORE_STALL_MS", MILLISECONDS_OR_ZERO, "120000", {
     key: "shard_restore_stall_ms",
-    summary: "a new copy that stands still is given up after this",
+    summary: "a new replica that makes no progress is abandoned after this time",
   }),
   promoteRequireReport: setting("FELIX_PROMOTE_REQUIRE_REPORT", BOOLEAN, "false", {
     key: "promote_require_report",
-    summary: "only a copy that a fresh report names may lead a shard that was stopped",
+    summary: "on failover, promote only a replica that a recent replica report lists",
   }),
   readinessTimeoutMs: setting("FELIX_READINESS_TIMEOUT_MS", MILLISECONDS, null, {
     key: "readiness_timeout_ms",
@@ -142,40 +142,40 @@ export const TABLE = {
   }),
   predrainMs: setting("FELIX_SHUTDOWN_PREDRAIN_MS", MILLISECONDS_OR_ZERO, "5000", {
     key: "shutdown_predrain_ms",
-    summary: "how long an instance serves on after it said that it goes",
+    summary: "how long an instance keeps serving at shutdown after readiness starts to fail",
   }),
   drainMs: setting("FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS", MILLISECONDS_OR_ZERO, "25000", {
     key: "shutdown_drain_timeout_ms",
-    summary: "how long running requests may take after that",
+    summary: "how long in-flight requests may then take to finish",
   }),
   accessTtlSeconds: setting("FELIX_EXCHANGE_TOKEN_TTL_SECONDS", COUNT, "900", {
     key: "exchange_token_ttl_seconds",
-    summary: "life of an access token",
+    summary: "lifetime of an access token",
   }),
   refreshTtlSeconds: setting("FELIX_REFRESH_TOKEN_TTL_SECONDS", COUNT, "2592000", {
     key: "refresh_token_ttl_seconds",
-    summary: "life of a refresh token",
+    summary: "lifetime of a refresh token",
   }),
   refreshReuseGraceSeconds: setting("FELIX_REFRESH_REUSE_GRACE_SECONDS", COUNT_OR_ZERO, "30", {
     key: "refresh_reuse_grace_seconds",
-    summary: "how long a spent refresh token may come again, from a client that lost the answer; " +
-      "0: never",
+    summary: "how long a used refresh token is still accepted, for a client that lost the " +
+      "response; 0: never",
   }),
   oidcAlgorithms: setting("FELIX_CONTROLPLANE_OIDC_ALLOWED_ALGORITHMS", ALGORITHMS, "ES256,RS256", {
     key: "oidc_allowed_algorithms",
-    summary: "what identity providers may sign with",
+    summary: "signature algorithms accepted from identity providers",
   }),
   oidcAllowInsecureHttp: setting("FELIX_CONTROLPLANE_OIDC_ALLOW_INSECURE_HTTP", BOOLEAN, "false", {
     key: "oidc_allow_insecure_http",
-    summary: "identity providers over plain HTTP",
+    summary: "allow identity providers over plain HTTP",
   }),
   oidcAllowPrivateIdp: setting("FELIX_CONTROLPLANE_OIDC_ALLOW_PRIVATE_IDP", BOOLEAN, "false", {
     key: "oidc_allow_private_idp",
-    summary: "identity providers with private addresses",
+    summary: "allow identity providers with private addresses",
   }),
   acceptBrokerAudience: setting("FELIX_CONTROLPLANE_ACCEPT_BROKER_AUDIENCE", BOOLEAN, "false", {
     key: "accept_broker_audience",
-    summary: "takes tokens for brokers as well; for a migration only",
+    summary: "also accept tokens issued for brokers; for migration only",
   }),
   unscopedGroups: setting("FELIX_CONTROLPLANE_LEGACY_UNSCOPED_GROUPS", BOOLEAN, "false", {
     key: "legacy_unscoped_groups",
@@ -183,45 +183,46 @@ export const TABLE = {
   }),
   delegateUnbound: setting("FELIX_CONTROLPLANE_DELEGATE_UNBOUND_TOKENS", BOOLEAN, "false", {
     key: "delegate_unbound_tokens",
-    summary: "gateways may act with tokens that name nobody; for a migration only",
+    summary: "gateways may use delegation with tokens that name no actor; for migration only",
   }),
   bootstrapEnabled: setting("FELIX_BOOTSTRAP_ENABLED", BOOLEAN, "false", {
     key: "bootstrap.enabled",
-    summary: "opens the listener on which a tenant gets its first administrators",
+    summary: "enable the bootstrap listener, which creates a tenant's first administrators",
   }),
   bootstrapBind: setting("FELIX_BOOTSTRAP_BIND_ADDR", ADDRESS, "127.0.0.1:9095", {
     key: "bootstrap.bind_addr",
-    summary: "its `IP:port`",
+    summary: "`IP:port` of the bootstrap listener",
   }),
   bootstrapToken: setting("FELIX_BOOTSTRAP_TOKEN", TEXT, null, {
     key: "bootstrap.token",
     secret: true,
-    summary: "what it asks for",
+    summary: "token that the bootstrap listener requires",
   }),
   bootstrapTokenFile: setting("FELIX_BOOTSTRAP_TOKEN_FILE", PATH, null, {
     key: "bootstrap.token_file",
-    summary: "a file with it instead",
+    summary: "file with the bootstrap token",
   }),
   bootstrapTokenPrevious: setting("FELIX_BOOTSTRAP_TOKEN_PREVIOUS", TEXT, null, {
     key: "bootstrap.token_previous",
     secret: true,
-    summary: "the one before, while it is replaced",
+    summary: "previous bootstrap token, still accepted during rotation",
   }),
   bootstrapTlsCert: setting("FELIX_BOOTSTRAP_TLS_CERT", PATH, null, {
     key: "bootstrap.tls_cert",
-    summary: "certificate chain of that listener, PEM; needs the next two",
+    summary: "certificate chain of the bootstrap listener, PEM; requires the next two settings",
   }),
   bootstrapTlsKey: setting("FELIX_BOOTSTRAP_TLS_KEY", PATH, null, {
     key: "bootstrap.tls_key",
-    summary: "its key",
+    summary: "private key of that certificate, PEM",
   }),
   bootstrapTlsClientCa: setting("FELIX_BOOTSTRAP_TLS_CLIENT_CA", PATH, null, {
     key: "bootstrap.tls_client_ca",
-    summary: "authority of the certificates that callers have to show there",
+    summary: "CA of the client certificates that the bootstrap listener requires",
   }),
   bootstrapDevTokens: setting("FELIX_BOOTSTRAP_DEV_TOKENS", BOOLEAN, "false", {
     key: "bootstrap.dev_tokens",
-    summary: "it also hands out tokens without an identity provider; on loopback only",
+    summary:
+      "the bootstrap listener also issues tokens without an identity provider; loopback only",
   }),
   auditLogFile: setting("FELIX_AUDIT_LOG_FILE", PATH, null, {
     key: "audit_log_file",

@@ -58,10 +58,10 @@ const REFUSED: readonly (readonly [Record<string, string>, string])[] = [
   [{ FELIX_PROMOTE_REQUIRE_REPORT: "on" }, "must be true or false"],
   [{ FELIX_REGION_BRIDGES: "a>b>c" }, "FELIX_REGION_BRIDGES"],
   [{ FELIX_LOG: "loud" }, 'FELIX_LOG: has the level "loud"; use error, warn, info'],
-  [{ FELIX_CONTROLPLANE_TLS_CERT: "c" }, "need each other"],
+  [{ FELIX_CONTROLPLANE_TLS_CERT: "c" }, "must be set together"],
   [{ FELIX_BOOTSTRAP_ENABLED: "1" }, "FELIX_BOOTSTRAP_TOKEN"],
   [{ FELIX_BOOTSTRAP_TOKEN_FILE: "f" }, "is empty"],
-  [{ FELIX_BOOTSTRAP_TLS_CERT: "c", FELIX_BOOTSTRAP_TLS_KEY: "k" }, "need each other"],
+  [{ FELIX_BOOTSTRAP_TLS_CERT: "c", FELIX_BOOTSTRAP_TLS_KEY: "k" }, "must be set together"],
   [{ FELIX_BOOTSTRAP_TOKEN_PREVIOUS: "x" }, "FELIX_BOOTSTRAP_TOKEN"],
   [{ FELIX_BOOTSTRAP_DEV_TOKENS: "true" }, "loopback"],
 ];

@@ -40,7 +40,7 @@ export function applyAuth(state: Metadata, command: AuthCommand): unknown {
     case "retire_signing_key": {
       const keys = keysOf(state, tenant);
       if (keys.current.kid === command.kid) {
-        throw new CommandRefused("conflict", "the key that signs cannot be retired");
+        throw new CommandRefused("conflict", "the active signing key cannot be retired");
       }
       const previous = keys.previous.filter(({ kid }) => kid !== command.kid);
       if (previous.length === keys.previous.length) throw noKey(command.kid);
@@ -101,7 +101,10 @@ function putIssuer(
     key !== at && other.issuer === issuer.issuer
   );
   if (!may_take_over && needsClusterRight(issuer, state.issuers.get(at) ?? null, isElsewhere)) {
-    throw new CommandRefused("forbidden", "the issuer is trusted already: that takes an operator");
+    throw new CommandRefused(
+      "forbidden",
+      "the issuer is already trusted: this requires an operator",
+    );
   }
   state.issuers.set(at, issuer);
   return null;
@@ -114,9 +117,11 @@ function writePolicy(
   const { tenant_id: tenant, policy } = command;
   keysOf(state, tenant);
   const object = parseObjectOf(tenant, policy.object);
-  if (object === null) throw new CommandRefused("invalid", `${policy.object} is no object`);
+  if (object === null) {
+    throw new CommandRefused("invalid", `${policy.object} is not a valid object`);
+  }
   if (!mayWritePolicy(objectsOf(command.scopes), object)) {
-    throw new CommandRefused("forbidden", `policies over ${policy.object} are not yours to write`);
+    throw new CommandRefused("forbidden", `you may not write policies on ${policy.object}`);
   }
   const key = policyKey(tenant, policy);
   if (command.op === "add_rbac_policy") state.policies.set(key, policy);
@@ -139,7 +144,7 @@ function writeGrouping(
     groupings: [...state.groupings.under([tenant])],
   };
   if (!may(tenant, objectsOf(command.scopes), grouping.role, rules)) {
-    throw new CommandRefused("forbidden", `role ${grouping.role} is not yours to assign`);
+    throw new CommandRefused("forbidden", `you may not assign role ${grouping.role}`);
   }
   const key = groupingKey(tenant, grouping);
   if (adds) state.groupings.set(key, grouping);

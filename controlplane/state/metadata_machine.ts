@@ -122,7 +122,7 @@ export class MetadataMachine implements StateMachine {
 
   #answer(bytes: Uint8Array, { nowMs, level }: CommandContext): CommandAnswer {
     const command = decodeCommand(bytes);
-    if (command === null) return { err: { code: "invalid", message: "this is no command" } };
+    if (command === null) return { err: { code: "invalid", message: "unknown command" } };
     const apply = APPLIERS[command.op] as (
       state: Metadata,
       command: Command,

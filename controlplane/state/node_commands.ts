@@ -91,7 +91,7 @@ function patch(state: Metadata, command: Extract<NodeCommand, { op: "patch_node"
   const moves = lifecycle !== status.lifecycle;
   const between: readonly Lifecycle[] = ["live", "draining"];
   if (moves && !(between.includes(lifecycle) && between.includes(status.lifecycle))) {
-    const rule = "only `live` and `draining` follow one another by request";
+    const rule = "a request can only switch a node between `live` and `draining`";
     throw new CommandRefused("conflict", `node ${node_id} is ${status.lifecycle}; ${rule}`);
   }
   const patched = {
@@ -214,7 +214,7 @@ function finalize(state: Metadata, feature: string): null {
     const lacking = [...state.nodes.values()].filter((node) =>
       isServing(node) && !node.status.features?.includes(feature)
     ).map(({ node_id }) => node_id).sort();
-    const who = lacking.length === 0 ? "no node serves" : `not on ${lacking.join(", ")}`;
+    const who = lacking.length === 0 ? "no node is serving" : `not on ${lacking.join(", ")}`;
     throw new CommandRefused("conflict", `not every serving node supports ${feature}: ${who}`);
   }
   state.features.set(feature, true);

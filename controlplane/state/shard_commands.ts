@@ -57,7 +57,7 @@ export function applyShard(
     case "delete_shard_assignment": {
       const held = state.assignments.get(shardKey(command.key));
       if (held?.generation !== command.expected_generation) {
-        throw new CommandRefused("stale_assignment", "the shard has been assigned anew");
+        throw new CommandRefused("stale_assignment", "the shard has been reassigned");
       }
       state.dropAssignment(held);
       return null;

@@ -36,7 +36,7 @@ export class MemoryStore implements MetadataStore {
   }
 
   async askLeader(question: Uint8Array): Promise<Uint8Array> {
-    if (this.answerAsLeader === null) throw new StoreUnavailable("nobody answers yet");
+    if (this.answerAsLeader === null) throw new StoreUnavailable("not ready yet");
     return await this.answerAsLeader(question);
   }
 

@@ -120,7 +120,7 @@ export class RaftStore implements MetadataStore {
     const level = Math.max(this.#member.loop?.replica.level ?? 1, levelOf(command));
     const result = await unlessUnavailable(this.#member.write(encodeCommand(command), level));
     // The group remembers that it carried out a command that came again, not always what it said.
-    if (result.kind !== "answer") throw new StoreUnavailable("the outcome has been forgotten");
+    if (result.kind !== "answer") throw new StoreUnavailable("the outcome is no longer known");
     return answerOf(result.answer);
   }
 

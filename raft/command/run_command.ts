@@ -27,15 +27,15 @@ export interface RaftCommandHost {
 
 /** How the command is used. */
 const RAFT_USAGE = `usage: felix raft COMMAND
-  status                     every member: role, term, log
-  members                    who belongs to the group
-  add ID=HOST:PORT           a new member follows, without a vote
-  promote ID                 a member that has caught up may vote
-  demote ID                  a voter follows only
-  remove ID [--force]        a member leaves
-  transfer [ID]              another member leads
-  export FILE                the whole state, secrets included, as of now
-  import FILE                begins a new group from it; on each member, in an empty directory
+  status                     show each member's role, term and log position
+  members                    list the members
+  add ID=HOST:PORT           add a member as a learner (non-voting)
+  promote ID                 make a learner that has caught up a voter
+  demote ID                  make a voter a learner
+  remove ID [--force]        remove a member
+  transfer [ID]              transfer leadership to another member
+  export FILE                write a snapshot of the current state, secrets included
+  import FILE                restore it as a new group; run on each member, in an empty directory
 The group is found through FELIX_RAFT_PEERS, FELIX_RAFT_CLUSTER_ID and FELIX_RAFT_PEER_TOKEN;
 import needs FELIX_RAFT_NODE_ID and FELIX_RAFT_DATA_DIR as well.
 `;
@@ -93,7 +93,7 @@ function groupOf({ variable, readFile }: RaftCommandHost): Group {
   const clusterId = variable("FELIX_RAFT_CLUSTER_ID");
   const peers = variable("FELIX_RAFT_PEERS");
   if (clusterId === undefined || peers === undefined) {
-    const reason = "FELIX_RAFT_CLUSTER_ID and FELIX_RAFT_PEERS say which group is meant";
+    const reason = "set FELIX_RAFT_CLUSTER_ID and FELIX_RAFT_PEERS to identify the group";
     throw new RaftError("invalid_config", reason);
   }
   const text = (path: string) => new TextDecoder().decode(readFile(path));
@@ -167,7 +167,7 @@ async function change(host: RaftCommandHost, route: string, wanted: unknown): Pr
     host.out(route === "transfer" ? `member ${told} takes over\n` : `entry ${told}\n`);
     return 0;
   }
-  host.err("felix: nobody leads the group\n");
+  host.err("felix: the group has no leader\n");
   return 1;
 }
 
@@ -187,7 +187,7 @@ async function exportTo(host: RaftCommandHost, group: Group, path: string): Prom
     );
     return 0;
   }
-  host.err("felix: no member could say what the whole state is\n");
+  host.err("felix: no member could export the state\n");
   return 1;
 }
 

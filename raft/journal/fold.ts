@@ -100,7 +100,7 @@ function foldTruncate(state: JournalState, from: number): JournalState {
     return { ...state, entries: entries.slice(0, kept), headless: false };
   }
   if (kept > 0 && !headless) {
-    throw new RaftError("corrupt", `void from ${from} on, behind the end at ${lastIndex(state)}`);
+    throw new RaftError("corrupt", `void from ${from} on, after the end at ${lastIndex(state)}`);
   }
   return { ...state, before: { index: from - 1, term: 0 }, entries: [], headless: false };
 }
@@ -154,7 +154,7 @@ export function checkWhole(state: JournalState): void {
   throw new RaftError(
     "lost_records",
     `entry ${commitHint} was committed and the journal ends at ${last}: synced records are gone. ` +
-      "Stop this member, remove everything in its data directory and start it again, so that it " +
-      "joins the group anew",
+      "Stop this member, remove everything in its data directory and start it again, so that " +
+      "it rejoins the group",
   );
 }

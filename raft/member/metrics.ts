@@ -21,50 +21,65 @@ export function metricsText(status: MemberStatus, counters: MemberCounters): str
     lines.push(`# HELP ${full} ${help}`, `# TYPE ${full} summary`);
     lines.push(`${full}_sum ${seconds}`, `${full}_count ${count}`);
   };
-  add("gauge", "term", "The newest term.", status.term);
+  add("gauge", "term", "The current term.", status.term);
   add("gauge", "is_leader", "1 while this member leads.", Number(status.role === "leader"));
   add("gauge", "leader_known", "1 while a leader is known.", Number(status.leader !== 0));
-  add("gauge", "last_log_index", "The last entry.", status.lastIndex);
-  add("gauge", "commit_index", "The last entry known to be committed.", status.commit);
-  add("gauge", "last_applied_index", "The last entry in the state.", status.applied);
-  add("gauge", "snapshot_index", "The last entry in the newest snapshot.", status.snapshotIndex);
+  add("gauge", "last_log_index", "Index of the last log entry.", status.lastIndex);
+  add("gauge", "commit_index", "Commit index.", status.commit);
+  add("gauge", "last_applied_index", "Index of the last applied entry.", status.applied);
+  add(
+    "gauge",
+    "snapshot_index",
+    "Index of the last entry in the latest snapshot.",
+    status.snapshotIndex,
+  );
   add(
     "gauge",
     "vote_withheld",
-    "1 until a lost volume is made up for.",
+    "1 until this member has recovered from a lost volume.",
     Number(status.voteWithheld),
   );
-  add("gauge", "loop_lag_ms", "How late the newest tick was.", Math.round(counters.loopLagMs));
+  add("gauge", "loop_lag_ms", "Delay of the latest tick.", Math.round(counters.loopLagMs));
   add(
     "gauge",
     "peer_match_lag",
     "Entries that a follower lacks; on the leader only.",
     status.followers.map(({ id, match }) => [`{peer="${id}"}`, status.lastIndex - match]),
   );
-  add("counter", "leader_changes_total", "Changes of who leads.", counters.leaderChanges);
+  add("counter", "leader_changes_total", "Leader changes.", counters.leaderChanges);
   add("counter", "elections_total", "Elections won.", [[`{outcome="won"}`, counters.electionsWon]]);
-  add("counter", "forwarded_proposals_total", "Writes sent to the leader.", counters.forwarded);
-  add("counter", "write_timeouts_total", "Requests without a majority.", counters.timeouts);
+  add(
+    "counter",
+    "forwarded_proposals_total",
+    "Writes forwarded to the leader.",
+    counters.forwarded,
+  );
+  add(
+    "counter",
+    "write_timeouts_total",
+    "Requests that failed for lack of a quorum.",
+    counters.timeouts,
+  );
   add(
     "counter",
     "deduplicated_proposals_total",
-    "Commands that came again and were applied once.",
+    "Duplicate commands that were applied only once.",
     status.repeated,
   );
   add(
     "counter",
     "peer_rejected_total",
-    "Peers and operators turned away.",
+    "Rejected requests of peers and operators.",
     Object.entries(counters.peersRefused).map(([reason, count]) => [`{reason="${reason}"}`, count]),
   );
   add(
     "counter",
     "peer_unreachable_total",
-    "Times that a member was not reached.",
+    "Failed attempts to reach a member.",
     [...counters.unreachable].map(([id, count]) => [`{peer="${id}"}`, count]),
   );
   add("counter", "entries_written_total", "Entries in the journal.", counters.entriesWritten);
-  addDurations("proposal_seconds", "Writes, from the call to the answer.", counters.writes);
-  addDurations("fsync_seconds", "Appends to the journal until they are durable.", counters.syncs);
+  addDurations("proposal_seconds", "Write latency, from call to response.", counters.writes);
+  addDurations("fsync_seconds", "Latency of journal appends, including fsync.", counters.syncs);
   return `${lines.join("\n")}\n`;
 }

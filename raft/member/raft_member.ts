@@ -186,7 +186,7 @@ export class RaftMember {
     // What comes next gets new numbers. So does this command, if it was certainly not applied.
     if (this.#proposer === proposer) this.#proposer = this.#newProposer();
     if (attempts === 1) return await this.#write(command, level);
-    throw new RaftError("expired", "the group has forgotten whether it applied the command");
+    throw new RaftError("expired", "the group no longer knows whether it applied the command");
   }
 
   /**
@@ -335,7 +335,9 @@ export class RaftMember {
       }
       if (asked % 50 === 0) tell("waiting_for_members", { initialState });
       if (isListening && asked % 50 === PATIENCE) {
-        tell("group_exists", { hint: "other members run: update this member's list of peers" });
+        tell("group_exists", {
+          hint: "the running members differ from this member's list of peers: update it",
+        });
       }
       await pause(FORM_MS);
     }
@@ -398,7 +400,7 @@ function tooLarge(bytes: number): RaftError {
 }
 
 function noQuorum(): RaftError {
-  return new RaftError("no_quorum", "no majority answered in time; a write may be applied yet");
+  return new RaftError("no_quorum", "no quorum responded in time; a write may still be applied");
 }
 
 /** Waits for `promise`; `no_quorum` when that takes until `deadline`. */

@@ -95,7 +95,7 @@ export function whyNotReady(
   const { voters, learners } = log.configuration;
   if (diskIsFull) return "the disk is full";
   if (replica.halted) return "a command needs a newer build";
-  if (rejoin !== null) return "the member lost its volume and catches up";
+  if (rejoin !== null) return "the member lost its volume and is catching up";
   if (leader === 0) return "no leader is known";
   if (![...voters, ...learners].some(({ id }) => id === memberId)) return "removed from the group";
   const committed = role === "leader" ? commit : Math.max(commit, leaderCommit ?? Infinity);

@@ -85,7 +85,7 @@ export function decodeMessage(bytes: Uint8Array): Message {
   if (kind === undefined) throw new RaftError("corrupt", "a message of an unknown kind");
   const head = { from: reader.u32(), to: reader.u32(), term: reader.u64() };
   const message = { ...head, ...decodeContent(reader, kind) };
-  if (reader.left > 0) throw new RaftError("corrupt", `a ${kind} with bytes behind it`);
+  if (reader.left > 0) throw new RaftError("corrupt", `a ${kind} with trailing bytes`);
   return message;
 }
 

@@ -150,7 +150,7 @@ Deno.test("a message that ends too early, or goes on, is refused", () => {
     for (let end = 0; end < bytes.length; end++) {
       assertThrows(() => decodeMessage(bytes.subarray(0, end)), RaftError);
     }
-    assertThrows(() => decodeMessage(new Uint8Array([...bytes, 0])), RaftError, "behind");
+    assertThrows(() => decodeMessage(new Uint8Array([...bytes, 0])), RaftError, "trailing");
   }));
 });
 

@@ -42,7 +42,7 @@ export class CertificateWatch {
   /** How long each of them holds; below 0: it has ended. */
   readonly family: Family = labelled(
     "felix_certificate_expires_in_seconds",
-    "Seconds for which the certificate of a listener holds",
+    "Seconds until a listener's certificate expires",
     "listener",
     () => this.#entries.map(({ name, endMs }) => [name, (endMs - this.#wallMs()) / 1000] as const),
     "gauge",

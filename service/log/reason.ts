@@ -3,9 +3,9 @@
 
 /** What lower layers say, and what is the matter. */
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
-  [/InvalidContentType/, "https was asked for, and there it speaks http"],
-  [/invalid HTTP version parsed/, "http was asked for, and there it speaks https"],
-  [/UnknownIssuer/, "its certificate is signed by an authority that is not trusted here"],
+  [/InvalidContentType/, "https was requested, but the server speaks http"],
+  [/invalid HTTP version parsed/, "http was requested, but the server speaks https"],
+  [/UnknownIssuer/, "its certificate is signed by an untrusted CA"],
   [/invalid peer certificate: (?:certificate )?expired.*/i, "its certificate has expired"],
   [/dns error: .*/, "there is no such host"],
 ];

@@ -14,7 +14,7 @@ export const PROCESS_SETTINGS = {
   }),
   logFormat: setting("FELIX_LOG_FORMAT", choice("json", "text"), null, {
     key: "log.format",
-    summary: "Form of a log line. Unset: `text` on a terminal, `json` elsewhere.",
+    summary: "Log format. Unset: `text` on a terminal, `json` elsewhere.",
   }),
   stopWithStdin: setting("FELIX_STOP_WITH_STDIN", BOOLEAN, "false", {
     summary: "Shut down when standard input ends, so that a server never outlives its launcher.",

@@ -12,10 +12,10 @@ export const USAGE = `usage: felix log dump DIR [--from N] [--until N] [--limit 
 
 dump    prints the records of the log in DIR with offsets in [from, until)
 verify  reads the log in DIR in full, or every log below the storage root DIR
-repair  saves every sound record of the log in DIR and drops the others, or says what they are
+repair  saves every intact record of the log in DIR and drops the others, or only lists them
 
 Only repair --yes changes files, and only while no broker runs on the root.
-Exit code: 0 sound, 1 damaged or refused, 2 not understood.
+Exit code: 0 intact, 1 damaged or refused, 2 bad arguments.
 `;
 
 /** A command that was understood; `directory` is an absolute path. */

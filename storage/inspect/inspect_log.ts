@@ -118,7 +118,7 @@ export function repairsOf(plan: RecoveryPlan, view: DirectoryView): Repair[] {
       segment,
       position: 0,
       discardedBytes: view.length(segment),
-      cause: "a roll that did not take place",
+      cause: "an incomplete segment roll",
     })),
     ...plan.indexes.map(({ id }): Repair => ({
       action: "index",

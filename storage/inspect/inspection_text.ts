@@ -54,7 +54,7 @@ export function damageText({ segment, position, kind, detail }: Damage): string 
 function repairText(repair: Repair, verb: string): string {
   const { action, segment, position, discardedBytes, cause } = repair;
   const place = `segment ${segment}, byte ${position}: ${cause}`;
-  if (action === "index") return `${place}; the index ${verb} written anew`;
+  if (action === "index") return `${place}; the index ${verb} rebuilt`;
   const what = action === "cut" ? "cut" : "removed with the file";
   return `${place}; ${discardedBytes} bytes ${verb} ${what}`;
 }
@@ -62,14 +62,14 @@ function repairText(repair: Repair, verb: string): string {
 function foundText(found: FoundDamage): string {
   const effect = found.refusesToOpen
     ? "the log does not open"
-    : "the log opens as far as this goes, reading it is refused";
+    : "the log opens, but reading this part fails";
   return `${damageText(found)}; ${effect}`;
 }
 
 function conclusion({ sound, segments, damage, missing }: LogInspection): string {
   if (damage.length > 0) return "damaged";
   if (missing !== null) return "opens without what is missing, unless that was being truncated";
-  if (!sound) return "whole after the repairs above, which opening the log makes";
+  if (!sound) return "intact after the repairs above, which are made when the log is opened";
   return segments.length === 0 ? "sound; empty" : "sound";
 }
 

@@ -19,8 +19,9 @@ import { salvageLog } from "./salvage_log.ts";
 import { planSalvage } from "./salvage_plan.ts";
 import type { LostRecords, SalvagePlan } from "./salvage_plan.ts";
 
-const WAIT_FOR_COPY = "other brokers have copies of this log: start the broker, which gets it " +
-  "anew from them; --last-copy repairs it where no copy is left";
+const WAIT_FOR_COPY =
+  "other brokers have replicas of this log: start the broker, which rebuilds it from them; use " +
+  "--last-copy if no other replica is left";
 
 /** What a repair needs. */
 export interface RepairRequest {

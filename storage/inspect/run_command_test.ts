@@ -102,7 +102,7 @@ Deno.test("verify prints a table and what opening would cut, and changes nothing
     "        2     6     9    152        3  sound",
     `        3     9    10     ${bytes + 11}        3  torn`,
     `  repair: segment 3, byte ${bytes}: Truncated; 11 bytes would be cut`,
-    "  whole after the repairs above, which opening the log makes",
+    "  intact after the repairs above, which are made when the log is opened",
   ]);
   const dryRun = await run(disk, "repair", directory, "--dry-run");
   assertEquals([dryRun.code, dryRun.lines], [1, lines]);
@@ -174,7 +174,7 @@ Deno.test("a damaged copy is repaired only where no other one is left", async ()
   const before = contents(disk);
   const { code, err } = await run(disk, "repair", directory, "--yes");
   assertEquals(code, 1);
-  assertStringIncludes(err, "gets it anew");
+  assertStringIncludes(err, "rebuilds it");
   assertEquals(contents(disk), before);
   assertEquals((await run(disk, "repair", directory, "--yes", "--last-copy")).code, 0);
 });
@@ -211,7 +211,7 @@ Deno.test("verify of a root looks at every log below it", async () => {
   const directories: string[] = [];
   for (const kind of kinds) directories.push(await writeTestLog(disk, folder.path, kind));
   const sound = await run(disk, "verify", folder.path);
-  assertEquals([sound.code, sound.lines.at(-1)], [0, "logs: 5, not sound: 0"]);
+  assertEquals([sound.code, sound.lines.at(-1)], [0, "logs: 5, damaged: 0"]);
   assertEquals(sound.lines.filter((line) => line.startsWith("/")), directories);
   await Deno.writeFile(segmentPath(directories[3]!, 3), new Uint8Array(9), { append: true });
   const { code, out } = await run(disk, "verify", folder.path, "--json");

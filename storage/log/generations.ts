@@ -325,7 +325,7 @@ export class Generations {
       await disk.syncDirectory(directory);
     } catch (error) {
       // Which file a restart finds is not known any more.
-      throw this.state.poison("a promise could not be made durable", error);
+      throw this.state.poison("replication state could not be made durable", error);
     }
   }
 

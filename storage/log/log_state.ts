@@ -121,7 +121,7 @@ export class LogState {
     try {
       active.file.truncate(active.bytes);
     } catch {
-      throw this.poison("a failed write could not be taken back", reason);
+      throw this.poison("a failed write could not be rolled back", reason);
     }
   }
 

@@ -64,7 +64,7 @@ export async function newActive(
   } catch (error) {
     // What was made of it could not be taken back: it could come between two segments some day.
     if (error instanceof StorageError && error.code !== "sync_failed") throw error;
-    throw state.poison("a new segment was left half made", error);
+    throw state.poison("a new segment was left incomplete", error);
   }
 }
 

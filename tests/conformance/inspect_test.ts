@@ -78,7 +78,11 @@ async function clients(broker: DevBroker, namespace: string): Promise<void> {
   await stream.publish("a");
   await events.readBatch(1);
   assertEquals(await standing(), [[0n, 1n]]);
-  await assertRejects(() => client.inspect.shard("stream", "events", -1), Error, "no index");
+  await assertRejects(
+    () => client.inspect.shard("stream", "events", -1),
+    Error,
+    "not a shard index",
+  );
   const said = await done(felixAt(broker), `shard inspect ${namespace}/events/0`);
   assertMatch(said, /leader +- +1 +1 +serving\n\nSUBSCRIBER.*\n.*127\.0\.0\.1:\d+ +0 +0\//);
   await fails(felixAt(broker), 5, "shard inspect nothing/0");

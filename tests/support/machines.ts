@@ -159,7 +159,7 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
   }, { what: "the new machine leads", everyMs: 500, deadlineMs: DEADLINE_MS });
   const other = lost % 3 + 1;
   assertEquals(await machines.stop(other), 0);
-  assertMatch(machines.log(other), /"broker stopped"[^]*"on its way out"[^]*server: stopped\n$/);
+  assertMatch(machines.log(other), /"broker stopped"[^]*"shutting down"[^]*server: stopped\n$/);
   await write("after");
   await machines.expectRecords(records);
   const { secret } = JSON.parse(await Deno.readTextFile(`${folder}/prod/admin/credentials.json`));

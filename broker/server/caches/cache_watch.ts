@@ -150,7 +150,7 @@ function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): W
   }
   const shard = key === undefined ? request.shard ?? 0 : cacheShardOf(key, shards);
   const log = cache.logs[shard]?.served;
-  if (log === undefined) return invalid(`shard is outside the cache's width of ${shards}`);
+  if (log === undefined) return invalid(`shard is out of range: the cache has ${shards}`);
   if (log === null) {
     return notServed(context, { kind: "cache", tenant: tenant_id, namespace, name, shard });
   }

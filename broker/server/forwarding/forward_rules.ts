@@ -58,7 +58,7 @@ function isSame(one: ForwardTarget, other: ForwardTarget): boolean {
 /** The refusal where asking again is of no use, or does harm; `null`: it may help. */
 function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
   if (answer.kind === "lost" && !isRead) {
-    const message = "the shard's broker did not say what became of the request";
+    const message = "the shard's leader did not respond; the outcome is unknown";
     const refusal: Refusal = { code: "unacknowledged", message };
     return { kind: "refuse", outcome: "indeterminate", refusal };
   }

@@ -83,7 +83,7 @@ function answerTo(outcome: PublishOutcome): Served {
       if (outcome.code === "not_served") return MOVED;
       return refused("unavailable", outcome.code);
     case "unknown":
-      return refused("storage_failed", `${outcome.code}: nobody can say whether it is kept`);
+      return refused("storage_failed", `${outcome.code}: the outcome is unknown`);
     case "failed": {
       const isUnsure = outcome.code === "storage" && outcome.unsure;
       return refused(isUnsure ? "storage_failed" : "unavailable", outcome.message);

@@ -242,8 +242,8 @@ export class EventStream implements Deliverer, Feed {
     if (this.#ended || this.#ending) return;
     const from = this.#subscriber.historyFrom!;
     const code = error instanceof StorageError ? error.code : "internal";
-    this.#context.log.warn("history cannot be read on", { offset: from, code, error });
-    const message = `history cannot be read on from offset ${from}: ${code}`;
+    this.#context.log.warn("replay cannot continue", { offset: from, code, error });
+    const message = `replay cannot continue from offset ${from}: ${code}`;
     this.endWith(
       this.#options.lagged
         ? this.#lagged(from)

@@ -77,8 +77,8 @@ export function submitAlone(
 
 /** Why nobody can say what became of a publish. */
 const UNKNOWN_BECAUSE = {
-  unacknowledged: "the outcome of the publish did not come in time",
-  quorum_timeout: "too few copies of the shard had the records in time",
+  unacknowledged: "timed out waiting for the publish; its outcome is unknown",
+  quorum_timeout: "timed out waiting for a quorum of replicas",
   leadership_lost: "another broker leads the shard by now; it may have the records",
 } as const;
 
@@ -100,7 +100,7 @@ export function refusalOf(
         return { code: "shard_unavailable", message, reason: "moving" };
       }
       if (outcome.code === "stalled") {
-        const message = "too few copies of the shard answer; nothing was written";
+        const message = "too few replicas of the shard respond; nothing was written";
         return { code: "shard_unavailable", message, reason: "not_ready" };
       }
       return REFUSAL.queueFull;
@@ -121,7 +121,10 @@ export function refusalOf(
       return { code: "invalid_request", message, refused: { offset_mismatch: { tail } } };
     }
     case "trim_refused":
-      return { code: "stream_has_commits", message: "a trim would take the state of commits" };
+      return {
+        code: "stream_has_commits",
+        message: "a trim would remove state written by commits",
+      };
     case "shed":
       return { code: "overloaded", message: "server overloaded" };
   }

@@ -86,7 +86,7 @@ function writeOf(
     return { payloads, condition: { kind: "batch", expected } };
   }
   if (request.before > request.expected_offset) {
-    const message = "a trim hides nothing behind its own offset";
+    const message = "a trim cannot remove records after its own offset";
     return { code: "invalid_request", message, reason: "trim_past_tail" };
   }
   if (writeBytes(request) > MAX_TRIM_HEADER_BYTES) {
@@ -111,7 +111,7 @@ async function trimmed(
     return await confirmed(shard, Promise.resolve(done));
   }
   if (outcome.kind === "unknown" && outcome.code !== "leadership_lost") {
-    const message = "the trim was not kept in time, and may be yet; read the shard to see";
+    const message = "the trim timed out and may still be applied; read the shard to check";
     return { code: "unacknowledged", message, reason: "trim_timed_out" };
   }
   return await notWritten(context, shard, request, outcome);

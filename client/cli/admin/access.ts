@@ -45,7 +45,7 @@ interface Place {
 /** Flags that say where a cluster begins. */
 export const BOOTSTRAP_FLAGS: FlagTable = {
   bootstrap: { takes: "URL", summary: "address of the bootstrap listener, if it is not local" },
-  "bootstrap-token-file": { takes: "FILE", summary: "file with what opens it" },
+  "bootstrap-token-file": { takes: "FILE", summary: "file with the bootstrap token" },
 };
 
 /** Where tokens come from without an identity provider. @throws {InvalidArgumentError} */
@@ -65,7 +65,7 @@ export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   return {
     url,
     token: new TextDecoder().decode(await host.readFile(file)).trim(),
-    tenant: tenant ?? misused("say with --tenant whose token it is to be"),
+    tenant: tenant ?? misused("name the token's tenant with --tenant"),
   };
 }
 

@@ -54,19 +54,19 @@ export const BOOTSTRAP_COMMANDS: readonly Command[] = [
   {
     name: "principal",
     takes: "ISSUER SUBJECT",
-    summary: "what policies call somebody, by `iss` and `sub` of his token",
+    summary: "print the principal id that policies use for a token's `iss` and `sub`",
     examples: ["principal https://id.example ann"],
     run: printPrincipal,
   },
   {
     name: "bootstrap",
     takes: "PRINCIPAL...",
-    summary: "give a tenant its first administrators; again until one logs in",
+    summary: "create a tenant's first administrators; repeatable until one logs in",
     flags: {
-      issuer: { takes: "URL", summary: "the identity provider that vouches for them" },
+      issuer: { takes: "URL", summary: "the identity provider that authenticates them" },
       ...ISSUER_FLAGS,
-      operators: { summary: "they run the cluster as well: its brokers and other tenants" },
-      "display-name": { takes: "TEXT", summary: "what people call it" },
+      operators: { summary: "also make them cluster operators, for brokers and other tenants" },
+      "display-name": { takes: "TEXT", summary: "human-readable name" },
       ...BOOTSTRAP_FLAGS,
     },
     examples: [

@@ -27,7 +27,7 @@ const SPREAD_COLUMNS = {
 export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   listing({
     name: "stream list",
-    summary: "the namespace's streams",
+    summary: "list the namespace's streams",
     examples: ["stream list", "stream list -n shop --json"],
     items: "streams",
     list: (admin) => admin.streams.list(),
@@ -48,7 +48,7 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
   showing({
     name: "stream create",
     takes: "STREAM",
-    summary: "make a stream, or find it with the same settings",
+    summary: "create a stream; succeeds if it exists with the same settings",
     flags: { ...STREAM_PLACE, ...STREAM_SETTINGS },
     examples: ["stream create orders --shards 4 --replication-factor 3 --consistency quorum"],
     show: (admin, { args, flags }) =>
@@ -80,7 +80,7 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
 export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
   listing({
     name: "cache list",
-    summary: "the namespace's caches",
+    summary: "list the namespace's caches",
     examples: ["cache list"],
     items: "caches",
     list: (admin) => admin.caches.list(),
@@ -96,7 +96,7 @@ export const CACHE_ADMIN_COMMANDS: readonly Command[] = [
   showing({
     name: "cache create",
     takes: "CACHE",
-    summary: "make a cache, or find it with the same settings",
+    summary: "create a cache; succeeds if it exists with the same settings",
     flags: { ...SPREAD, ...CONSISTENCY },
     examples: ["cache create sessions --shards 4"],
     show: (admin, { args, flags }) => admin.caches.create({ name: args[0]!, ...spreadOf(flags) }),

@@ -87,7 +87,7 @@ async function create(call: Call): Promise<void> {
   const { flags } = call;
   const name = call.args[0]!;
   if (!flags.has("allow") && !flags.has("node")) {
-    misused("say what it may do, as --allow stream.publish,stream.subscribe:orders");
+    misused("name its permissions, as in --allow stream.publish,stream.subscribe:orders");
   }
   const place = await placeOf(call);
   const { tenant, namespace = "default" } = place;
@@ -132,13 +132,13 @@ export const CREDENTIAL_COMMANDS: readonly Command[] = [
   {
     name: "credential create",
     takes: "NAME",
-    summary: "write a file with which any number of processes connect",
+    summary: "create a credentials file, which any number of processes can share",
     flags: {
       allow: {
         takes: "ACTIONS:OBJECT",
-        summary: "what it may do with a stream, cache or RBAC object; may be repeated",
+        summary: "a permission on a stream, cache or RBAC object; may be repeated",
       },
-      node: { takes: "NODE", summary: "it is for the broker with this id" },
+      node: { takes: "NODE", summary: "create it for the broker with this id" },
       ...OUT,
     },
     examples: [
@@ -149,7 +149,7 @@ export const CREDENTIAL_COMMANDS: readonly Command[] = [
   },
   listing({
     name: "credential list",
-    summary: "the tenant's credentials",
+    summary: "list the tenant's credentials",
     examples: ["credential list"],
     items: "credentials",
     list: (admin) => admin.credentials.list(),

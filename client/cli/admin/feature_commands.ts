@@ -8,7 +8,7 @@ import { YES } from "../arguments.ts";
 export const FEATURE_COMMANDS: readonly Command[] = [
   listing({
     name: "feature list",
-    summary: "what every serving broker supports, and what is in use",
+    summary: "list the features that all serving brokers support, and which are enabled",
     examples: ["feature list"],
     items: "features",
     list: (admin) => admin.features.list(),
@@ -21,8 +21,8 @@ export const FEATURE_COMMANDS: readonly Command[] = [
   showing({
     name: "feature finalize",
     takes: "FEATURE",
-    summary: "enable a feature for good",
-    flags: { "dry-run": { summary: "only say whether it could be done" }, ...YES },
+    summary: "enable a feature permanently",
+    flags: { "dry-run": { summary: "only check whether it can be enabled" }, ...YES },
     examples: [
       "feature finalize replicated_streams --dry-run",
       "feature finalize replicated_streams --yes",
@@ -30,7 +30,7 @@ export const FEATURE_COMMANDS: readonly Command[] = [
     show(admin, call) {
       const dryRun = call.flags.has("dry-run");
       if (!dryRun) {
-        call.confirm(`Enable ${call.args[0]} for good? Brokers without it cannot join then.`);
+        call.confirm(`Enable ${call.args[0]} permanently? Brokers without it can no longer join.`);
       }
       return admin.features.finalize(call.args[0]!, { dryRun });
     },

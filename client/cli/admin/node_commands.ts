@@ -8,7 +8,7 @@ import { doing, listing, showing } from "./command_forms.ts";
 export const NODE_COMMANDS: readonly Command[] = [
   listing({
     name: "node list",
-    summary: "the cluster's brokers",
+    summary: "list the cluster's brokers",
     examples: ["node list"],
     items: "nodes",
     list: (admin) => admin.nodes.list(),
@@ -40,7 +40,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   doing({
     name: "node activate",
     takes: "NODE",
-    summary: "have a broker that drains stay after all",
+    summary: "cancel a broker's drain",
     examples: ["node activate broker-1"],
     done: "activated",
     run: (admin, { args }) => admin.nodes.activate(args[0]!),
@@ -48,19 +48,19 @@ export const NODE_COMMANDS: readonly Command[] = [
   doing({
     name: "node deregister",
     takes: "NODE",
-    summary: "take a broker out of the cluster; drain it first",
+    summary: "remove a broker from the cluster; drain it first",
     examples: ["node deregister broker-1 --yes"],
-    question: ({ args }) => `Take ${args[0]} out of the cluster, with whatever it still serves?`,
+    question: ({ args }) => `Remove ${args[0]} from the cluster, even if it still serves shards?`,
     done: "deregistered",
     run: (admin, { args }) => admin.nodes.deregister(args[0]!),
   }),
   doing({
     name: "node adopt",
     takes: "NODE FROM",
-    summary: "give NODE the shards of FROM, whose data directory it has now",
+    summary: "reassign the shards of FROM to NODE, which now has its data directory",
     examples: ["node adopt broker-4 broker-1 --yes"],
     question: ({ args: [node, from] }) =>
-      `Has ${from} stopped for good, and does ${node} have its directory as it was left?`,
+      `Has ${from} stopped permanently, and does ${node} have its data directory unchanged?`,
     done: "adopted",
     async run(admin, { args }) {
       const { adopted, skipped } = await admin.nodes.adopt(args[0]!, args[1]!);
@@ -70,7 +70,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   doing({
     name: "node delete",
     takes: "NODE",
-    summary: "forget a broker that is out and has no shards",
+    summary: "delete a broker that has left the cluster and has no shards",
     examples: ["node delete broker-1"],
     done: "deleted",
     run: (admin, { args }) => admin.nodes.delete(args[0]!),

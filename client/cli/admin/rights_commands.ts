@@ -25,7 +25,7 @@ async function demand(removal: Promise<boolean>, what: string): Promise<void> {
 export const RIGHTS_COMMANDS: readonly Command[] = [
   listing({
     name: "rbac policy list",
-    summary: "what roles may do in the tenant",
+    summary: "list the tenant's policies",
     examples: ["rbac policy list"],
     items: "policies",
     list: (admin) => admin.rbac.policies(),
@@ -38,7 +38,7 @@ export const RIGHTS_COMMANDS: readonly Command[] = [
   doing({
     name: "rbac policy add",
     takes: "SUBJECT ACTION OBJECT",
-    summary: "allow something to a role",
+    summary: "grant a permission to a role",
     examples: ["rbac policy add role:app stream.publish stream:t1/default/*"],
     done: "added",
     run: (admin, call) => admin.rbac.addPolicy(policyOf(call)),
@@ -46,14 +46,14 @@ export const RIGHTS_COMMANDS: readonly Command[] = [
   doing({
     name: "rbac policy remove",
     takes: "SUBJECT ACTION OBJECT",
-    summary: "allow it no longer",
+    summary: "revoke a permission from a role",
     examples: ["rbac policy remove role:app stream.publish stream:t1/default/*"],
     done: "removed",
     run: (admin, call) => demand(admin.rbac.removePolicy(policyOf(call)), "policy"),
   }),
   listing({
     name: "rbac grouping list",
-    summary: "who has which role",
+    summary: "list role assignments",
     examples: ["rbac grouping list"],
     items: "groupings",
     list: (admin) => admin.rbac.groupings(),
@@ -62,7 +62,7 @@ export const RIGHTS_COMMANDS: readonly Command[] = [
   doing({
     name: "rbac grouping add",
     takes: "USER ROLE",
-    summary: "give a role to somebody",
+    summary: "assign a role to a principal",
     examples: ["rbac grouping add ann role:app"],
     done: "added",
     run: (admin, call) => admin.rbac.addGrouping(groupingOf(call)),
@@ -70,7 +70,7 @@ export const RIGHTS_COMMANDS: readonly Command[] = [
   doing({
     name: "rbac grouping remove",
     takes: "USER ROLE",
-    summary: "take a role from somebody",
+    summary: "remove a role from a principal",
     examples: ["rbac grouping remove ann role:app"],
     done: "removed",
     run: (admin, call) => demand(admin.rbac.removeGrouping(groupingOf(call)), "grouping"),

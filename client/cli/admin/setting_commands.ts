@@ -8,7 +8,7 @@ import { doing, listing, showing } from "./command_forms.ts";
 export const SETTING_COMMANDS: readonly Command[] = [
   listing({
     name: "setting list",
-    summary: "the cluster-wide settings in force",
+    summary: "list the cluster-wide settings in force",
     examples: ["setting list"],
     items: "settings",
     list: (admin) => admin.settings.list(),
@@ -37,7 +37,7 @@ export const SETTING_COMMANDS: readonly Command[] = [
   }),
   listing({
     name: "bridge list",
-    summary: "which regions' streams may use which other regions' brokers",
+    summary: "list which regions' streams may use which other regions' brokers",
     examples: ["bridge list"],
     items: "bridges",
     list: (admin) => admin.bridges.list(),

@@ -11,7 +11,7 @@ export const SPREAD: FlagTable = {
   shards: { takes: "N", summary: "how many shards; default 1" },
   "replication-factor": {
     takes: "N",
-    summary: "copies of each shard, its leader's too; default 1, with felix server 3",
+    summary: "replicas of each shard, including the leader; default 1, or 3 with felix server",
   },
 };
 
@@ -19,7 +19,7 @@ export const SPREAD: FlagTable = {
 export const COPIES: FlagTable = {
   "replication-factor": {
     takes: "N",
-    summary: "copies of each shard, its leader's too; they come and go one at a time",
+    summary: "replicas of each shard, including the leader; added or removed one at a time",
   },
 };
 
@@ -35,16 +35,16 @@ export const CONSISTENCY: FlagTable = {
 export const STREAM_SETTINGS: FlagTable = {
   ...CONSISTENCY,
   delivery: { takes: "WORD", summary: "atLeastOnce or atMostOnce: a label, brokers ignore it" },
-  durable: { takes: "WORD", summary: "yes: records go to a log; or no; fixed at creation" },
-  "max-age-seconds": { takes: "N", summary: "keep records for so long; 0: no bound" },
-  "max-size-bytes": { takes: "N", summary: "keep so much of each shard; 0: no bound" },
+  durable: { takes: "WORD", summary: "yes (records are written to disk) or no; fixed at creation" },
+  "max-age-seconds": { takes: "N", summary: "retention time; 0: unlimited" },
+  "max-size-bytes": { takes: "N", summary: "retention size of each shard; 0: unlimited" },
 };
 
 /** What is said once of a stream. */
 export const STREAM_PLACE: FlagTable = {
   ...SPREAD,
   kind: { takes: "WORD", summary: "stream or queue: a label, brokers ignore it" },
-  region: { takes: "NAME", summary: "only brokers of this region" },
+  region: { takes: "NAME", summary: "place it only on brokers of this region" },
   "key-mapping": {
     takes: "WORD",
     summary: "modulo, or jumpHash after feature finalize jump_hash_routing",

@@ -8,8 +8,8 @@ import { misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
-const CACHE: FlagTable = { cache: { summary: "SHARD is one of a cache" } };
-const DRY_RUN: FlagTable = { "dry-run": { summary: "only say what would be done" } };
+const CACHE: FlagTable = { cache: { summary: "SHARD belongs to a cache" } };
+const DRY_RUN: FlagTable = { "dry-run": { summary: "only show what would be done" } };
 
 /** The shard that the first argument names. @throws {InvalidArgumentError} */
 export function readShard({ args, flags }: Pick<Call, "args" | "flags">): ShardRef {
@@ -50,7 +50,7 @@ const SHARD_COMMANDS: readonly Command[] = [
   listing({
     name: "shard list",
     takes: "[NAME]",
-    summary: "who serves each shard, of all or of NAME, and how far its copies are",
+    summary: "list the leader and replica progress of all shards, or those of NAME",
     flags: { leader: { takes: "NODE", summary: "only those that this broker serves" } },
     examples: ["shard list", "shard list orders", "shard list --leader broker-1"],
     items: "shards",
@@ -76,7 +76,7 @@ const SHARD_COMMANDS: readonly Command[] = [
   showing({
     name: "shard move",
     takes: "SHARD NODE",
-    summary: "have another broker serve a shard",
+    summary: "move a shard to another broker",
     flags: { ...CACHE, ...DRY_RUN },
     examples: ["shard move orders/0 broker-2", "shard move sessions/0 broker-2 --cache --dry-run"],
     show: (admin, call) =>
@@ -85,7 +85,7 @@ const SHARD_COMMANDS: readonly Command[] = [
   showing({
     name: "shard cancel",
     takes: "SHARD",
-    summary: "end a shard's move: it stays where it was",
+    summary: "cancel a shard's move",
     flags: CACHE,
     examples: ["shard cancel orders/0"],
     show: (admin, call) => admin.shards.cancelMove(readShard(call)),
@@ -93,20 +93,23 @@ const SHARD_COMMANDS: readonly Command[] = [
   doing({
     name: "shard abandon",
     takes: "SHARD",
-    summary: "begin a shard anew that nobody can serve, or go on with one copy",
+    summary: "reset an unavailable shard to empty, or recover it from one replica",
     flags: {
       ...CACHE,
-      keep: { takes: "NODE", summary: "go on with the copy on NODE: the others are gone for good" },
+      keep: {
+        takes: "NODE",
+        summary: "recover from the replica on NODE; the others are permanently lost",
+      },
     },
     examples: ["shard abandon orders/0 --yes", "shard abandon orders/0 --keep broker-2 --yes"],
     question(call) {
       const { name, shard } = readShard(call);
       const keep = call.flags.text("keep");
       if (keep !== undefined) {
-        return `Go on with the copy of shard ${shard} of ${name} on ${keep}? ` +
-          "Acknowledged records that it lacks are lost for good.";
+        return `Recover shard ${shard} of ${name} from the replica on ${keep}? ` +
+          "Acknowledged records that it lacks are permanently lost.";
       }
-      return `Begin shard ${shard} of ${name} anew? Its records are lost for good.`;
+      return `Reset shard ${shard} of ${name} to empty? Its records are permanently lost.`;
     },
     done: "abandoned",
     async run(admin, call) {
@@ -122,7 +125,7 @@ const SHARD_COMMANDS: readonly Command[] = [
 const PLACEMENT_COMMANDS: readonly Command[] = [
   listing({
     name: "placement plan",
-    summary: "what placement would do next",
+    summary: "show what placement would do next",
     examples: ["placement plan"],
     items: "steps",
     list: (admin) => admin.placement.plan(),
@@ -135,7 +138,7 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   }),
   listing({
     name: "placement moves",
-    summary: "shards that are being moved, or given another copy",
+    summary: "list shards that are moving or gaining a replica",
     examples: ["placement moves"],
     items: "moves",
     list: (admin) => admin.placement.moves(),
@@ -150,8 +153,8 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   }),
   listing({
     name: "placement replication",
-    summary: "how many copies shards have, and should have",
-    flags: { lacking: { summary: "only shards that have too few" } },
+    summary: "show the actual and desired number of replicas of each shard",
+    flags: { lacking: { summary: "only under-replicated shards" } },
     examples: ["placement replication --lacking"],
     items: "shards",
     list: async (admin, { flags }) =>
@@ -167,14 +170,14 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   }),
   doing({
     name: "placement pause",
-    summary: "have placement start no moves by itself",
+    summary: "pause automatic shard moves",
     examples: ["placement pause"],
     done: "paused",
     run: (admin) => admin.placement.pause(),
   }),
   doing({
     name: "placement resume",
-    summary: "have placement move shards again",
+    summary: "resume automatic shard moves",
     examples: ["placement resume"],
     done: "resumed",
     run: (admin) => admin.placement.resume(),

@@ -6,7 +6,7 @@ import type { Command } from "../command.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 const DISPLAY_NAME: FlagTable = {
-  "display-name": { takes: "TEXT", summary: "what people call it" },
+  "display-name": { takes: "TEXT", summary: "human-readable name" },
 };
 
 function displayName({ flags }: Call): { displayName?: string } {
@@ -17,7 +17,7 @@ function displayName({ flags }: Call): { displayName?: string } {
 const TENANT_COMMANDS: readonly Command[] = [
   listing({
     name: "tenant list",
-    summary: "the tenants there are",
+    summary: "list tenants",
     examples: ["tenant list"],
     items: "tenants",
     list: (admin) => admin.tenants.list(),
@@ -33,7 +33,7 @@ const TENANT_COMMANDS: readonly Command[] = [
   showing({
     name: "tenant create",
     takes: "TENANT",
-    summary: "make a tenant, with a key that signs its tokens",
+    summary: "create a tenant and its token signing key",
     flags: DISPLAY_NAME,
     examples: ["tenant create acme --display-name Acme"],
     show: (admin, call) => admin.tenants.create({ tenant: call.args[0]!, ...displayName(call) }),
@@ -52,7 +52,7 @@ const TENANT_COMMANDS: readonly Command[] = [
 const NAMESPACE_COMMANDS: readonly Command[] = [
   listing({
     name: "namespace list",
-    summary: "the tenant's namespaces",
+    summary: "list the tenant's namespaces",
     examples: ["namespace list"],
     items: "namespaces",
     list: (admin) => admin.namespaces.list(),
@@ -68,7 +68,7 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
   showing({
     name: "namespace create",
     takes: "NAMESPACE",
-    summary: "make a namespace",
+    summary: "create a namespace",
     flags: DISPLAY_NAME,
     examples: ["namespace create default"],
     show: (admin, call) =>

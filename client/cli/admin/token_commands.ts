@@ -12,10 +12,10 @@ import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
 import { printMembers, showing } from "./command_forms.ts";
 
 const TOKEN_FLAGS: FlagTable = {
-  audience: { takes: "NAME", summary: "felix-broker, the default, or felix-controlplane" },
+  audience: { takes: "NAME", summary: "felix-broker (default) or felix-controlplane" },
   save: {
     takes: "FILE",
-    summary: "write the token there, the refresh token to FILE.refresh",
+    summary: "write the token to FILE and the refresh token to FILE.refresh",
   },
 };
 
@@ -54,7 +54,8 @@ export const TOKEN_COMMANDS: readonly Command[] = [
   showing({
     name: "token exchange",
     takes: "[FILE]",
-    summary: "tokens for an identity provider's token, from FILE or the input; needs --tenant",
+    summary: "exchange an identity provider's token, from FILE or stdin, for Felix tokens; needs " +
+      "--tenant",
     flags: TOKEN_FLAGS,
     examples: ["token exchange id-token --tenant acme --save acme.token"],
     isOpen: true,
@@ -64,7 +65,7 @@ export const TOKEN_COMMANDS: readonly Command[] = [
   showing({
     name: "token refresh",
     takes: "[FILE]",
-    summary: "tokens for a refresh token, which is spent by it; needs --tenant",
+    summary: "exchange a single-use refresh token for new tokens; needs --tenant",
     flags: TOKEN_FLAGS,
     examples: ["token refresh acme.token.refresh --tenant acme --save acme.token"],
     isOpen: true,
@@ -74,14 +75,14 @@ export const TOKEN_COMMANDS: readonly Command[] = [
   showing({
     name: "token revoke",
     takes: "PRINCIPAL",
-    summary: "no token of a principal can be renewed any more; says how many there were",
+    summary: "revoke all refresh tokens of a principal and print their number",
     examples: ["token revoke p:ann --tenant acme"],
     show: async (admin, call) => ({ revoked: await admin.tokens.revoke(call.args[0]!) }),
   }),
   {
     name: "dev-token",
     takes: "PRINCIPAL",
-    summary: "tokens for anybody, without an identity provider: for development only",
+    summary: "issue tokens for any principal, without an identity provider: for development only",
     flags: { ...TOKEN_FLAGS, ...BOOTSTRAP_FLAGS },
     examples: [
       "dev-token operator",

@@ -8,16 +8,17 @@ import { doing, listing, showing } from "./command_forms.ts";
 
 /** How an identity provider is trusted. */
 export const ISSUER_FLAGS: FlagTable = {
-  audiences: { takes: "NAMES", summary: "whom its tokens have to be for, with commas" },
-  "discovery-url": { takes: "URL", summary: "where its settings are, if not at the usual place" },
-  "jwks-url": { takes: "URL", summary: "where its keys are, instead of asking its settings" },
-  "subject-claim": { takes: "CLAIM", summary: "who somebody is; default sub" },
-  "groups-claim": { takes: "CLAIM", summary: "the groups that he is in" },
+  audiences: { takes: "NAMES", summary: "accepted token audiences, comma-separated" },
+  "discovery-url": { takes: "URL", summary: "OIDC discovery URL, if not the standard one" },
+  "jwks-url": { takes: "URL", summary: "JWKS URL, instead of discovery" },
+  "subject-claim": { takes: "CLAIM", summary: "claim that identifies the user; default sub" },
+  "groups-claim": { takes: "CLAIM", summary: "claim that lists the user's groups" },
 };
 
 /** An identity provider as flags describe it. @throws {InvalidArgumentError} */
 export function issuerOf(issuer: string, flags: FlagValues): IdpIssuer {
-  const audiences = flags.text("audiences") ?? misused("say with --audiences whom tokens are for");
+  const audiences = flags.text("audiences") ??
+    misused("name the accepted token audiences with --audiences");
   return {
     issuer,
     audiences: audiences.split(","),
@@ -33,7 +34,7 @@ export function issuerOf(issuer: string, flags: FlagValues): IdpIssuer {
 const KEY_COMMANDS: readonly Command[] = [
   listing({
     name: "key list",
-    summary: "the keys of the tenant's tokens",
+    summary: "list the tenant's token signing keys",
     examples: ["key list"],
     items: "keys",
     list: (admin) => admin.keys.list(),
@@ -48,7 +49,7 @@ const KEY_COMMANDS: readonly Command[] = [
   doing({
     name: "key activate",
     takes: "KEY",
-    summary: "have a published key sign; wait until brokers have read it",
+    summary: "start signing with a published key; wait until brokers have loaded it",
     examples: ["key activate k2"],
     done: "activated",
     run: (admin, { args }) => admin.keys.activate(args[0]!),
@@ -58,7 +59,7 @@ const KEY_COMMANDS: readonly Command[] = [
     takes: "KEY",
     summary: "remove a key that does not sign",
     examples: ["key retire k1 --yes"],
-    question: ({ args }) => `Remove the key ${args[0]}? Tokens that it signed hold no longer.`,
+    question: ({ args }) => `Remove the key ${args[0]}? Tokens that it signed become invalid.`,
     done: "retired",
     run: (admin, { args }) => admin.keys.retire(args[0]!),
   }),
@@ -67,7 +68,7 @@ const KEY_COMMANDS: readonly Command[] = [
 const ISSUER_COMMANDS: readonly Command[] = [
   listing({
     name: "issuer list",
-    summary: "the identity providers that the tenant trusts",
+    summary: "list the identity providers that list the tenant trusts",
     examples: ["issuer list"],
     items: "issuers",
     list: (admin) => admin.idp.list(),
@@ -80,7 +81,7 @@ const ISSUER_COMMANDS: readonly Command[] = [
   doing({
     name: "issuer put",
     takes: "ISSUER",
-    summary: "trust an identity provider, or change how",
+    summary: "add a trusted identity provider, or replace its settings",
     flags: ISSUER_FLAGS,
     examples: ["issuer put https://id.example --audiences felix --groups-claim groups"],
     done: "trusted",
@@ -89,9 +90,9 @@ const ISSUER_COMMANDS: readonly Command[] = [
   doing({
     name: "issuer delete",
     takes: "ISSUER",
-    summary: "trust an identity provider no longer",
+    summary: "stop trusting an identity provider",
     examples: ["issuer delete https://id.example --yes"],
-    question: ({ args }) => `Take no more tokens of ${args[0]}?`,
+    question: ({ args }) => `Stop accepting tokens from ${args[0]}?`,
     done: "deleted",
     run: (admin, { args }) => admin.idp.delete(args[0]!),
   }),

@@ -34,7 +34,7 @@ const DEFAULT_PORTS: Ports = {
 };
 /** Every machine is a Raft voter, and more voters only slow a group down. */
 const MAX_MACHINES = 7;
-const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, with commas" };
+const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, comma-separated" };
 
 function hostsOf({ flags }: Call): string[] {
   const hosts = flags.all("hosts").flatMap((text) => text.split(","))
@@ -85,7 +85,7 @@ async function init(call: Call): Promise<void> {
   const { flags, host } = call;
   const machines = hostsOf(call).map((host, at) => ({ id: at + 1, host }));
   checkSize(machines);
-  const out = flags.text("out") || misused("say where the files go, as --out prod");
+  const out = flags.text("out") || misused("name the output directory, as in --out prod");
   const tenant = flags.text("tenant") ?? "default";
   if (!/^(?!snapshot$|changes$)[A-Za-z\d][\w.-]{0,127}$/.test(tenant)) {
     misused(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
@@ -227,7 +227,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
   {
     name: "cluster status",
     takes: "",
-    summary: "whether all is well, and what to do if not; exit code 1 then",
+    summary: "check the cluster's health and suggest fixes; exit code 1 if unhealthy",
     examples: ["cluster status --context prod/admin"],
     run: showStatus,
   },

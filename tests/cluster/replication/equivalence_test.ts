@@ -190,7 +190,7 @@ Deno.test("a cluster of three brokers", async (test) => {
     await arrives(owner, NUMBERS.map(utf8), async () => {
       owner.broker.cutOffFromControlPlane();
       assertEquals(await owner.broker.terminate(), 0);
-      assertStringIncludes(owner.broker.output, "the control plane was not told");
+      assertStringIncludes(owner.broker.output, "could not notify the control plane");
       const isReplaced = async () => await cluster.leaderOf("orders") !== owner.broker;
       await poll(isReplaced, { what: "another leader", deadlineMs: 60_000 });
     });

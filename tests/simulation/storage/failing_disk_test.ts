@@ -91,7 +91,7 @@ Deno.test("a write that cannot be taken back fails the log for good", async () =
   await log.append([record("kept")]);
   disk.fail({ operation: "write", code: "io", afterBytes: 5 });
   disk.fail({ operation: "truncate", code: "io" });
-  assertThrows(() => log.stage([record("half")]), StorageError, "taken back");
+  assertThrows(() => log.stage([record("half")]), StorageError, "rolled back");
   await assertRejects(async () => await log.append([record("later")]), StorageError);
   assertEquals(await texts(log), ["kept"]);
 });
