@@ -6,8 +6,10 @@ import type { FlagTable } from "./flags.ts";
 
 /** A sub-command. */
 export interface Command {
-  /** Its words, as `group ls`. */
+  /** Its words, as `group list`. */
   readonly name: string;
+  /** Other spellings of the name that run the same command, as `group ls`. */
+  readonly aliases?: readonly string[];
   /** Its arguments: `STREAM`, `[DATA]` if it may be left out, `CLAIM...` if there may be more. */
   readonly takes: string;
   /** What it does, in a sentence without a full stop. */

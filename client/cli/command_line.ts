@@ -17,7 +17,8 @@ export type Parsed =
 /** Understands `args`. @throws {InvalidArgumentError} */
 export function parseCommandLine(commands: readonly Command[], args: readonly string[]): Parsed {
   const known: FlagTable = Object.assign({}, ...commands.map(({ flags }) => flags), GENERAL_FLAGS);
-  const { words, given, unknown } = split(args, known);
+  const { words: written, given, unknown } = split(args, known);
+  const words = resolveAlias(commands, written);
   const values = new Map(given);
   const topic = topicOf(commands, words);
   const command = commands.find(({ name }) => name === topic.join(" "));
@@ -52,6 +53,18 @@ export function parseCommandLine(commands: readonly Command[], args: readonly st
 /** The commands whose names begin with these words. */
 export function under(commands: readonly Command[], topic: readonly string[]): Command[] {
   return commands.filter(({ name }) => `${name} `.startsWith(topic.map((it) => `${it} `).join("")));
+}
+
+/** `words`, with an alias at their start replaced by the command's name. */
+function resolveAlias(commands: readonly Command[], words: readonly string[]): readonly string[] {
+  for (const { name, aliases = [] } of commands) {
+    for (const alias of aliases.map((each) => each.split(" "))) {
+      if (alias.every((word, at) => word === words[at])) {
+        return [...name.split(" "), ...words.slice(alias.length)];
+      }
+    }
+  }
+  return words;
 }
 
 /** As many of the first words as name a command or the beginning of some. */

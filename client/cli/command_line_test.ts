@@ -3,6 +3,7 @@
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../failure/classes.ts";
 import { readClaim, readPosition } from "./arguments.ts";
+import { arity } from "./command.ts";
 import { parseCommandLine } from "./command_line.ts";
 import { COMMANDS, TOPICS } from "./commands.ts";
 import { GENERAL_FLAGS } from "./flags.ts";
@@ -32,7 +33,7 @@ Deno.test("flags may stand anywhere, numbers below zero are arguments", () => {
 
 Deno.test("what is not known names what is", () => {
   assertEquals(refusal("grop ls"), "no such command: grop; did you mean group?");
-  assertEquals(refusal("group lst"), "no such command: group lst; did you mean ls?");
+  assertEquals(refusal("group lst"), "no such command: group lst; did you mean list?");
   assertEquals(
     refusal("sub events --cuont 3"),
     "no such flag of sub: --cuont; did you mean --count?",
@@ -42,7 +43,7 @@ Deno.test("what is not known names what is", () => {
   assertEquals(refusal("xyzzy"), "no such command: xyzzy");
   assertEquals(
     refusal("key ls"),
-    "no such command: key ls; there are list, stage, activate, retire",
+    "no such command: key ls; there are list, create, activate, delete",
   );
 });
 
@@ -86,6 +87,55 @@ Deno.test("every example is understood, and a flag takes the same wherever it is
     }
     const topics = name.split(" ").slice(0, -1).map((_, at) => name.split(" ", at + 1).join(" "));
     assertEquals(topics.filter((topic) => !Object.hasOwn(TOPICS, topic)), []);
+  }
+});
+
+/** Spellings that scripts may use, with the command that each one runs. */
+const ALIASES = {
+  "stream get": "stream show",
+  "tenant get": "tenant show",
+  "namespace get": "namespace show",
+  "group ls": "group list",
+  "group describe": "group show",
+  "group rm": "group delete",
+  "group dead-letters ls": "group dead-letters list",
+  "group dead-letters add": "group dead-letters create",
+  "group dead-letters discard": "group dead-letters delete",
+  "job add": "job create",
+  "shard inspect": "shard show",
+  "rbac policy add": "rbac policy create",
+  "rbac policy remove": "rbac policy delete",
+  "rbac grouping add": "rbac grouping create",
+  "rbac grouping remove": "rbac grouping delete",
+  "key stage": "key create",
+  "key retire": "key delete",
+  "issuer put": "issuer create",
+  "setting set": "setting update",
+  "bridge add": "bridge create",
+  "bridge remove": "bridge delete",
+  "context add": "context create",
+  "context ls": "context list",
+  "context rm": "context delete",
+  "issuer update": "issuer create",
+  "schedule update": "schedule create",
+};
+
+Deno.test("every alias runs its command, with the same arguments, flags and help", () => {
+  for (const [alias, name] of Object.entries(ALIASES)) {
+    const command = COMMANDS.find((each) => each.name === name)!;
+    const args = Array.from({ length: arity(command.takes).least }, (_, at) => `argument${at}`);
+    const line = parsed(`-n shop ${alias} ${args.join(" ")}`);
+    assert(typeof line === "object", alias);
+    assertEquals([line.command, line.args, line.flag("namespace")], [name, args, "shop"]);
+    assertEquals(parsed(`${alias} --help`), `help ${name}`);
+    assertStringIncludes(helpText(COMMANDS, name.split(" "), {}), alias);
+  }
+});
+
+Deno.test("no alias hides a command or another alias", () => {
+  const spellings = COMMANDS.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
+  for (const spelling of spellings) {
+    assertEquals(spellings.filter((other) => `${other} `.startsWith(`${spelling} `)), [spelling]);
   }
 });
 

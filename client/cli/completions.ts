@@ -8,14 +8,17 @@ import { GENERAL_FLAGS, misused } from "./flags.ts";
 /** What may come next, by the words so far, each with a space behind it. */
 function nextWords(commands: readonly Command[]): Map<string, Set<string>> {
   const next = new Map<string, Set<string>>();
-  for (const { name, flags = {} } of commands) {
+  for (const { name, aliases = [], flags = {} } of commands) {
     let before = "";
     for (const word of name.split(" ")) {
       next.set(before, (next.get(before) ?? new Set()).add(word));
       before += `${word} `;
     }
     const all = Object.keys({ ...flags, ...GENERAL_FLAGS });
-    next.set(before, new Set(all.map((flag) => `--${flag}`)));
+    // An alias is not offered, but its flags are completed.
+    for (const spelling of [name, ...aliases]) {
+      next.set(`${spelling} `, new Set(all.map((flag) => `--${flag}`)));
+    }
   }
   return next;
 }

@@ -79,14 +79,15 @@ async function remove(call: Call): Promise<void> {
 /** Commands about connections with a name. */
 export const CONTEXT_COMMANDS: readonly Command[] = [
   {
-    name: "context add",
+    name: "context create",
+    aliases: ["context add"],
     takes: "NAME",
     summary: "save the general flags of this call under a name",
     flags: {
       use: { summary: "make it the current context; automatic for the first one" },
       replace: { summary: "overwrite an existing context of this name" },
     },
-    examples: ["context add shop --brokers shop.example:5000 --tenant acme --token-file token"],
+    examples: ["context create shop --brokers shop.example:5000 --tenant acme --token-file token"],
     run: add,
   },
   {
@@ -97,18 +98,20 @@ export const CONTEXT_COMMANDS: readonly Command[] = [
     run: use,
   },
   {
-    name: "context ls",
+    name: "context list",
+    aliases: ["context ls"],
     takes: "",
     summary: "list contexts",
-    examples: ["context ls"],
+    examples: ["context list"],
     run: list,
   },
   {
-    name: "context rm",
+    name: "context delete",
+    aliases: ["context rm"],
     takes: "NAME",
     summary: "delete a context",
     flags: YES,
-    examples: ["context rm shop --yes"],
+    examples: ["context delete shop --yes"],
     run: remove,
   },
 ];

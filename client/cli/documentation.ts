@@ -43,6 +43,10 @@ single development broker manages namespaces, streams and caches only), unless \
 \`FELIX_CONTROLPLANE_URL\` or a named context overrides that. Without \`--tenant\` they
 apply to the token's own tenant.
 
+Resources are managed with \`list\`, \`show\`, \`create\`, \`update\` and \`delete\`, where the
+operation exists. Other spellings, such as \`group ls\`, are aliases. \`cache get\`, \`put\` and
+\`del\` act on one key; \`cache show\` and \`cache delete\` act on the whole cache.
+
 Results go to standard output, everything else to standard error. With \`--json\` a result is one
 object, or one per line where there may be many, and an error is \`{"error": "…", "exit": N}\`.
 Payloads and values that are not text are in \`payload_base64\` and \`value_base64\`. Commands that
@@ -78,9 +82,10 @@ export function commandsPage(): string {
 }
 
 function section(command: Command): string {
-  const { summary, flags, examples } = command;
+  const { summary, aliases = [], flags, examples } = command;
+  const also = aliases.map((alias) => ` Alias: \`${alias}\`.`).join("");
   const lines = examples.map((example) => `felix ${example}\n`).join("");
-  return `**\`${usageOf(command)}\`**: ${summary}\n\n\`\`\`sh\n${lines}\`\`\`\n` +
+  return `**\`${usageOf(command)}\`**: ${summary}.${also}\n\n\`\`\`sh\n${lines}\`\`\`\n` +
     (flags === undefined ? "" : `\n${flagRows(flags)}`);
 }
 

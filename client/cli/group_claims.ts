@@ -132,11 +132,12 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
     run: extend,
   },
   {
-    name: "group dead-letters ls",
+    name: "group dead-letters list",
+    aliases: ["group dead-letters ls"],
     takes: "STREAM GROUP",
     summary: "list dead letters",
     flags: SHARD,
-    examples: ["group dead-letters ls events billing"],
+    examples: ["group dead-letters list events billing"],
     run: listDeadLetters,
   },
   {
@@ -148,11 +149,12 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
     run: showDeadLetters,
   },
   {
-    name: "group dead-letters add",
+    name: "group dead-letters create",
+    aliases: ["group dead-letters add"],
     takes: "STREAM GROUP CLAIM...",
     summary: "dead-letter claimed records",
     flags: { reason: { takes: "TEXT", summary: "reason to store with each record" } },
-    examples: ["group dead-letters add events billing 0:17"],
+    examples: ["group dead-letters create events billing 0:17"],
     run: (call) =>
       each(call, "set aside", (claim) => claim.deadLetter({ reason: call.flags.text("reason") })),
   },
@@ -164,11 +166,12 @@ export const GROUP_CLAIM_COMMANDS: readonly Command[] = [
     run: (call) => eachDeadLetter(call, "handed out again", "redrive"),
   },
   {
-    name: "group dead-letters discard",
+    name: "group dead-letters delete",
+    aliases: ["group dead-letters discard"],
     takes: "STREAM GROUP CLAIM...",
     summary: "discard dead letters",
     flags: YES,
-    examples: ["group dead-letters discard events billing 0:17 --yes"],
+    examples: ["group dead-letters delete events billing 0:17 --yes"],
     run: (call) => eachDeadLetter(call, "forgotten", "discard"),
   },
 ];

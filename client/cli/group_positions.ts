@@ -106,11 +106,12 @@ export const GROUP_POSITION_COMMANDS: readonly Command[] = [
     run: seek,
   },
   {
-    name: "group rm",
+    name: "group delete",
+    aliases: ["group rm"],
     takes: "STREAM GROUP",
     summary: "delete a group; stops its workers",
     flags: { ...SHARD, ...YES },
-    examples: ["group rm events billing --yes"],
+    examples: ["group delete events billing --yes"],
     run: remove,
   },
 ];

@@ -1,4 +1,4 @@
-// `felix group ls` and `describe`: how far groups are. The list of groups, the age of claims and
+// `felix group list` and `show`: how far groups are. The list of groups, the age of claims and
 // the attempts are an extension that not every broker has; `describe` does without.
 
 import { NotFoundError, UnsupportedError } from "../failure/classes.ts";
@@ -84,18 +84,20 @@ async function describe(call: Call): Promise<void> {
 /** Commands that look at groups. */
 export const GROUP_STATE_COMMANDS: readonly Command[] = [
   {
-    name: "group ls",
+    name: "group list",
+    aliases: ["group ls"],
     takes: "STREAM",
     summary: "list the groups of a stream with their lag",
-    examples: ["group ls events", "group ls events --json"],
+    examples: ["group list events", "group list events --json"],
     run: list,
   },
   {
-    name: "group describe",
+    name: "group show",
+    aliases: ["group describe"],
     takes: "STREAM GROUP",
     summary: "show a group's position and lag, by shard",
     flags: SHARD,
-    examples: ["group describe events billing"],
+    examples: ["group show events billing"],
     run: describe,
   },
 ];

@@ -16,7 +16,7 @@ type Line = readonly [string, string];
 
 /** Width of a line. */
 const COLUMNS = 100;
-const TOUR = ["pub events hello", "sub events --from earliest", "group ls events"];
+const TOUR = ["pub events hello", "sub events --from earliest", "group list events"];
 
 const CONNECTING = `
 In the directory where \`deno task dev\` runs (or \`deno task controlplane\`, for cluster commands),
@@ -77,9 +77,10 @@ export function flagLines(flags: FlagTable): Line[] {
 }
 
 function helpOf(command: Command): string {
-  const { summary, flags = {}, examples } = command;
+  const { summary, aliases = [], flags = {}, examples } = command;
   const own = flagLines(flags);
   return `usage: felix ${usageOf(command)}${own.length === 0 ? "" : " [flags]"}\n\n${summary}\n` +
+    (aliases.length === 0 ? "" : `\naliases: ${aliases.join(", ")}\n`) +
     (own.length === 0 ? "" : `\nflags\n${lines(own)}`) +
     `\nexamples\n${lines(examples.map((example): Line => [`felix ${example}`, ""]))}` +
     "\nfelix --help lists the general flags\n";

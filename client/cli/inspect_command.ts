@@ -1,4 +1,4 @@
-// `felix shard inspect`: a shard as every broker sees it, without the control plane. Rule: a broker
+// `felix shard show`: a shard as every broker sees it, without the control plane. Rule: a broker
 // that does not answer is a row like any other, unless none does.
 
 import type { FelixClient } from "../client_types.ts";
@@ -80,10 +80,11 @@ function tableOf(rows: readonly object[]): string[] {
 
 /** The command. */
 export const INSPECT_COMMAND: Command = {
-  name: "shard inspect",
+  name: "shard show",
+  aliases: ["shard inspect"],
   takes: "SHARD",
   summary: "show each broker's view of a shard, with its replicas and subscribers",
   flags: { cache: { summary: "SHARD belongs to a cache" } },
-  examples: ["shard inspect events/0", "shard inspect t1/default/sessions/0 --cache"],
+  examples: ["shard show events/0", "shard show t1/default/sessions/0 --cache"],
   run: inspect,
 };

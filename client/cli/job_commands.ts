@@ -165,7 +165,8 @@ async function retry(call: Call): Promise<void> {
 /** Commands about single jobs. */
 export const JOB_COMMANDS: readonly Command[] = [
   {
-    name: "job add",
+    name: "job create",
+    aliases: ["job add"],
     takes: "QUEUE [DATA]",
     summary: "add DATA, or all of stdin, as a job and print its id",
     flags: {
@@ -174,7 +175,7 @@ export const JOB_COMMANDS: readonly Command[] = [
       at: { takes: "TIME", summary: "run no earlier than this time (ISO 8601)" },
       ...JOB_FLAGS,
     },
-    examples: [`job add events '{"to":"ada"}' --id welcome-ada --delay-ms 60000`],
+    examples: [`job create events '{"to":"ada"}' --id welcome-ada --delay-ms 60000`],
     run: add,
   },
   {

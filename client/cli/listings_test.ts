@@ -15,9 +15,16 @@ const HOSTILE = "a\nforged\t1\x1b[2J\u202eb";
 const SHOWN = "a\\nforged\\t1\\x1b[2J\\u202eb";
 
 /** Commands that print a table or a stream of things that have names. */
-const LISTS = /(?:^| )(?:ls|list|keys|plan|moves|replication|topology|watch|get|show)$/;
+const LISTS = /(?:^| )(?:list|keys|plan|moves|replication|topology|watch|get|show)$/;
 /** They print numbers, or a value that was asked for. */
-const NAMELESS = ["group dead-letters ls", "cache get", "counter get", "queue show"];
+const NAMELESS = [
+  "group dead-letters list",
+  "cache get",
+  "counter get",
+  "queue show",
+  "group show",
+  "shard show",
+];
 
 /** One thing with the members of all things that the control plane lists. */
 const THING = {

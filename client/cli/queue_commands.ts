@@ -141,6 +141,7 @@ export const QUEUE_COMMANDS: readonly Command[] = [
   },
   {
     name: "schedule create",
+    aliases: ["schedule update"],
     takes: "QUEUE NAME [DATA]",
     summary: "create or replace a recurring job",
     flags: {

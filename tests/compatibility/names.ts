@@ -46,9 +46,12 @@ async function commands(): Promise<[string, string[]][]> {
   const [general, ...sections] = page.split(/^\*\*`/m);
   return [
     ["felix", flagsIn(general!)],
-    ...sections.map((text): [string, string[]] => {
+    ...sections.flatMap((text) => {
       const [command] = /^[a-z-]+(?: [a-z-]+)*/.exec(text)!;
-      return [`felix ${command}`, flagsIn(text)];
+      const aliases = [...text.matchAll(/ Alias: `([a-z -]+)`/g)].map(([, alias]) => alias!);
+      return [command, ...aliases].map((
+        name,
+      ): [string, string[]] => [`felix ${name}`, flagsIn(text)]);
     }),
   ];
 }

@@ -119,7 +119,7 @@ async function elsewhere(felix: Felix, task: Felix, broker: DevBroker): Promise<
   assertStringIncludes(await done(felix, "topology events"), broker.broker);
   assertEquals(JSON.parse(await done(felix, "topology wide --cache --json")).shards.length, 8);
   await fails(felix, 5, "topology nowhere");
-  assertStringIncludes(await done(task, "--help"), "felix group ls events");
+  assertStringIncludes(await done(task, "--help"), "felix group list events");
   assertStringIncludes(await done(task, "raft help"), "felix raft");
   const log = await done(task, `log verify ${broker.state}/data`);
   assertStringIncludes(log, "events");

@@ -39,10 +39,11 @@ export const STREAM_ADMIN_COMMANDS: readonly Command[] = [
     },
   }),
   showing({
-    name: "stream get",
+    name: "stream show",
+    aliases: ["stream get"],
     takes: "STREAM",
     summary: "show a stream's settings",
-    examples: ["stream get orders"],
+    examples: ["stream show orders"],
     show: (admin, { args }) => admin.streams.get(args[0]!),
   }),
   showing({

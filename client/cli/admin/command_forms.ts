@@ -11,7 +11,7 @@ import { visible } from "../visible_text.ts";
 import { adminOptions } from "./access.ts";
 
 /** What every form says of its command. */
-type Described = Pick<Command, "name" | "summary" | "flags" | "examples"> & {
+type Described = Pick<Command, "name" | "aliases" | "summary" | "flags" | "examples"> & {
   /** Default: no arguments. */
   readonly takes?: string;
 };
@@ -99,8 +99,8 @@ export function doing(of: Doing): Command {
   };
 }
 
-function described({ name, summary, flags, examples, takes = "" }: Described) {
-  return { name, summary, examples, takes, ...(flags === undefined ? {} : { flags }) };
+function described({ name, aliases = [], summary, flags, examples, takes = "" }: Described) {
+  return { name, aliases, summary, examples, takes, ...(flags === undefined ? {} : { flags }) };
 }
 
 /** `value` with names as the API has them; labels have names of their own. */

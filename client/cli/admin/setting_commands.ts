@@ -19,10 +19,11 @@ export const SETTING_COMMANDS: readonly Command[] = [
     },
   }),
   showing({
-    name: "setting set",
+    name: "setting update",
+    aliases: ["setting set"],
     takes: "SETTING VALUE",
     summary: "change a setting for the whole cluster, without a restart",
-    examples: ["setting set max_concurrent_shard_moves 4"],
+    examples: ["setting update max_concurrent_shard_moves 4"],
     show(admin, { args: [name, value] }) {
       if (!/^\d{1,15}$/.test(value!)) misused(`VALUE is a whole number, not "${value}"`);
       return admin.settings.set(name!, Number(value));
@@ -44,18 +45,20 @@ export const SETTING_COMMANDS: readonly Command[] = [
     columns: { SOURCE: ({ source }) => source, DESTINATION: ({ destination }) => destination },
   }),
   doing({
-    name: "bridge add",
+    name: "bridge create",
+    aliases: ["bridge add"],
     takes: "SOURCE DESTINATION",
     summary: "let streams of one region be placed on brokers of another",
-    examples: ["bridge add eu-west eu-north"],
+    examples: ["bridge create eu-west eu-north"],
     done: "added",
     run: (admin, { args }) => admin.bridges.add({ source: args[0]!, destination: args[1]! }),
   }),
   doing({
-    name: "bridge remove",
+    name: "bridge delete",
+    aliases: ["bridge remove"],
     takes: "SOURCE DESTINATION",
     summary: "remove a bridge; shards that used it move back",
-    examples: ["bridge remove eu-west eu-north"],
+    examples: ["bridge delete eu-west eu-north"],
     done: "removed",
     run: (admin, { args }) => admin.bridges.remove({ source: args[0]!, destination: args[1]! }),
   }),

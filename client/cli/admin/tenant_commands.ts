@@ -24,10 +24,11 @@ const TENANT_COMMANDS: readonly Command[] = [
     columns: { TENANT: ({ tenant }) => tenant, NAME: ({ displayName }) => displayName },
   }),
   showing({
-    name: "tenant get",
+    name: "tenant show",
+    aliases: ["tenant get"],
     takes: "TENANT",
     summary: "show a tenant",
-    examples: ["tenant get acme"],
+    examples: ["tenant show acme"],
     show: (admin, { args }) => admin.tenants.get(args[0]!),
   }),
   showing({
@@ -59,10 +60,11 @@ const NAMESPACE_COMMANDS: readonly Command[] = [
     columns: { NAMESPACE: ({ namespace }) => namespace, NAME: ({ displayName }) => displayName },
   }),
   showing({
-    name: "namespace get",
+    name: "namespace show",
+    aliases: ["namespace get"],
     takes: "NAMESPACE",
     summary: "show a namespace",
-    examples: ["namespace get default"],
+    examples: ["namespace show default"],
     show: (admin, { args }) => admin.namespaces.get(args[0]!),
   }),
   showing({
