@@ -57,7 +57,11 @@ const ANSWER_MARGIN_MS = 250;
  * Milliseconds to wait before retry `retry` (0-based): uniform in `[0, min(max, base * 2^retry)]`.
  * `random` is in `[0, 1)`.
  */
-export function backoffDelayMs(policy: ResolvedPolicy, retry: number, random: number): number {
+export function backoffDelayMs(
+  policy: Pick<ResolvedPolicy, "backoffMs" | "maxBackoffMs">,
+  retry: number,
+  random: number,
+): number {
   return random * Math.min(policy.maxBackoffMs, policy.backoffMs * 2 ** Math.min(retry, 30));
 }
 

@@ -149,15 +149,11 @@ class ObjectPatterns {
 }
 
 /**
- * Whether `pattern` matches `text`: `*` is any run of bytes, nothing else is special. Both are well
- * formed, so comparing UTF-16 units and comparing UTF-8 bytes are the same.
+ * Whether a pattern, split at each `*`, matches `text`: first piece at the start, last piece at the
+ * end, the others leftmost in between. Both are well formed, so comparing UTF-16 units and
+ * comparing UTF-8 bytes are the same.
  */
-export function globMatches(pattern: string, text: string): boolean {
-  return pattern.includes("*") ? matchesPieces(pattern.split("*"), text) : pattern === text;
-}
-
-/** First piece at the start, last piece at the end, the others leftmost in between. */
-function matchesPieces(pieces: readonly string[], text: string): boolean {
+export function matchesPieces(pieces: readonly string[], text: string): boolean {
   const first = pieces[0]!;
   const last = pieces[pieces.length - 1]!;
   const end = text.length - last.length;

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { Grants } from "./grants.ts";
 import { objectPath } from "./object_path.ts";
-import { globMatches, grantsFrom } from "./permissions.ts";
+import { grantsFrom, matchesPieces } from "./permissions.ts";
 
 function grants(...permissions: string[]): Grants {
   const claims = { tenant: "t1", subject: "p:a", expiresAtSeconds: 10, permissions };
@@ -89,7 +89,12 @@ Deno.test("the matcher agrees with the plainest one", () => {
   const pattern = fc.string({ unit: fc.constantFrom("a", "b", "/", "*"), maxLength: 7 });
   fc.assert(
     fc.property(pattern, text, (glob, object) => {
-      assertEquals(globMatches(glob, object), reference(glob, object), `${glob} ${object}`);
+      fc.pre(glob.includes("*"));
+      assertEquals(
+        matchesPieces(glob.split("*"), object),
+        reference(glob, object),
+        `${glob} ${object}`,
+      );
     }),
     { numRuns: 2000 },
   );

@@ -80,11 +80,6 @@ export class PublishPipeline {
     return this.admission.usedBytes;
   }
 
-  /** Publishes that wait for room. */
-  get waitingJobs(): number {
-    return this.admission.waiting;
-  }
-
   /** The byte budget of a new connection. */
   createBudget(): ConnectionBudget {
     return new ConnectionBudget(this.#settings.connectionInflightBytes);

@@ -240,7 +240,11 @@ Deno.test("B9, B10: one true outcome per job, budgets return to 0, offsets in la
       checkOutcomes(world);
       assertEquals(world.budgets.map(({ used }) => used), [0, 0, 0]);
       const { pipeline } = world;
-      assertEquals([pipeline.queuedBytes, pipeline.queuedJobs, pipeline.waitingJobs], [0, 0, 0]);
+      assertEquals([pipeline.queuedBytes, pipeline.queuedJobs, pipeline.admission.waiting], [
+        0,
+        0,
+        0,
+      ]);
       assertEquals(pipeline.nextDeadline(), null);
     }),
     { numRuns: 300 },

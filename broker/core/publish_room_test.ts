@@ -83,7 +83,7 @@ Deno.test("a publish larger than a whole budget runs alone", () => {
     pipeline.pump();
   }
   assertEquals(results([large, last]), ["written 2", "written 3"]);
-  assertEquals([budget.used, pipeline.queuedBytes, pipeline.waitingJobs], [0, 0, 0]);
+  assertEquals([budget.used, pipeline.queuedBytes, pipeline.admission.waiting], [0, 0, 0]);
 });
 
 Deno.test("nobody overtakes a publish that waits for the same room", () => {
@@ -102,7 +102,7 @@ Deno.test("nobody overtakes a publish that waits for the same room", () => {
   const elsewhere = submit(free.shards[0]!, 1, pipeline.createBudget());
   pipeline.pump();
   assertEquals(results([waits, behind, elsewhere]), ["pending", "pending", "written 0"]);
-  assertEquals(pipeline.waitingJobs, 2);
+  assertEquals(pipeline.admission.waiting, 2);
   pipeline.expire(2000);
   assertEquals(results([waits, behind]), ["overloaded", "overloaded"]);
 });

@@ -41,7 +41,7 @@ Deno.test("a broker that dies is back where it was, and the others go on", async
   const { pid: next, ...again } = await eventually("its return", () => back[0] ?? null);
   assertEquals(again, first);
   assertNotEquals(next, pid);
-  const lines = ["b1 has ended (SIGKILL); it is started again in 0.1 s", "b1 is back"];
+  const lines = ["b1 exited (SIGKILL); restarting in 0.1 s", "b1 is back"];
   assertEquals(said, lines);
   assertEquals(await Promise.race([processes.ended, Promise.resolve("running")]), "running");
   processes.stop();

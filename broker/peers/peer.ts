@@ -2,6 +2,7 @@
 // when nobody uses it (spec/replication.md §4.3). Rule: a broker that cannot be reached costs
 // those who ask it nothing; they are told at once until the next attempt is due.
 
+import { backoffMs } from "../core/mod.ts";
 import type { PeerFailure } from "./counters.ts";
 import { Link } from "./link.ts";
 import type { PeerOutcome } from "./link.ts";
@@ -119,7 +120,7 @@ export class Peer {
     // It was there a moment ago: who asks next tries again.
     if (wasReady) return;
     const { reconnectBaseMs, reconnectMaxMs } = settings;
-    const mostMs = Math.min(reconnectMaxMs, reconnectBaseMs * 2 ** Math.min(20, this.#failures++));
+    const mostMs = backoffMs(reconnectBaseMs, reconnectMaxMs, Math.min(20, this.#failures++));
     this.#notBeforeMs = nowMs() + mostMs * (0.5 + random() / 2);
   }
 

@@ -3,6 +3,7 @@
 // them; the high watermark is counted from answers alone.
 
 import { StorageError } from "@felix/storage";
+import { backoffMs } from "../core/mod.ts";
 import type { CopiedLog } from "./copied_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";
@@ -339,7 +340,7 @@ export class LogShipper {
   }
 
   #retry(follower: Follower, firstMs: number, maxMs: number): void {
-    const delayMs = Math.min(maxMs, firstMs * 2 ** Math.min(20, follower.failures++));
+    const delayMs = backoffMs(firstMs, maxMs, follower.failures++);
     this.#pause(follower, delayMs);
   }
 

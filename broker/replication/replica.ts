@@ -5,7 +5,7 @@
 
 import { StorageError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
-import { invariant } from "../core/mod.ts";
+import { backoffMs, invariant } from "../core/mod.ts";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leader.ts";
@@ -441,7 +441,7 @@ export class Replica {
     }
     if (!isCurrent() || this.#applied === set) return;
     this.#cancelRetry?.();
-    const delayMs = Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** this.#attempts++);
+    const delayMs = backoffMs(RETRY_MS, MAX_RETRY_MS, this.#attempts++);
     this.#cancelRetry = this.#setup.later(delayMs, () => this.#reconcile());
   }
 

@@ -1,6 +1,7 @@
 // When to send the next heartbeat (spec/controlplane.md §11.1). Rule: a failure is retried well
 // within the lease, and brokers that started together do not stay together.
 
+import { backoffMs } from "../core/mod.ts";
 import { usableLeaseMs } from "./lease.ts";
 
 const LONGEST_RETRY_MS = 30_000;
@@ -17,7 +18,7 @@ export function heartbeatDelayMs(times: HeartbeatTimes, failures: number, chance
   const ceilingMs = Math.min(LONGEST_RETRY_MS, usableLeaseMs(expiryTimeoutMs) / 5);
   const delayMs = failures === 0
     ? heartbeatIntervalMs
-    : Math.min(ceilingMs, heartbeatIntervalMs * 2 ** (failures - 1));
+    : backoffMs(heartbeatIntervalMs, ceilingMs, failures - 1);
   return delayMs * (1 + 0.2 * chance);
 }
 

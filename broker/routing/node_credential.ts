@@ -4,6 +4,7 @@
 
 import type { Logger } from "@felix/service";
 import { decodeJwt } from "jose";
+import { backoffMs } from "../core/mod.ts";
 import type { ControlPlane } from "./control_plane.ts";
 import { ControlPlaneError } from "./control_plane.ts";
 
@@ -125,11 +126,12 @@ export class NodeCredential {
   /** Keeps the token valid until `signal` is aborted; what has begun by then is finished. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#options.refreshFile === null) return;
-    for (let retryMs = FIRST_RETRY_MS; !signal.aborted;) {
+    for (let failures = 0; !signal.aborted;) {
       const isWell = await this.renewIfDue();
       const untilDue = Math.max(this.#dueMs - this.#options.nowMs(), 0);
+      const retryMs = backoffMs(FIRST_RETRY_MS, LAST_RETRY_MS, failures);
       await this.#options.sleep(isWell ? Math.min(untilDue, LOOK_MS) : retryMs, signal);
-      retryMs = isWell ? FIRST_RETRY_MS : Math.min(2 * retryMs, LAST_RETRY_MS);
+      failures = isWell ? 0 : failures + 1;
     }
   }
 

@@ -1,6 +1,7 @@
 // What becomes of a record after its handler: pure, with chance as an argument
 // (spec/client.md §11.2, item 4).
 
+import { backoffDelayMs } from "../retry_policy.ts";
 import type { Verdict, WorkerRetry } from "./worker_types.ts";
 
 /** How failed records come again, with defaults filled in. */
@@ -18,8 +19,8 @@ export class AckWith {
 
 /** Milliseconds until a record comes again: uniform below a bound that doubles each time. */
 export function redeliveryDelayMs(retry: ResolvedRetry, attempts: number, random: number): number {
-  const doublings = Math.min(Math.max(attempts - 1, 0), 30);
-  return random * Math.min(retry.maxMs, retry.baseMs * 2 ** doublings);
+  const policy = { backoffMs: retry.baseMs, maxBackoffMs: retry.maxMs };
+  return backoffDelayMs(policy, Math.max(attempts - 1, 0), random);
 }
 
 /** Whether a handler's result is a verdict: in JavaScript it can be anything. */

@@ -2,13 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import {
-  COUNT_BOUNDS,
-  Histogram,
-  MILLISECOND_BOUNDS,
-  SECOND_BOUNDS,
-  SIZE_BOUNDS,
-} from "./histogram.ts";
+import { COUNT_BOUNDS, Histogram, MILLISECOND_BOUNDS, SECOND_BOUNDS } from "./histogram.ts";
 
 Deno.test("the bucket edges are those of the specification", () => {
   assertEquals(MILLISECOND_BOUNDS, [
@@ -16,10 +10,9 @@ Deno.test("the bucket edges are those of the specification", () => {
   ]);
   assertEquals(SECOND_BOUNDS[0], 0.0001);
   assertEquals(SECOND_BOUNDS.at(-1), 10);
-  assertEquals([SIZE_BOUNDS[0], SIZE_BOUNDS[1], SIZE_BOUNDS.at(-1)], [64, 256, 64 * 4 ** 9]);
 });
 
-for (const bounds of [MILLISECOND_BOUNDS, SECOND_BOUNDS, SIZE_BOUNDS, COUNT_BOUNDS, [1], [3, 4]]) {
+for (const bounds of [MILLISECOND_BOUNDS, SECOND_BOUNDS, COUNT_BOUNDS, [1], [3, 4]]) {
   Deno.test(`a value lands in the first bucket that holds it: ${bounds[0]}...`, () => {
     const value = fc.oneof(
       fc.double({ min: -1, max: bounds.at(-1)! * 3, noNaN: true }),

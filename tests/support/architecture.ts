@@ -45,7 +45,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   "broker/peers": {
     rooms: ["wire", "transport", "storage"],
     packages: ["node:"],
-    beside: ["broker/replication"],
+    beside: ["broker/core", "broker/replication"],
   },
   controlplane: {
     rooms: ["raft", "storage", "service"],

@@ -2,6 +2,7 @@
 // end (spec/replication.md §11.2). Pure. Rules: what may have changed something is never sent
 // twice; no redirect leads to where it came from.
 
+import { backoffMs } from "../../core/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
@@ -40,7 +41,7 @@ export function stepAfter(
   if (answer.kind === "published" || answer.kind === "cached") return { kind: "done", answer };
   const final = finalRefusal(answer, isRead);
   if (final !== null) return final;
-  const delayMs = Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** (asked.length - 1));
+  const delayMs = backoffMs(FIRST_DELAY_MS, MAX_DELAY_MS, asked.length - 1);
   if (answer.kind === "not_leader") {
     const { leader } = answer;
     if (asked.some((each) => isSame(each, leader))) {
