@@ -2,6 +2,7 @@
 // and `wire` have no dependencies; `transport` pins the versions that it was tested with.
 
 import { join } from "@std/path";
+import { writeGuides } from "./guides.ts";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
@@ -41,9 +42,8 @@ export async function packCommand(root: string, dist: string): Promise<string> {
   return await pack(join(dist, `felix-${manifest.version}.tgz`), async (folder) => {
     await Deno.mkdir(join(folder, "dist"));
     await run("cp", ["-r", join(dist, "felix"), join(folder, "dist")], root);
-    for (const name of ["README.md", "LICENSE"]) {
-      await Deno.copyFile(join(root, name), join(folder, name));
-    }
+    await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
+    await writeGuides(root, "README.md", folder);
     await Deno.writeTextFile(join(folder, "package.json"), JSON.stringify(installed, null, 2));
   });
 }
@@ -73,7 +73,7 @@ export async function packClient(root: string, dist: string, built: string): Pro
   return await pack(join(dist, `felix-client-${version}.tgz`), async (folder) => {
     await run("cp", ["-r", `${built}/.`, folder], root);
     await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
-    await Deno.copyFile(join(root, "client", "README.md"), join(folder, "README.md"));
+    await writeGuides(root, "client/README.md", folder);
     await Deno.writeTextFile(join(folder, "package.json"), JSON.stringify(manifest, null, 2));
   });
 }

@@ -1,0 +1,29 @@
+// The documentation in an npm package: a README and the pages of `docs/`. Rule: every relative link
+// leads to a file of the package; a link to any other file of the repository becomes plain text.
+
+import { join } from "@std/path";
+import { posix } from "node:path";
+
+const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
+
+/** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */
+export async function writeGuides(root: string, readme: string, folder: string): Promise<void> {
+  const shipped = new Map([[readme, "README.md"]]);
+  for await (const { name } of Deno.readDir(join(root, "docs"))) {
+    if (name.endsWith(".md")) shipped.set(`docs/${name}`, `docs/${name}`);
+  }
+  await Deno.mkdir(join(folder, "docs"), { recursive: true });
+  for (const [source, target] of shipped) {
+    const page = await Deno.readTextFile(join(root, source));
+    await Deno.writeTextFile(join(folder, target), relink(page, source, shipped));
+  }
+}
+
+/** The page `source` with links for the package; `shipped` maps repository to package paths. */
+export function relink(page: string, source: string, shipped: ReadonlyMap<string, string>): string {
+  const from = posix.dirname(shipped.get(source)!);
+  return page.replace(RELATIVE_LINK, (_, text: string, path: string, anchor = "") => {
+    const target = shipped.get(posix.join(posix.dirname(source), path));
+    return target === undefined ? text : `[${text}](${posix.relative(from, target)}${anchor})`;
+  });
+}

@@ -1,0 +1,16 @@
+// Links in the documentation of a package lead to files of that package.
+
+import { assertEquals } from "@std/assert";
+import { relink } from "./guides.ts";
+
+const SHIPPED = new Map([["client/README.md", "README.md"], ["docs/a.md", "docs/a.md"]]);
+
+Deno.test("links follow the pages into the package, and those to other files become text", () => {
+  assertEquals(relink("[a](../docs/a.md#top)", "client/README.md", SHIPPED), "[a](docs/a.md#top)");
+  assertEquals(
+    relink("[client](../client/README.md), [the\nspec](../spec/wire.md)", "docs/a.md", SHIPPED),
+    "[client](../README.md), the\nspec",
+  );
+  const unchanged = "[a](a.md) [here](#top) [Deno](https://deno.com)";
+  assertEquals(relink(unchanged, "docs/a.md", SHIPPED), unchanged);
+});
