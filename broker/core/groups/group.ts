@@ -147,12 +147,12 @@ export class Group {
     const released = tracker.release(offset, attempts, delay, nowMs());
     // A client that repeats a nack takes this refusal to mean that the first one is committed.
     if (released === "stale") {
-      return state.commit().then(() => Promise.reject(stale(offset, attempts)));
+      return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
     }
     this.#waiting.changed();
     return released === "spent"
       ? this.#operate(() => this.#setAside(state, [offset], reason))
-      : state.commit();
+      : state.commitWithLetter(offset);
   }
 
   /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */

@@ -31,6 +31,8 @@ export class GroupProgress implements TrackerObserver {
   /** Settles with the write of outcomes that is in flight, which later writes must not overtake. */
   #writingOutcomes: Promise<void> | null = null;
   #hasFailedOutcomes = false;
+  /** Writes of dead letters in flight, by offset. */
+  readonly #letterWrites = new Map<number, Promise<unknown>>();
   /** The cursor that was last submitted. */
   #cursor: number;
   #hasPosition: boolean;
@@ -146,10 +148,22 @@ export class GroupProgress implements TrackerObserver {
   /** Writes a dead letter of this group. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal } = this.#on;
-    return Promise.all([
+    const written = Promise.all([
       this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
       journal.setLetter(this.#name, offset, { ...letter, epoch: this.epochs.epoch }),
     ]);
+    this.#letterWrites.set(offset, written);
+    const forget = (): void => {
+      if (this.#letterWrites.get(offset) === written) this.#letterWrites.delete(offset);
+    };
+    written.then(forget, forget);
+    return written;
+  }
+
+  /** Like `commit`, and waits for a dead letter of `offset` that is being written. */
+  commitWithLetter(offset: number): Promise<void> {
+    const written = this.#letterWrites.get(offset);
+    return written === undefined ? this.commit() : written.then(() => this.commit());
   }
 
   /** Submits what requests are waiting for, and nothing afterwards. */

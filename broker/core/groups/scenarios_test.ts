@@ -129,6 +129,13 @@ for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
   );
 }
 
+test("a repeated nack waits for the dead letter of the first", 1, async (world) => {
+  await world.poll(1);
+  world.disk.capacityBytes = 0;
+  const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));
+  assertEquals(await Promise.all([nack(1), nack(1), nack(0)]), Array(3).fill("storage full"));
+}, { maxAttempts: 1 });
+
 test("QU15 what was returned for later takes nobody's place", 3, async (world) => {
   for (const offset of [0, 1]) {
     assertEquals(await world.poll(1), `${offset}#1`);
