@@ -88,8 +88,8 @@ export class FrameReader {
       throw new RangeError("a read answered with other memory than it was given");
     }
     if (buffer !== this.#buffer.buffer) this.#buffer = new Uint8Array(buffer);
-    this.#end += length;
     this.#adapt(length, room);
+    this.#end += length;
   }
 
   /**
@@ -108,6 +108,8 @@ export class FrameReader {
     this.#largeBytes = HEADER_BYTES + length > this.#maxBytes
       ? this.#largeBytes + HEADER_BYTES + length
       : 0;
+    if ((HEADER_BYTES + length) * 4 > this.#wantedBytes) this.#smallReads = 0;
+    if (HEADER_BYTES + length > this.#wantedBytes) this.#grow();
     const flags = (this.#buffer[start + 6]! << 8) | this.#buffer[start + 7]!;
     return { flags, payload: this.#buffer.subarray(from, this.#start) };
   }
@@ -154,18 +156,23 @@ export class FrameReader {
     this.#end = pending;
   }
 
-  /** A read that filled its room asks for more room, a row of small ones for less. */
+  /**
+   * A read that filled its room asks for more room, a row of small ones for less. Reads within a
+   * frame are not small: Node brings 16 KiB at a time, however much is waiting.
+   */
   #adapt(read: number, room: number): void {
     if (read === room) {
       this.#smallReads = 0;
-      if (this.#wantedBytes < this.#maxBytes) {
-        this.#wantedBytes = Math.min(this.#maxBytes, this.#wantedBytes * 4);
-      }
+      this.#grow();
     } else if (read * 4 <= this.#wantedBytes && this.#wantedBytes > this.#initialBytes) {
-      if (++this.#smallReads < SMALL_READS) return;
+      if (this.pendingBytes > 0 || ++this.#smallReads < SMALL_READS) return;
       this.#smallReads = 0;
       this.#wantedBytes = Math.max(this.#initialBytes, this.#wantedBytes >> 2);
     } else this.#smallReads = 0;
+  }
+
+  #grow(): void {
+    this.#wantedBytes = Math.min(this.#maxBytes, this.#wantedBytes * 4);
   }
 
   #checkHeader(at: number): number {

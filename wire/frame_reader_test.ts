@@ -249,6 +249,20 @@ Deno.test("large frames in a row find their buffer in place", () => {
   assertEquals(reader.bufferBytes, 64 * KIB);
 });
 
+Deno.test("frames that come in small reads share one buffer", () => {
+  const reader = new FrameReader({ maxBufferBytes: 512 * KIB });
+  const frame = encode([{ flags: 0, payload: payloadOf(300 * KIB, 1) }]);
+  const sizes = new Set<number>();
+  for (let count = 0; count < 20; count++) {
+    for (let at = 0; at < frame.length;) {
+      at += read(reader, frame.subarray(at), 16 * KIB);
+      if (count >= 5) sizes.add(reader.bufferBytes);
+    }
+    assertEquals(reader.next()?.payload.length, 300 * KIB);
+  }
+  assertEquals([...sizes], [512 * KIB]);
+});
+
 Deno.test("a reader that pauses with whole frames pending still has room", () => {
   const reader = new FrameReader({ initialBufferBytes: 64 });
   const frames = Array.from({ length: 50 }, (_, at) => ({ flags: 0, payload: payloadOf(30, at) }));

@@ -118,7 +118,7 @@ export class EventRouter {
   async #greet(stream: ReceiveStream): Promise<void> {
     const reader = new FrameReader({
       maxPayloadBytes: this.#maxFrameBytes,
-      maxBufferBytes: 262_144,
+      maxBufferBytes: 524_288,
     });
     let frame = reader.next();
     while (frame === null) {

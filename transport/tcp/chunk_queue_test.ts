@@ -1,3 +1,5 @@
+// Chunks are passed on in order, with time for readers between the large ones.
+
 import { assertEquals } from "@std/assert";
 import { ChunkQueue } from "./chunk_queue.ts";
 
