@@ -1,7 +1,6 @@
 // Results as text: a table for people, a line of JSON for scripts, a Markdown page for the docs.
 // Rule: whatever was not measured says why; nothing is left blank as if it were zero.
 
-import { FINDINGS } from "./findings.ts";
 import type { Machine } from "./machine.ts";
 import type { Figures, RowResult } from "./measure.ts";
 import { type Contender, isPeer } from "./rows.ts";
@@ -78,31 +77,33 @@ export function jsonLine(result: RowResult): string {
   return JSON.stringify({ ...result, ceiling: { of: first[0], ...first[1] }, peers, ratios });
 }
 
-const EXPLANATION = `Each row is measured in one run beside what the same machine can do at most and
-beside what one might use instead.
+const EXPLANATION = `\
+The full output of \`deno task bench\`; [performance](performance.md) explains it. Each row is
+measured in one run beside the limit of the machine and beside other systems.
 
-- **felix**: this broker with this repository's client, each in a process of its own. The rows
-  \`publish-*\`, \`cache-get-1\` and \`cache-get-32\` use the published Python client instead.
-- **raw**: the same bytes over bare QUIC in the same process layout, with no broker and no client
-  library. It is the ceiling of the engine on this machine.
-- **least**: the smallest server that the published client takes for a broker.
-- **nats**: NATS with TLS and its own JavaScript client; a batch is that many messages in a row.
-- **redis**: Redis without TLS through ioredis with automatic pipelining.
-- In brackets: when an acknowledged record is on the device. **(fsync)** before the
-  acknowledgement, **(fsync 1 s)** and **(fsync 2 min)** within that time. **jetstream** is NATS
-  with streams in files; both it and Redis get records one by one, as many in flight as ours.
+- **felix**: this broker and this client, in separate processes. The rows \`publish-*\`,
+  \`cache-get-1\` and \`cache-get-32\` use the published Python client.
+- **raw**: the same bytes over bare QUIC with the same processes, without a broker or a client
+  library. It is the limit of the QUIC engine.
+- **least**: a minimal server that the published client accepts as a broker.
+- **nats**: NATS with TLS and its JavaScript client; a batch is that many messages in a row.
+- **jetstream**: the same with file storage. Its JavaScript client is the bottleneck of the
+  \`durable-*\` rows, so their ratios overstate the difference between the servers.
+- **redis**: Redis without TLS, through ioredis with automatic pipelining. Like JetStream it gets
+  single records, with as many in flight as Felix has.
 - **disk**: the same bytes written to one file in order, or read from it. **log**: the segment log
   without a broker.
+- **(fsync)**: a record is fsynced before it is acknowledged. **(fsync 1 s)**, **(fsync 2 min)**:
+  within that time.
 
-A rate counts records (ingest, acked), deliveries (fan-out, every subscriber's copy) or requests.
-Percentiles of \`x1\` fan-out rows are publish to delivery with one record in flight; those of
-\`x64\` and ingest rows are queueing delay of a run as fast as it goes. Payloads of fan-out rows
-carry 16 bytes of send time on top of their nominal size. Core microseconds are those of the server
-and of the load process for one record, delivery or request. Idle rows are resident memory of the
-server for each connection (the 40 streams that the published client keeps open) or subscription.
-The last columns are ours divided by that line's. Rows with one request in flight depend on where
-the system puts the two processes: on one core a round trip takes less than half as long as across
-two, so look at their core microseconds as well. A run that lost anything has no figures.`;
+A rate counts records (ingest, acked), deliveries to each subscriber (fan-out) or requests. The
+percentiles of \`x1\` fan-out rows are from publish to delivery with one record in flight; those of
+\`x64\` and ingest rows are queueing delay at saturation. Fan-out payloads carry a 16-byte timestamp
+on top of their nominal size. "Core us" is the CPU time of the server and the client for one record,
+delivery or request. Idle rows are the server's resident memory for each subscription, or each
+connection with the 40 streams that the published client keeps open. The last two columns are Felix
+divided by that line. With one request in flight, a round trip on one core takes less than half as
+long as across two, so compare CPU time as well. A run that lost a record has no figures.`;
 
 /** A Markdown page of a run. */
 export function markdownPage(
@@ -115,18 +116,14 @@ export function markdownPage(
   return [
     "<!-- deno-fmt-ignore-file -->",
     "",
-    "# Performance",
+    "# Benchmark results",
     "",
     EXPLANATION,
     "",
     `Machine: ${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, ` +
     `${machine.system}. Versions: ${versions}.`,
     `Median of ${options.trials} runs with fresh processes on ${options.date}; "spread" is the`,
-    "largest rate over the smallest. Written by `deno task bench --write docs/performance.md`.",
-    "",
-    FINDINGS,
-    "",
-    "## Figures",
+    "largest rate over the smallest. Written by `deno task bench --write docs/benchmarks.md`.",
     "",
     "| row | | rate | p50 ms | p99 ms | core us, server + client | spread | rate | p50 |",
     "| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |",
