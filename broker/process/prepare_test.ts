@@ -40,7 +40,7 @@ Deno.test("what other brokers are shown is for the name of this one", () => {
   Deno.writeTextFileSync(tls.key, first.key);
   Deno.writeTextFileSync(tls.ca, authority.cert);
   assertEquals(readPeerFiles("localhost", tls), { ...first, ca: authority.cert });
-  assertThrows(() => readPeerFiles("broker-1", tls), ConfigError, "not for broker-1");
+  assertThrows(() => readPeerFiles("broker-1", tls), ConfigError, "not valid for broker-1");
   assertThrows(() => readPeerFiles("localhost", { ...tls, ca: "/none" }), ConfigError, "_TLS_CA");
 });
 

@@ -16,7 +16,7 @@ Deno.test("a group comes back with its ports and secrets, and in its size", asyn
   assertEquals(openLocalGroup(folder.path, 3), group);
   assertThrows(() => openLocalGroup(folder.path, 1), ConfigError, "control plane of 3, not 1");
   const below = `${folder.path}/members.json/state`;
-  assertThrows(() => openLocalGroup(below, 1), ConfigError, `to ${below}`);
+  assertThrows(() => openLocalGroup(below, 1), ConfigError, `${below} is not writable`);
 });
 
 Deno.test("groups that begin together share no port, and take none that is in use", async () => {
