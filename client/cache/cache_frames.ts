@@ -19,6 +19,9 @@ const OK_PREFIX = encoder.encode('{"type":"cache_ok","request_id":');
 const VALUE_TYPE = encoder.encode('{"type":"cache_value",');
 const ID_MEMBER = encoder.encode(',"request_id":');
 const VALUE_MEMBER = encoder.encode(',"value":');
+const RAW_END = encoder.encode(',"raw":true}');
+/** A raw answer is a zero byte and a 64-bit request id, then the value. */
+const RAW_HEADER_BYTES = 9;
 const TTL_NULL = ',"ttl_ms":null}';
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -93,19 +96,24 @@ function appendId(out: ByteWriter, id: number): void {
   out.length += digits;
 }
 
-/** Appends a `cache_get` or `cache_delete`; answers the bytes of its key. */
+/**
+ * Appends a `cache_get` or `cache_delete`; returns the bytes of its key. With `acceptsRaw`, the
+ * broker may answer without base64.
+ */
 export function appendKeyRequest(
   out: ByteWriter,
   piece: Uint8Array,
   key: string,
   requestId: number,
+  acceptsRaw = false,
 ): number {
   const start = beginFrame(out, 0);
   out.bytes(piece);
   const keyBytes = appendKey(out, key);
   out.bytes(ID_MEMBER);
   appendId(out, requestId);
-  out.u8(CLOSE);
+  if (acceptsRaw) out.bytes(RAW_END);
+  else out.u8(CLOSE);
   endFrame(out, start);
   return keyBytes;
 }
@@ -141,13 +149,19 @@ function matches(bytes: Uint8Array, at: number, wanted: Uint8Array): boolean {
 
 /** What a frame looks like at first sight; `position` is where its request id begins. */
 export interface QuickAnswer {
-  kind: "ok" | "value" | "other";
+  kind: "ok" | "value" | "raw" | "other";
   id: number;
   position: number;
 }
 
 /** Looks at an answer without decoding it; `into` is reused by the caller. */
 export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
+  if (payload[0] === 0 && payload.length >= RAW_HEADER_BYTES) {
+    into.kind = "raw";
+    into.id = 0;
+    for (let at = 1; at < RAW_HEADER_BYTES; at++) into.id = into.id * 256 + payload[at]!;
+    return into;
+  }
   into.kind = "other";
   const last = payload.length - 1;
   if (payload[last] !== CLOSE) return into;
@@ -166,6 +180,13 @@ export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
     into.kind = "ok";
   } else if (matches(payload, 0, VALUE_TYPE)) into.kind = "value";
   return into;
+}
+
+/** A copy of the value in a raw answer. */
+export function rawValue(payload: Uint8Array, slab: ValueSlab): Uint8Array {
+  const value = slab.take(payload.length - RAW_HEADER_BYTES);
+  value.set(payload.subarray(RAW_HEADER_BYTES));
+  return value;
 }
 
 /**

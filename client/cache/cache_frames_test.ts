@@ -6,7 +6,14 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter, decodeFrame, decodeMessage, encodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { appendKeyRequest, appendPut, CachePieces, glance, quickValue } from "./cache_frames.ts";
+import {
+  appendKeyRequest,
+  appendPut,
+  CachePieces,
+  glance,
+  quickValue,
+  rawValue,
+} from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
 
 const text = fc.oneof(
@@ -72,6 +79,23 @@ Deno.test("answers are read as the codec reads them", () => {
       assertEquals(read, bytes);
     }),
   );
+});
+
+Deno.test("a get that accepts a raw answer means the same to the codec, and reads one", () => {
+  fc.assert(fc.property(text, id, fc.uint8Array(), (key, n, bytes) => {
+    const out = new ByteWriter();
+    appendKeyRequest(out, new CachePieces("t", "n", "c").get, key, n, true);
+    const { payload } = decodeFrame(out.take());
+    assertEquals(JSON.parse(new TextDecoder().decode(payload)).raw, true);
+    const scope = { tenant_id: "t", namespace: "n", cache: "c", key };
+    assertEquals(decodeMessage(payload), { type: "cache_get", ...scope, request_id: BigInt(n) });
+    out.u8(0);
+    out.u64n(n);
+    out.bytes(bytes);
+    const answer = glance(out.written(), { kind: "other", id: 0, position: 0 });
+    assertEquals([answer.kind, answer.id], ["raw", n]);
+    assertEquals(rawValue(out.written(), new ValueSlab()), bytes);
+  }));
 });
 
 Deno.test("cache_ok is recognised, everything else is left to the codec", () => {

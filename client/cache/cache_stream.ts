@@ -11,7 +11,7 @@ import type { Channel, ChannelUser } from "../link/channel.ts";
 import type { Link } from "../link/link.ts";
 import { Unanswered } from "../link/unanswered.ts";
 import type { CacheAnswer, CacheCall, CacheKind } from "./cache_call.ts";
-import { appendKeyRequest, appendPut, glance, quickValue } from "./cache_frames.ts";
+import { appendKeyRequest, appendPut, glance, quickValue, rawValue } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";
 
 /** What each kind is answered with. */
@@ -95,6 +95,7 @@ export class CacheStream implements ChannelUser {
     const type = answer.kind === "ok" ? "cache_ok" : "cache_value";
     if (ANSWERS[call.work.kind] !== type) throw this.#unexpected(type, call);
     if (answer.kind === "ok") return call.succeed(null);
+    if (answer.kind === "raw") return call.succeed(rawValue(payload, this.#slab));
     const value = quickValue(payload, call.work.keyEnd, answer.position, this.#slab);
     if (value !== undefined) return call.succeed(value);
     const message = decodeMessage(payload);
@@ -117,7 +118,9 @@ export class CacheStream implements ChannelUser {
     if (other !== null) return this.channel.append(other.message(BigInt(requestId)), call);
     const keyBytes = kind === "put"
       ? appendPut(out, pieces.put, { key, value: value!, ttlMs, requestId })
-      : appendKeyRequest(out, kind === "get" ? pieces.get : pieces.delete, key, requestId);
+      : kind === "get"
+      ? appendKeyRequest(out, pieces.get, key, requestId, true)
+      : appendKeyRequest(out, pieces.delete, key, requestId);
     call.work.keyEnd = pieces.valuePrefixBytes + keyBytes;
   }
 

@@ -27,6 +27,8 @@ async function putGetDelete(connection: RawConnection): Promise<void> {
   await stream.send(put("k", "v", { request_id: 1, ttl_ms: null }));
   assertEquals(await stream.message(), { type: "cache_ok", request_id: 1 });
   assertEquals(await stream.ask({ ...get, request_id: 2 }), { ...hit, request_id: 2 });
+  await stream.send(json({ ...get, request_id: 258, raw: true }));
+  assertEquals([...(await stream.frame()).payload], [0, 0, 0, 0, 0, 0, 0, 1, 2, 0x76]);
   const remove = { type: "cache_delete", ...scope, key: "k" };
   assertEquals(await stream.ask({ ...remove, request_id: 3 }), { ...hit, request_id: 3 });
   assertEquals(await stream.ask({ ...get, request_id: 4 }), { ...miss, request_id: 4 });

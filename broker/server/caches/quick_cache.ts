@@ -17,6 +17,7 @@ const ID_MEMBER = encoder.encode(',"request_id":');
 const VERSION_MEMBER = encoder.encode(',"version":');
 const VALUE_MEMBER = encoder.encode(',"value":');
 const TTL_NULL = encoder.encode(',"ttl_ms":null}');
+const RAW_END = encoder.encode(',"raw":true}');
 const OK_PREFIX = encoder.encode('{"type":"cache_ok","request_id":');
 const NULL = encoder.encode("null");
 const QUOTE = 0x22;
@@ -28,6 +29,8 @@ const MAX_KEY_BYTES = 256;
 const MAX_SCRATCH_BYTES = 64 * 1024;
 /** Digits of a request id that is surely below 2^64. */
 const MAX_ID_DIGITS = 19;
+/** Digits of a request id that is surely a safe integer. */
+const SAFE_ID_DIGITS = 15;
 
 /** The operations that are read in place. */
 export type QuickOperation = "get" | "put" | "delete";
@@ -45,6 +48,8 @@ export class QuickRequest {
   /** Where the digits of the request id lie. */
   idStart = 0;
   idEnd = 0;
+  /** Whether a get accepts its value as plain bytes instead of base64. */
+  acceptsRaw = false;
   /** The value of a put; valid until the next request. */
   value: Uint8Array | null = null;
 
@@ -84,8 +89,12 @@ export class QuickCache {
     into.operation = operation;
     into.keyStart = prefix.length;
     if (!readKey(payload, into)) return false;
-    return operation === "put" ? readPut(payload, into) : readId(payload, into.keyEnd + 1, into) &&
-      payload[into.idEnd] === CLOSE && payload.length === into.idEnd + 1;
+    if (operation === "put") return readPut(payload, into);
+    if (!readId(payload, into.keyEnd + 1, into)) return false;
+    const rest = payload.length - into.idEnd;
+    into.acceptsRaw = operation === "get" && rest === RAW_END.length &&
+      matches(payload, into.idEnd, RAW_END);
+    return into.acceptsRaw || rest === 1 && payload[into.idEnd] === CLOSE;
   }
 
   /** The request id of `request`, whose frame had this payload. */
@@ -106,6 +115,10 @@ export class QuickCache {
     value: Uint8Array | null,
     version: number | null = null,
   ): void {
+    const mayBeRaw = request.acceptsRaw && request.idEnd - request.idStart <= SAFE_ID_DIGITS;
+    if (mayBeRaw && value !== null && version === null) {
+      return answerRaw(out, payload, request, value);
+    }
     const prefix = this.#valuePrefix;
     const { keyStart, keyEnd } = request;
     const valueBytes = value === null ? 4 : base64Length(value.length) + 2;
@@ -143,6 +156,22 @@ export class QuickCache {
     out.length = at;
     endFrame(out, start);
   }
+}
+
+/** Appends a zero byte, which begins no JSON, then the request id and the value. */
+function answerRaw(
+  out: ByteWriter,
+  payload: Uint8Array,
+  { idStart, idEnd }: QuickRequest,
+  value: Uint8Array,
+): void {
+  let id = 0;
+  for (let at = idStart; at < idEnd; at++) id = id * 10 + (payload[at]! - 0x30);
+  const start = beginFrame(out, 0);
+  out.u8(0);
+  out.u64n(id);
+  out.bytes(value);
+  endFrame(out, start);
 }
 
 /** A key of plain ASCII without escapes, and its closing quote. */

@@ -72,6 +72,25 @@ Deno.test("what is read in place is what the codec reads, and is answered in its
   assert(read > 200, `the usual requests are read in place, not ${read} of 2000`);
 });
 
+Deno.test("a get that accepts it is answered with the plain bytes of a hit", () => {
+  const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
+  const into = new QuickRequest();
+  const answer = (type: string, id: string, found: Uint8Array | null, version?: number) => {
+    const text = JSON.stringify({ type, ...scope, key: "k", request_id: 0, raw: true });
+    const payload = new TextEncoder().encode(text.replace(":0,", `:${id},`));
+    if (!quick.read(payload, into)) return "codec";
+    const out = new ByteWriter();
+    quick.answerValue(out, payload, into, found, version);
+    return out.written()[12] === 0 ? [...out.written().subarray(12)] : "json";
+  };
+  const found = Uint8Array.of(7, 8);
+  assertEquals(answer("cache_get", "4294967298", found), [0, 0, 0, 0, 1, 0, 0, 0, 2, 7, 8]);
+  assertEquals(answer("cache_get", "1", null), "json");
+  assertEquals(answer("cache_get", "1", found, 5), "json");
+  assertEquals(answer("cache_get", "9007199254740993", found), "json");
+  assertEquals(answer("cache_delete", "1", found), "codec");
+});
+
 Deno.test("a damaged request is either left to the codec or means the same there", () => {
   const quick = new QuickCache(TENANT, NAMESPACE, CACHE);
   const into = new QuickRequest();
