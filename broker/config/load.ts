@@ -20,7 +20,7 @@ import { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
 import { DELIVERY_SETTINGS, LIMIT_SETTINGS, PUBLISH_SETTINGS } from "./table_traffic.ts";
 
 /** File that is read when none is named, if it is there. */
-const DEFAULT_CONFIG_PATH = "/usr/local/felix/config.yml";
+export const DEFAULT_CONFIG_PATH = "/usr/local/felix/config.yml";
 
 /** Keys of older files; accepted, with a line that says so. */
 const DEPRECATED_KEYS = ["cache_conn_recv_window", "cache_stream_recv_window"];

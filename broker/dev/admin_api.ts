@@ -121,8 +121,8 @@ class ResourceList {
   }
 
   all(): Response {
-    const items = sorted(this.entries).map((name) => this.#body(this.#find(name)));
-    return Response.json({ items });
+    const entries = this.entries.toSorted((one, other) => one.name < other.name ? -1 : 1);
+    return Response.json({ items: entries.map((entry) => this.#body(entry)) });
   }
 
   get(name: string): Response {

@@ -1,13 +1,15 @@
-// The listener of the development broker's admin API, on loopback. It reuses the port of the
-// previous run if it can, so that clients that outlive a restart still reach it.
+// The listener of the development broker's admin API and console, on loopback. It reuses the port
+// of the previous run if it can, so that clients that outlive a restart still reach it.
 
+import { consoleSite, SignInLinks } from "@felix/console";
 import { readFileOrNull } from "@felix/service";
 import { createLocalJWKSet, jwtVerify } from "jose";
 import { join } from "node:path";
 import { adminApi } from "./admin_api.ts";
 import type { DevCatalog } from "./dev_catalog.ts";
 import { mintDevelopmentToken, writeWhole } from "./development_token.ts";
-import { TENANT, TOKEN_TTL_SECONDS } from "./state.ts";
+import { nextLinkLine } from "./greeting.ts";
+import { NAMESPACE, TENANT, TOKEN_TTL_SECONDS } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 
 const AUDIENCE = "felix-controlplane";
@@ -16,13 +18,16 @@ const AUDIENCE = "felix-controlplane";
 export interface AdminAccess {
   readonly controlplanes: readonly string[];
   readonly operatorTokenFile: string;
+  /** URL of the web console. */
+  readonly console: string;
 }
 
-/** Writes the operator's token and serves until the process ends. */
+/** Writes the operator's token and serves until the process ends. `link` signs in once. */
 export async function serveAdmin(
-  { directory, jwksFile }: DevelopmentState,
+  { directory, jwksFile, tokenFile, devFile }: DevelopmentState,
   catalog: DevCatalog,
-): Promise<AdminAccess> {
+  { out, err }: { readonly out: (text: string) => void; readonly err: (text: string) => void },
+): Promise<{ readonly access: AdminAccess; readonly link: string }> {
   const operatorTokenFile = join(directory, "operator.token");
   const token = await mintDevelopmentToken(directory, {
     tenant: TENANT,
@@ -33,10 +38,22 @@ export async function serveAdmin(
   });
   await writeWhole(operatorTokenFile, `${token}\n`, 0o600);
   const keys = createLocalJWKSet(JSON.parse(await Deno.readTextFile(jwksFile)));
-  const handler = adminApi(
+  const api = adminApi(
     catalog,
     (token) => jwtVerify(token, keys, { audience: AUDIENCE }).then(() => true, () => false),
   );
+  const links: SignInLinks = new SignInLinks({
+    namespace: NAMESPACE,
+    token: async (audience) =>
+      audience === AUDIENCE ? token : (await Deno.readTextFile(tokenFile)).trim(),
+    onUsed: () => out(nextLinkLine(links.link(address))),
+  });
+  const site = consoleSite({
+    brokers: () => [JSON.parse(readFileOrNull(devFile) ?? "{}").broker ?? []].flat(),
+    failed: (error) => err(`dev: ${error}\n${(error as Error).cause ?? ""}\n`),
+    links,
+  });
+  const handler = (request: Request) => site(request) ?? api(request);
   const listen = (port: number) =>
     Deno.serve({ hostname: "127.0.0.1", port, onListen() {} }, handler).addr.port;
   const portFile = join(directory, "admin_port");
@@ -47,5 +64,8 @@ export async function serveAdmin(
     port = listen(0);
   }
   await writeWhole(portFile, `${port}\n`, 0o644);
-  return { controlplanes: [`http://127.0.0.1:${port}`], operatorTokenFile };
+  const url = `http://127.0.0.1:${port}`;
+  const address = `${url}/console/`;
+  const access = { controlplanes: [url], operatorTokenFile, console: address };
+  return { access, link: links.link(address) };
 }

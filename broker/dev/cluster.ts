@@ -2,6 +2,7 @@
 // brokers, each a process of its own, with the streams and caches of the development broker and a
 // stream that every broker has a copy of.
 
+import { serveLocalConsole } from "@felix/console";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "node:path";
 import { brokerArguments, configDirectories, webSettings } from "./child.ts";
@@ -13,6 +14,7 @@ import { removeIfThere, replaceFile } from "../process/files.ts";
 import { programArguments } from "../process/program.ts";
 import { ClusterFailed, ClusterProcesses } from "./cluster_processes.ts";
 import type { DevOptions } from "./dev_arguments.ts";
+import { nextLinkLine } from "./greeting.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
@@ -80,10 +82,24 @@ async function startCluster(
   for (const broker of running) brokers.set(broker.id, broker);
   const token = (await Deno.readTextFile(planes.tokenFile)).trim();
   const { api } = planes.members[0]!;
+  const controlplanes = planes.members.map((member) => member.api);
+  const tokenFiles = {
+    "felix-broker": planes.clientTokenFile,
+    "felix-controlplane": planes.tokenFile,
+  };
+  // Serves until this process ends.
+  const site = serveLocalConsole({
+    controlPlanes: controlplanes,
+    caCerts: [await Deno.readTextFile(caFile)],
+    namespace: NAMESPACE,
+    token: async (audience) => (await Deno.readTextFile(tokenFiles[audience])).trim(),
+    onLink: (link) => out(nextLinkLine(link)),
+  });
   const description = {
     broker: running.map(({ addr }) => addr).join(","),
     metrics: running[0]!.metrics,
-    controlplanes: planes.members.map((member) => member.api),
+    controlplanes,
+    console: site.address,
     caFile,
     webSocket: running.flatMap(({ webSocket }) => webSocket ?? []).join(",") || undefined,
     tokenFile: planes.clientTokenFile,
@@ -94,7 +110,7 @@ async function startCluster(
   };
   described = description;
   describe();
-  out(greeting(description, devFile));
+  out(greeting(description, devFile, site.link()));
 }
 
 /** In the place where `felix` looks for them. @throws {ClusterFailed} they have ended */
@@ -165,10 +181,12 @@ function greeting(
     readonly caches: readonly string[];
   },
   devFile: string,
+  consoleLink: string,
 ): string {
   return `
 Felix cluster for development
 
+  console         ${consoleLink}
   brokers         ${broker}
   control planes  ${controlplanes.join(", ")}
   streams         ${streams.join(", ")}

@@ -84,8 +84,9 @@ async function run(options: DevOptions): Promise<number> {
   if (warning !== null) stderr(`dev: ${warning}\n`);
   removeIfThere(state.devFile);
   const alpnPort = await previousAlpnPort(state.directory, options.port ?? 5000);
-  const admin = await serveAdmin(state, listed);
-  const code = await runChild(planChild(options, state, env, alpnPort, admin), state, listed);
+  const { access, link } = await serveAdmin(state, listed, { out: stdout, err: stderr });
+  const plan = planChild(options, state, env, alpnPort, access);
+  const code = await runChild(plan, state, listed, link);
   removeIfThere(state.devFile);
   lock.close();
   return code;
@@ -95,6 +96,7 @@ async function runChild(
   plan: ChildPlan,
   state: DevelopmentState,
   catalog: DevCatalog,
+  consoleLink: string,
 ): Promise<number> {
   const child = new Deno.Command(Deno.execPath(), {
     args: [...plan.args],
@@ -124,7 +126,7 @@ async function runChild(
   };
   const running = await started;
   if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
-  if (running !== null) stdout(greeting(running, state));
+  if (running !== null) stdout(greeting(running, state, consoleLink));
   const { code } = await status;
   ignore();
   if (running === null && code === 1) {

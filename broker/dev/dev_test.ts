@@ -174,6 +174,7 @@ Deno.test({
         "caches",
         "controlplanes",
         "operatorTokenFile",
+        "console",
         "pid",
       ]);
       assertEquals(info["streams"], ["events", "wide"]);

@@ -17,8 +17,17 @@ export interface RunningBrokerInfo {
   readonly pid: number;
 }
 
-/** The text, with its line breaks. */
-export function greeting(running: RunningBrokerInfo, state: DevelopmentState): string {
+/** What is printed when the console's one-time link was used. */
+export function nextLinkLine(link: string): string {
+  return `A browser signed in to the console. For another one: ${link}\n`;
+}
+
+/** The text, with its line breaks. `consoleLink` signs a browser in once. */
+export function greeting(
+  running: RunningBrokerInfo,
+  state: DevelopmentState,
+  consoleLink: string,
+): string {
   const stream = state.streams[0] ?? "events";
   const { dataDirectory } = state;
   const { alpnBroker, webSocket } = running;
@@ -28,6 +37,7 @@ export function greeting(running: RunningBrokerInfo, state: DevelopmentState): s
   return `
 Felix broker for development, ${kept}
 
+  console   ${consoleLink}
   broker    ${running.broker}
 ${elsewhere}${browsers}  metrics   ${running.metrics}/metrics
   CA file   ${state.caFile}

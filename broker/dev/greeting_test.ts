@@ -4,6 +4,7 @@ import { assertStringIncludes } from "@std/assert";
 import { greeting } from "./greeting.ts";
 
 const RUNNING = { broker: "127.0.0.1:5000", metrics: "http://127.0.0.1:8080", pid: 1 };
+const LINK = "http://127.0.0.1:4000/console/#code=1";
 const STATE = {
   directory: "/state",
   caFile: "/state/ca.pem",
@@ -19,7 +20,7 @@ const STATE = {
 };
 
 Deno.test("the greeting says where data is kept", () => {
-  assertStringIncludes(greeting(RUNNING, STATE), "development, data in /state/data\n");
-  const inMemory = greeting(RUNNING, { ...STATE, dataDirectory: null });
+  assertStringIncludes(greeting(RUNNING, STATE, LINK), "development, data in /state/data\n");
+  const inMemory = greeting(RUNNING, { ...STATE, dataDirectory: null }, LINK);
   assertStringIncludes(inMemory, "development, data in memory\n");
 });

@@ -6,6 +6,7 @@ import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { join, resolve } from "node:path";
+import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";
 import { supervise } from "./supervisor.ts";
@@ -44,7 +45,9 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
   const address = await addressOf(ownHost(cluster));
   const { bind = address } = flags;
   checkBind(bind, cluster.ports.api);
-  return { cluster, directory, dataDirectory, address, bind, mayFound };
+  const hasConfigFile = Boolean(Deno.env.get("FELIX_BROKER_CONFIG")) ||
+    existsSync(DEFAULT_CONFIG_PATH);
+  return { cluster, directory, dataDirectory, address, bind, mayFound, hasConfigFile };
 }
 
 async function addressOf(host: string): Promise<string> {

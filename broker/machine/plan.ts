@@ -36,6 +36,8 @@ export interface Machine {
   readonly bind: string;
   /** Whether its directory still has `FOUNDING_FILE`. */
   readonly mayFound: boolean;
+  /** Whether the broker reads a configuration file, whose settings a variable would override. */
+  readonly hasConfigFile?: boolean;
 }
 
 type Variables = Record<string, string>;
@@ -103,14 +105,17 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>): Var
   const { cluster, directory, address, bind } = machine;
   const { id, ports, machines } = cluster;
   const hosts = new Set([ownHost(cluster), ...machines.map(({ host }) => host)]);
+  const controlPlanes = [...hosts].map((host) => `https://${at(host, ports.api)}`).join(",");
+  const admitsConsole = !machine.hasConfigFile && env["FELIX_TCP_LISTENER"] !== "off";
   return {
+    ...admitsConsole && { FELIX_WEB_ORIGINS: controlPlanes },
     FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),
     FELIX_CLIENT_ADVERTISE_ADDR: at(ownHost(cluster), ports.client),
     ...env,
     FELIX_NODE_ID: `node-${id}`,
     FELIX_NODE_ADVERTISE_ADDR: at(address, ports.peer),
     FELIX_NODE_CREDENTIALS_FILE: join(directory, "broker.credentials.json"),
-    FELIX_CONTROLPLANE_URL: [...hosts].map((host) => `https://${at(host, ports.api)}`).join(","),
+    FELIX_CONTROLPLANE_URL: controlPlanes,
     FELIX_CONTROLPLANE_CA: join(directory, "ca.pem"),
     FELIX_DURABLE_STORAGE_DIR: join(machine.dataDirectory, "broker"),
     FELIX_QUIC_BIND: at(bind, ports.client),

@@ -2,6 +2,7 @@
 // Rules: the broker stops first, because it needs the control plane to hand over its shards; if
 // either ends by itself the other is stopped, and restarting is left to the service manager.
 
+import { BUILD_PERMISSIONS } from "@felix/console";
 import { ProcessRequests } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
@@ -22,6 +23,7 @@ class Child {
 
   constructor(program: "broker" | "controlplane", env: Readonly<Record<string, string>>) {
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS];
+    if (program === "controlplane") flags.push(...BUILD_PERMISSIONS);
     this.#process = new Deno.Command(Deno.execPath(), {
       args: ["run", ...flags, ...programArguments(program)],
       env: { ...env, FELIX_STOP_WITH_STDIN: "true" },

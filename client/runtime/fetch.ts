@@ -38,7 +38,8 @@ export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
   if (!("Deno" in globalThis)) return fetchOverHttps(caCerts);
   const client = Deno.createHttpClient({ caCerts: [...caCerts] });
   return {
-    fetch: (input, init) => fetch(input, { ...init, client }),
+    // Not a literal: the console checks this file with the DOM's types, which have no `client`.
+    fetch: (input, init) => fetch(input, Object.assign({}, init, { client })),
     close: () => client.close(),
   };
 }

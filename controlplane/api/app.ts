@@ -1,12 +1,13 @@
 // The API of the control plane: its routes put together (spec/controlplane.md §4), and the document
 // that describes them.
 
+import { consoleSite } from "@felix/console";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { addAssignmentRoute } from "./assignment_routes.ts";
 import { createBaseApp } from "./base_app.ts";
 import type { BaseOptions } from "./base_app.ts";
-import { addCredentialRoutes } from "./credential_routes.ts";
+import { addCredentialRoutes, brokerAddresses } from "./credential_routes.ts";
 import { docsPage } from "./docs_page.ts";
 import type { ApiDocument } from "./docs_page.ts";
 import { addFeedRoutes } from "./feed_routes.ts";
@@ -51,7 +52,15 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addIssuerRoutes(app, options);
   addRbacRoutes(app, options);
   addDocuments(app, options.version);
+  addConsole(app, options);
   return app;
+}
+
+function addConsole(app: OpenAPIHono<ApiVariables>, { store, unexpected }: AppOptions): void {
+  const site = consoleSite({ brokers: () => brokerAddresses(store), failed: unexpected });
+  for (const path of ["/", "/console/*"]) {
+    app.get(path, async (request) => await site(request.req.raw) ?? request.notFound());
+  }
 }
 
 function addDocuments(app: OpenAPIHono<ApiVariables>, version: string): void {

@@ -196,7 +196,8 @@ function checkPermissions(tenant: string, permissions: readonly string[]): void 
   throw new ApiError(400, "validation_error", `${wrong} is not a permission: ${advice}`);
 }
 
-function brokerAddresses({ state }: MetadataStore): string[] {
+/** The client addresses of all brokers. */
+export function brokerAddresses({ state }: MetadataStore): string[] {
   return [...state.nodes.values()].flatMap(({ spec }) => spec.client_addr ?? []);
 }
 

@@ -1,6 +1,7 @@
 // Three members of a control plane on this machine, each a process of its own. Rule: a member that
 // ends by itself comes back, so that one can be killed to see what happens.
 
+import { BUILD_PERMISSIONS } from "@felix/console";
 import { variablesOf } from "./local_members.ts";
 import type { LocalGroup, LocalMember } from "./local_members.ts";
 
@@ -80,6 +81,7 @@ export class LocalProcesses {
         "--allow-read",
         "--allow-write",
         "--allow-env",
+        ...BUILD_PERMISSIONS,
         ...Deno.mainModule.endsWith(".js") ? BUNDLED : [],
         Deno.mainModule,
       ],

@@ -2,6 +2,7 @@
 // repository. Rule: nothing in them names the machine that made them, and whose code is in them is
 // said beside them.
 
+import { buildConsole } from "@felix/console";
 import { join } from "@std/path";
 import { PackagingFailed, run } from "./run.ts";
 
@@ -34,6 +35,10 @@ export async function writeBundles(root: string, folder: string): Promise<void> 
     await run(Deno.execPath(), ["bundle", "--quiet", "--output", path, source], root);
     const text = portable(await Deno.readTextFile(path), packages);
     await Deno.writeTextFile(path, text);
+  }
+  await Deno.mkdir(join(folder, "console"), { recursive: true });
+  for (const [name, text] of await buildConsole()) {
+    await Deno.writeTextFile(join(folder, "console", name), portable(text, packages));
   }
   const launcher = join(folder, "launcher.js");
   const transpile = ["transpile", "--quiet", "--source-map", "none", "--output", launcher];

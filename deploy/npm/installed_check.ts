@@ -155,6 +155,11 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
   await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
   await whileServing("npx felix dev\n", folder.path, async () => {
     await tour(folder.path);
+    await context.step("the console is served from the package's files", async () => {
+      const dev = JSON.parse(await Deno.readTextFile(`${folder.path}/.felix/dev.json`));
+      assertMatch(await (await fetch(dev.console)).text(), /src="app.js"/);
+      assertMatch(await (await fetch(`${dev.console}app.js`)).text(), /Needs attention/);
+    });
     await using alone = await temporaryFolder();
     await context.step("the client installs alone, as one package under 2 MB", async () => {
       await run("npm", ["install", "--prefix", ".", CLIENT_TARBALL], alone.path);

@@ -21,7 +21,11 @@ export function locate(program: string): string | undefined {
 }
 
 /** Registers a test that needs `program`. */
-export function testWith(program: string, name: string, run: () => Promise<void>): void {
+export function testWith(
+  program: string,
+  name: string,
+  run: (test: Deno.TestContext) => Promise<void>,
+): void {
   const ignore = !isInstalled(program);
   // Not every machine has it, and the name of the test says what is missing.
   Deno.test({ name: ignore ? `${name} (there is no ${program})` : name, ignore, fn: run });

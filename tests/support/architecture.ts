@@ -24,6 +24,7 @@ const EVERY_ROOM = [
   "broker",
   "controlplane",
   "client",
+  "console",
 ];
 
 /** The arrows between rooms, and the packages each room may use. */
@@ -37,7 +38,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   raft: { rooms: ["storage"], packages: ["node:"] },
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
-    rooms: ["wire", "transport", "storage", "service"],
+    rooms: ["wire", "transport", "storage", "service", "console"],
     packages: ["node:", "@std/", "croner", "jose", "yaml", "zod"],
   },
   "broker/core": { rooms: ["storage"], packages: [] },
@@ -48,7 +49,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     beside: ["broker/replication"],
   },
   controlplane: {
-    rooms: ["raft", "storage", "service"],
+    rooms: ["raft", "storage", "service", "console"],
     packages: [
       "node:",
       "@std/",
@@ -59,6 +60,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     ],
   },
   client: { rooms: ["wire", "transport"], packages: ["node:", "@std/"] },
+  console: { rooms: ["client"], packages: ["node:", "preact", "uplot"] },
 };
 
 /** Rooms within a room: it knows them, they know nothing of it. */
@@ -195,7 +197,7 @@ export function checkArchitecture(files: readonly RepositoryFile[]): string[] {
   const doors = declaredDoors(files);
   const faults: string[] = [];
   for (const file of files) {
-    if (!file.path.endsWith(".ts")) continue;
+    if (!/\.tsx?$/.test(file.path)) continue;
     for (const { specifier, line } of moduleReferences(file.text)) {
       const fault = judgeReference(file.path, specifier, doors);
       if (fault !== null) faults.push(`${file.path}:${line}: ${fault}`);

@@ -18,7 +18,7 @@ export function resolveRelative(from: string, specifier: string): string {
 /** Each group of files that reach each other, as one sentence. */
 export function importCircles(files: readonly RepositoryFile[]): string[] {
   const imports = new Map(
-    files.filter(({ path }) => path.endsWith(".ts") && !isForTests(path)).map(({ path, text }) => {
+    files.filter(({ path }) => /\.tsx?$/.test(path) && !isForTests(path)).map(({ path, text }) => {
       const local = moduleReferences(text).filter(({ specifier }) => specifier.startsWith("."));
       return [path, local.map(({ specifier }) => resolveRelative(path, specifier))];
     }),

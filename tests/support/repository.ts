@@ -20,7 +20,7 @@ const SKIPPED_FOLDERS = new Set([
 ]);
 
 const TEXT_FILE =
-  /(?:\.(?:ts|js|mjs|py|sh|md|json|jsonc|yml|yaml|toml)|(?:^|\/)(?:run|LICENSE|\.gitignore))$/;
+  /(?:\.(?:tsx?|js|mjs|py|sh|md|json|jsonc|yml|yaml|toml)|(?:^|\/)(?:run|LICENSE|\.gitignore))$/;
 
 /** Root folder of the repository. */
 export const REPOSITORY_ROOT: URL = new URL("../../", import.meta.url);

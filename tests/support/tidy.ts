@@ -13,7 +13,7 @@ const MAX_OPENING_LINES = 6;
 
 export type TidyRule = (file: RepositoryFile) => string[];
 
-const isSource = ({ path }: RepositoryFile): boolean => path.endsWith(".ts");
+const isSource = ({ path }: RepositoryFile): boolean => /\.tsx?$/.test(path);
 
 function matches(file: RepositoryFile, text: string, pattern: RegExp, fault: string): string[] {
   return [...text.matchAll(pattern)].map((match) =>
@@ -111,9 +111,10 @@ export function checkMachineText(file: RepositoryFile): string[] {
 
 /** No default exports and no bare `throw new Error` in a room's own files. */
 export function checkRoomHabits(file: RepositoryFile): string[] {
-  const inRoom = /^(?:wire|transport|storage|raft|service|broker|controlplane|client)\//.test(
-    file.path,
-  );
+  const inRoom = /^(?:wire|transport|storage|raft|service|broker|controlplane|client|console)\//
+    .test(
+      file.path,
+    );
   if (!isSource(file) || !inRoom || isForTests(file.path)) return [];
   const { code } = scanSource(file.text);
   return [

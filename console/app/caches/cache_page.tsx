@@ -1,0 +1,140 @@
+// One cache: its keys by prefix, live, with put and delete.
+
+import type { CacheHandle, WatchItem } from "@felix/client";
+import type { JSX } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { useScope } from "../scope.ts";
+import { Action, flag } from "../ui/action.tsx";
+import { ifOffered } from "../ui/diagnosis.ts";
+import { type Feed, useFeed } from "../ui/feed.ts";
+import { duration } from "../ui/format.ts";
+import { Badge, Card, Heading } from "../ui/layout.tsx";
+import { Payload, useFormat } from "../ui/payload.tsx";
+import { Empty, Loading, Problem } from "../ui/states.tsx";
+import { PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
+import { type Entry, KeyPage } from "./key_page.ts";
+
+/** Loads `page`, and yields its changes. Without watches it yields none and ends. */
+async function follow(cache: CacheHandle, prefix: string, page: KeyPage): Promise<Feed<WatchItem>> {
+  // Opened first, so that no change falls between the list and the watch.
+  const watch = await ifOffered(cache.watch({ prefix }));
+  try {
+    await page.load(cache, prefix);
+  } catch (error) {
+    await watch?.close();
+    throw error;
+  }
+  return watch ?? { async *[Symbol.asyncIterator]() {}, close: () => Promise.resolve() };
+}
+
+/** The time, updated each second. */
+function useNowMs(): number {
+  const [, tick] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => tick(Date.now()), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return Date.now();
+}
+
+/** The keys of the cache `name`. */
+export function CachePage({ name }: { name: string }): JSX.Element {
+  const { data, link, command } = useScope();
+  // `starts`: the key that each page so far starts after.
+  const [{ prefix, starts }, setPlace] = useState({ prefix: "", starts: [] as string[] });
+  const [format, formatControl] = useFormat();
+  const nowMs = useNowMs();
+  const cache = async () => (await data()).cache(name);
+  const page = useMemo(() => new KeyPage(starts.at(-1), PAGE_ROWS), [prefix, starts]);
+  const { isOpen, error } = useFeed(
+    async () => follow(await cache(), prefix, page),
+    (item) => {
+      if (item.type === "change") page.apply(item);
+      // Deletions may have been missed, so the page is listed again.
+      if (item.type === "resnapshot") setPlace({ prefix, starts: [...starts] });
+      if (item.type === "shardClosed") throw item.error;
+    },
+    [page],
+  );
+  const { isLoaded, next } = page;
+  const timeLeft = ({ expiresAt }: Entry) =>
+    expiresAt ? duration(expiresAt.getTime() - nowMs) : expiresAt === null ? "no expiry" : "–";
+  const remove = ({ key }: Entry) => (
+    <Action
+      label="Delete"
+      title={`Delete ${key}?`}
+      tone="danger"
+      command={() => command("cache", "del", name, key)}
+      run={async () => (await cache()).delete(key).then(() => `Deleted ${key}`)}
+      onDone={() => page.apply({ key, value: null, expiresAt: null })}
+    />
+  );
+  const tools = (
+    <>
+      {isOpen && <Badge tone="good">Live</Badge>}
+      <input
+        type="search"
+        aria-label="Key prefix"
+        placeholder="Key prefix, then Enter"
+        onChange={({ currentTarget }) => setPlace({ prefix: currentTarget.value, starts: [] })}
+      />
+      {formatControl}
+    </>
+  );
+  return (
+    <>
+      <Heading title={name} parent={{ title: "Caches", href: link("caches") }}>
+        <Action
+          label="Put"
+          title={`Put a key in ${name}`}
+          tone="primary"
+          effect="An existing value is replaced."
+          fields={{
+            key: { label: "Key" },
+            value: { label: "Value", kind: "lines", isOptional: true },
+            ttl: { label: "Time to live in seconds", kind: "count", isOptional: true },
+          }}
+          command={({ key, value, ttl }) =>
+            command(
+              "cache",
+              "put",
+              name,
+              key || "KEY",
+              value,
+              ...flag("ttl-ms", ttl && `${Number(ttl) * 1000}`),
+            )}
+          run={async ({ key, value, ttl }) => {
+            await (await cache()).put(key, value, ttl ? { ttlMs: Number(ttl) * 1000 } : {});
+            return `Stored ${key}`;
+          }}
+          onDone={() => {}}
+        />
+      </Heading>
+      <Card title="Keys" tools={tools}>
+        {error && <Problem error={error} />}
+        {!isLoaded ? !error && <Loading /> : (
+          <Table
+            label="Keys"
+            rows={page.entries(nowMs)}
+            rowKey={({ key }) => key}
+            empty={<Empty title="No keys here" advice="Put one, or change the prefix." />}
+            columns={[
+              ["Key", ({ key }) => <pre>{key}</pre>, "text"],
+              ["Value", ({ value }) => <Payload bytes={value!} format={format} />, "wide"],
+              ["Time left", timeLeft, "number"],
+              ["Actions", remove, "actions"],
+            ]}
+          />
+        )}
+        {(starts.length > 0 || next !== undefined) && (
+          <Pager
+            text={`Page ${starts.length + 1}`}
+            previous={starts.length > 0 &&
+              (() => setPlace({ prefix, starts: starts.slice(0, -1) }))}
+            next={next !== undefined && (() => setPlace({ prefix, starts: [...starts, next] }))}
+          />
+        )}
+      </Card>
+    </>
+  );
+}

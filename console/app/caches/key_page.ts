@@ -1,0 +1,75 @@
+// One page of a cache's keys, kept current by a watch. Listing costs the broker a pass over all
+// keys, so a page is listed once and changes are applied to it.
+
+import type { CacheHandle } from "@felix/client";
+import { ifOffered } from "../ui/diagnosis.ts";
+
+/** A key and what it holds. */
+export interface Entry {
+  readonly key: string;
+  /** `null`: it was deleted. */
+  readonly value: Uint8Array | null;
+  /** `null`: never; `undefined`: the broker does not say. */
+  readonly expiresAt: Date | null | undefined;
+}
+
+/** The first keys after `after`, in order. */
+export class KeyPage {
+  /** The last key of this page if more follow. */
+  next: string | undefined;
+  /** Whether `load` has finished once. */
+  isLoaded = false;
+  readonly #after: string | undefined;
+  readonly #limit: number;
+  readonly #entries = new Map<string, Entry>();
+
+  /** An empty page of at most `limit` keys. */
+  constructor(after: string | undefined, limit: number) {
+    this.#after = after;
+    this.#limit = limit;
+  }
+
+  /** The entries that have not expired, by key. */
+  entries(nowMs: number): Entry[] {
+    return this.#sorted().filter(({ expiresAt }) => !expiresAt || expiresAt.getTime() > nowMs);
+  }
+
+  /** Applies a change if its key is within this page. A full page passes its last key on. */
+  apply(entry: Entry): void {
+    const { key, value } = entry;
+    if (this.#after !== undefined && key <= this.#after) return;
+    if (this.next !== undefined && key > this.next) return;
+    if (value === null) this.#entries.delete(key);
+    else this.#entries.set(key, entry);
+    if (this.#entries.size <= this.#limit) return;
+    const [last, dropped] = this.#sorted().slice(-2);
+    this.#entries.delete(dropped!.key);
+    this.next = last!.key;
+  }
+
+  /** Replaces the entries with what the cache holds now. */
+  async load(cache: CacheHandle, prefix: string): Promise<void> {
+    const { keys, next } = await cache.keys({ prefix, after: this.#after, limit: this.#limit });
+    const entries = await Promise.all(keys.map((key) => readEntry(cache, key)));
+    this.#entries.clear();
+    this.next = next;
+    this.isLoaded = true;
+    for (const entry of entries) this.apply(entry);
+  }
+
+  #sorted(): Entry[] {
+    return [...this.#entries.values()].sort((one, other) => one.key < other.key ? -1 : 1);
+  }
+}
+
+/** Only a watch tells when a key expires. */
+async function readEntry(cache: CacheHandle, key: string): Promise<Entry> {
+  const watch = await ifOffered(cache.watch({ key, retained: true }));
+  if (watch === null) return { key, value: await cache.get(key), expiresAt: undefined };
+  try {
+    const item = watch.retainedCount === 0n ? null : await watch.next();
+    return item?.type === "change" ? item : { key, value: null, expiresAt: null };
+  } finally {
+    await watch.close();
+  }
+}

@@ -1,0 +1,170 @@
+// Who may do what in the tenant: credentials, policies and roles.
+
+import type { CredentialInfo, Grouping, Policy } from "@felix/client/admin";
+import type { JSX } from "preact";
+import { useScope } from "../scope.ts";
+import { Action } from "../ui/action.tsx";
+import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
+import { commandLine, time } from "../ui/format.ts";
+import { Card } from "../ui/layout.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { PagedTable } from "../ui/table.tsx";
+
+const TOKENS_LAST = "Tokens that were already issued work until they expire.";
+
+/** The tenant's credentials. Creating one needs the cluster's CA, so it is left to the command. */
+export function Credentials(): JSX.Element {
+  const { admin } = useScope();
+  const all = useQuery(() => Array.fromAsync(admin.credentials.list()), [], CATALOG_REFRESH_MS);
+  const revoke = ({ name }: CredentialInfo) => (
+    <Action
+      label="Revoke"
+      title={`Revoke ${name}?`}
+      tone="danger"
+      effect={`Its secret stops working. ${TOKENS_LAST}`}
+      command={() => commandLine(["credential", "delete", name, "--yes"])}
+      run={() => admin.credentials.delete(name).then(() => `Revoked ${name}`)}
+      onDone={all.reload}
+    />
+  );
+  const empty = (
+    <Empty
+      title="No credentials"
+      advice="A credential gives an application access without an identity provider."
+      command="felix credential create NAME --allow stream.subscribe:STREAM"
+    />
+  );
+  return (
+    <Card title="Credentials">
+      <Loaded query={all}>
+        {(rows) => (
+          <PagedTable
+            label="Credentials"
+            rows={rows}
+            rowKey={({ name }) => name}
+            empty={empty}
+            columns={[
+              ["Name", ({ name }) => name],
+              ["Permissions", ({ permissions }) => <pre>{permissions.join("\n")}</pre>, "wide"],
+              ["Created", ({ createdAtMillis }) => time(new Date(createdAtMillis))],
+              ["Actions", revoke, "actions"],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+/** The tenant's policies, and who has which role. */
+export function Permissions(): JSX.Element {
+  return (
+    <>
+      <Policies />
+      <Roles />
+    </>
+  );
+}
+
+function Policies(): JSX.Element {
+  const { admin: { rbac }, tenant, namespace } = useScope();
+  const all = useQuery(() => Array.fromAsync(rbac.policies()), [], CATALOG_REFRESH_MS);
+  const command = (verb: string, { subject, action, object }: Policy) =>
+    commandLine(["rbac", "policy", verb, subject, action, object]);
+  const add = all.data && (
+    <Action
+      label="Add policy"
+      title="Add a policy"
+      fields={{
+        subject: { label: "Subject", hint: "For example role:app" },
+        action: { label: "Action", hint: "For example stream.publish" },
+        object: { label: "Object", initial: `stream:${tenant}/${namespace}/*` },
+      }}
+      command={(policy) => command("add", policy)}
+      run={(policy) => rbac.addPolicy(policy).then(() => "Added the policy")}
+      onDone={all.reload}
+    />
+  );
+  const remove = ({ subject, action, object }: Policy) => (
+    <Action
+      label="Remove"
+      title={`Remove ${action} from ${subject}?`}
+      tone="danger"
+      effect={TOKENS_LAST}
+      command={() => command("remove", { subject, action, object })}
+      run={() => rbac.removePolicy({ subject, action, object }).then(() => "Removed the policy")}
+      onDone={all.reload}
+    />
+  );
+  return (
+    <Card title="Policies" tools={add}>
+      <Loaded query={all}>
+        {(rows) => (
+          <PagedTable
+            label="Policies"
+            rows={rows}
+            rowKey={(policy) => JSON.stringify(policy)}
+            empty={<Empty title="No policies" advice="Add one to give a role a permission." />}
+            columns={[
+              ["Subject", ({ subject }) => subject, "text"],
+              ["Action", ({ action }) => <span class="mono">{action}</span>],
+              ["Object", ({ object }) => <span class="mono">{object}</span>, "text"],
+              ["Actions", remove, "actions"],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Roles(): JSX.Element {
+  const { admin: { rbac } } = useScope();
+  const all = useQuery(() => Array.fromAsync(rbac.groupings()), [], CATALOG_REFRESH_MS);
+  const command = (verb: string, { user, role }: Grouping) =>
+    commandLine(["rbac", "grouping", verb, user, role]);
+  const add = all.data && (
+    <Action
+      label="Assign role"
+      title="Assign a role"
+      fields={{
+        user: { label: "Principal" },
+        role: { label: "Role", hint: "For example role:app" },
+      }}
+      command={(grouping) => command("add", grouping)}
+      run={(grouping) => rbac.addGrouping(grouping).then(() => "Assigned the role")}
+      onDone={all.reload}
+    />
+  );
+  const remove = ({ user, role }: Grouping) => (
+    <Action
+      label="Remove"
+      title={`Remove ${role} from ${user}?`}
+      tone="danger"
+      effect={TOKENS_LAST}
+      command={() => command("remove", { user, role })}
+      run={() => rbac.removeGrouping({ user, role }).then(() => "Removed the role")}
+      onDone={all.reload}
+    />
+  );
+  return (
+    <Card title="Roles" tools={add}>
+      <Loaded query={all}>
+        {(rows) => (
+          <PagedTable
+            label="Roles"
+            rows={rows}
+            rowKey={(grouping) => JSON.stringify(grouping)}
+            empty={<Empty title="No roles are assigned" advice="Assign one to a principal." />}
+            columns={[
+              ["Principal", ({ user }) => user, "text"],
+              ["Role", ({ role }) => role, "text"],
+              ["Actions", remove, "actions"],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}

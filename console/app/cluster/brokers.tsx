@@ -1,0 +1,98 @@
+// The brokers of the cluster, and draining them.
+
+import type { NodeInfo } from "@felix/client/admin";
+import type { JSX } from "preact";
+import { useScope } from "../scope.ts";
+import { Action } from "../ui/action.tsx";
+import { diagnose } from "../ui/diagnosis.ts";
+import { commandLine, duration } from "../ui/format.ts";
+import { Badge, Card } from "../ui/layout.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { PagedTable } from "../ui/table.tsx";
+
+const TONES = { live: "good", draining: "warn", down: "bad", left: undefined } as const;
+
+/** Every broker that has registered. */
+export function Brokers(): JSX.Element {
+  const { admin } = useScope();
+  const nodes = useQuery(() => Array.fromAsync(admin.nodes.list()), []);
+  if (nodes.error && diagnose(nodes.error).kind === "unsupported") {
+    return (
+      <Card title="Brokers">
+        <Empty
+          title="One development broker"
+          advice="It serves every shard. For replicas, moves and credentials, start a cluster."
+          command="felix dev --cluster"
+        />
+      </Card>
+    );
+  }
+  const state = ({ node: { status: { lifecycle } } }: NodeInfo) => (
+    <Badge tone={TONES[lifecycle]}>{lifecycle}</Badge>
+  );
+  return (
+    <Card title="Brokers">
+      <Loaded query={nodes}>
+        {(rows) => (
+          <PagedTable
+            label="Brokers"
+            rows={rows}
+            rowKey={({ node }) => node.nodeId}
+            empty={
+              <Empty title="No brokers" advice="Start one with `felix server` or `felix broker`." />
+            }
+            columns={[
+              ["Name", ({ node }) => node.nodeId],
+              ["State", state],
+              [
+                "Client address",
+                ({ node }) => <span class="mono">{node.spec.clientAddr ?? "–"}</span>,
+              ],
+              [
+                "Location",
+                ({ node: { spec } }) => [spec.region, spec.zone].filter(Boolean).join(" / "),
+              ],
+              [
+                "Last heartbeat",
+                ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
+                "number",
+              ],
+              ["Actions", (info) => <BrokerAction info={info} onDone={nodes.reload} />, "actions"],
+            ]}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function BrokerAction({ info, onDone }: { info: NodeInfo; onDone: () => void }): JSX.Element {
+  const { admin } = useScope();
+  const { nodeId, status: { lifecycle } } = info.node;
+  return (
+    <>
+      {lifecycle === "live" && (
+        <Action
+          label="Drain"
+          title={`Drain ${nodeId}?`}
+          tone="danger"
+          effect="Its shards move to other brokers. It serves them until they have moved."
+          command={() => commandLine(["node", "drain", nodeId])}
+          run={() => admin.nodes.drain(nodeId).then(() => `Draining ${nodeId}`)}
+          onDone={onDone}
+        />
+      )}
+      {lifecycle === "draining" && (
+        <Action
+          label="Activate"
+          title={`Activate ${nodeId}?`}
+          effect="The drain ends, and the broker is given shards again."
+          command={() => commandLine(["node", "activate", nodeId])}
+          run={() => admin.nodes.activate(nodeId).then(() => `Activated ${nodeId}`)}
+          onDone={onDone}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,31 @@
+// The cluster: brokers, shard moves, credentials and permissions.
+
+import type { JSX } from "preact";
+import { useScope } from "../scope.ts";
+import { Heading, Tabs } from "../ui/layout.tsx";
+import { Credentials, Permissions } from "./access.tsx";
+import { Brokers } from "./brokers.tsx";
+import { Moves } from "./moves.tsx";
+
+const TABS = {
+  brokers: "Brokers",
+  moves: "Moves",
+  credentials: "Credentials",
+  permissions: "Permissions",
+};
+
+/** The view that the URL names; default the brokers. */
+export function ClusterPage({ rest: [tab = ""] }: { rest: readonly string[] }): JSX.Element {
+  const { link } = useScope();
+  const current = Object.hasOwn(TABS, tab) ? tab : "brokers";
+  return (
+    <>
+      <Heading title="Cluster" />
+      <Tabs tabs={TABS} current={current} link={(to) => link("cluster", to)} />
+      {current === "brokers" && <Brokers />}
+      {current === "moves" && <Moves />}
+      {current === "credentials" && <Credentials />}
+      {current === "permissions" && <Permissions />}
+    </>
+  );
+}

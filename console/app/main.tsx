@@ -1,0 +1,51 @@
+// The page's entry point: signs in, then shows the shell.
+
+import { type JSX, render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { forget, type Login, redeemLink, remember, remembered } from "./session/login.ts";
+import { Session } from "./session/session.ts";
+import { SignInPage } from "./session/sign_in_page.tsx";
+import { Shell } from "./shell.tsx";
+import { Loading } from "./ui/states.tsx";
+import { applyTheme, savedTheme } from "./ui/theme.ts";
+
+function App(): JSX.Element {
+  // `undefined`: it is not known yet whether the user is signed in.
+  const [session, setSession] = useState<Session | null>();
+  const [reason, setReason] = useState<string | null>(null);
+  const signOut = (why: string | null): void => {
+    forget();
+    setReason(why);
+    setSession(null);
+  };
+  const signIn = async (login: Login): Promise<void> => {
+    const opened = await Session.open(login, signOut);
+    remember(login);
+    setSession(opened);
+  };
+  const resume = async (): Promise<void> => {
+    try {
+      const login = await redeemLink() ?? remembered();
+      if (login === null) setSession(null);
+      else await signIn(login);
+    } catch (error) {
+      setReason((error as Error).message);
+      setSession(null);
+    }
+  };
+  useEffect(() => {
+    void resume();
+    // A link that is pasted into an open tab changes only the fragment.
+    addEventListener("hashchange", () => location.hash.startsWith("#code=") && resume());
+  }, []);
+  useEffect(() => () => session?.close(), [session]);
+
+  if (session === undefined) return <Loading />;
+  if (session === null) return <SignInPage reason={reason} signIn={signIn} />;
+  return <Shell session={session} signOut={() => signOut(null)} />;
+}
+
+applyTheme(savedTheme());
+const root = document.getElementById("app")!;
+root.replaceChildren();
+render(<App />, root);

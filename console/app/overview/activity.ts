@@ -1,0 +1,77 @@
+// Rates and trends from samples of streams. Pure. A large namespace is sampled a part at a time,
+// so each stream counts with its own last two samples.
+
+import type { GroupSummary } from "../queues/groups.ts";
+
+/** Lag is growing if it rose from each of this many samples to the next. */
+const TREND_SAMPLES = 4;
+
+/** A stream at one moment. */
+export interface Sample {
+  readonly atMs: number;
+  /** The sum of its shards' tails. */
+  readonly records: number;
+  readonly groups: readonly GroupSummary[];
+}
+
+/** A namespace at one moment. A rate is `null` until some stream has two samples. */
+export interface Totals {
+  readonly publishedPerSecond: number | null;
+  readonly finishedPerSecond: number | null;
+  readonly backlog: number;
+}
+
+/** The recent samples of a namespace's streams. */
+export class Activity {
+  readonly #samples = new Map<string, readonly Sample[]>();
+
+  /** Streams that have a sample. */
+  get size(): number {
+    return this.#samples.size;
+  }
+
+  /** Adds the newest sample of a stream. */
+  record(stream: string, sample: Sample): void {
+    this.#samples.set(stream, [...this.#samples.get(stream) ?? [], sample].slice(-TREND_SAMPLES));
+  }
+
+  /** Drops the streams that `isGone`. */
+  forget(isGone: (stream: string) => boolean): void {
+    for (const stream of this.#samples.keys()) if (isGone(stream)) this.#samples.delete(stream);
+  }
+
+  /** Every group, as last seen. */
+  groups(): (GroupSummary & { readonly isLagGrowing: boolean })[] {
+    return [...this.#samples.values()].flatMap((samples) =>
+      samples.at(-1)!.groups.map((last) => {
+        const lags = samples.map((sample) => groupIn(sample, last.group)?.lag ?? Infinity);
+        const isRising = lags.every((lag, at) => at === 0 || lag > lags[at - 1]!);
+        return { ...last, isLagGrowing: lags.length === TREND_SAMPLES && isRising };
+      })
+    );
+  }
+
+  /** Sums over all streams. */
+  totals(): Totals {
+    let published: number | null = null;
+    let finished: number | null = null;
+    for (const samples of this.#samples.values()) {
+      const [before, last] = [samples.at(-2), samples.at(-1)!];
+      if (before === undefined || last.atMs <= before.atMs) continue;
+      // A count falls when a group seeks back or a stream is created again.
+      const rate = (from: number, to: number) =>
+        Math.max(0, to - from) * 1000 / (last.atMs - before.atMs);
+      published = (published ?? 0) + rate(before.records, last.records);
+      finished ??= 0;
+      for (const { group, finished: now } of last.groups) {
+        finished += rate(groupIn(before, group)?.finished ?? now, now);
+      }
+    }
+    const backlog = this.groups().reduce((sum, { lag }) => sum + lag, 0);
+    return { publishedPerSecond: published, finishedPerSecond: finished, backlog };
+  }
+}
+
+function groupIn({ groups }: Sample, name: string): GroupSummary | undefined {
+  return groups.find(({ group }) => group === name);
+}

@@ -1,0 +1,95 @@
+// What needs an operator's attention, each with its remedy. Pure. The most urgent comes first.
+
+import type { NodeInfo, ShardCopies } from "@felix/client/admin";
+import { href } from "../route.ts";
+import { commandLine, plural } from "../ui/format.ts";
+import type { Activity } from "./activity.ts";
+
+/** One thing that is wrong. */
+export interface Finding {
+  readonly kind: string;
+  readonly tone: "bad" | "warn";
+  readonly text: string;
+  readonly href: string;
+  readonly remedy: string;
+  readonly command?: string;
+}
+
+/** What is known of the cluster and of one namespace. */
+export interface Evidence {
+  readonly namespace: string;
+  readonly nodes: readonly NodeInfo[];
+  /** The shards that lack replicas or a leader. */
+  readonly shards: readonly ShardCopies[];
+  readonly groups: ReturnType<Activity["groups"]>;
+  /** Why streams cannot be read, by their names. */
+  readonly failures: ReadonlyMap<string, Error>;
+}
+
+/** All findings. */
+export function findingsOf({ namespace, nodes, shards, groups, failures }: Evidence): Finding[] {
+  const brokers = href(namespace, "cluster");
+  const isLeaderless = ({ leader, unavailable }: ShardCopies) => leader === null || unavailable;
+  const leaderless = shards.filter(isLeaderless);
+  const lacking = shards.filter((shard) => shard.underReplicated && !isLeaderless(shard));
+  const shardText = (some: readonly ShardCopies[]) =>
+    `${plural(some.length, "shard")} of ${
+      listed(some.map((each) => `${each.namespace}/${each.name}`))
+    }`;
+  const findings: (Finding | false)[] = [
+    leaderless.length > 0 && {
+      kind: "No leader",
+      tone: "bad",
+      text: shardText(leaderless),
+      href: brokers,
+      remedy: "They are unavailable. Start the brokers that hold their replicas.",
+      command: "felix shard list",
+    },
+    ...nodes.filter(({ node }) => node.status.lifecycle === "down").map(({ node }): Finding => ({
+      kind: "Broker down",
+      tone: "bad",
+      text: node.nodeId,
+      href: brokers,
+      remedy: "It sends no heartbeats. Read its log and start it again.",
+      command: commandLine(["node", "show", node.nodeId]),
+    })),
+    failures.size > 0 && {
+      kind: "Unreadable",
+      tone: "bad",
+      text: listed([...failures.keys()]),
+      href: href(namespace, "streams", [...failures.keys()][0]!, "shards"),
+      remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
+    },
+    lacking.length > 0 && {
+      kind: "Under-replicated",
+      tone: "warn",
+      text: shardText(lacking),
+      href: brokers,
+      remedy: "Start the missing brokers or add one. Replicas are then restored automatically.",
+      command: "felix placement replication --lacking",
+    },
+    ...groups.filter(({ deadLetters }) => deadLetters > 0).map((
+      { stream, group, deadLetters },
+    ): Finding => ({
+      kind: "Dead letters",
+      tone: "warn",
+      text: `${plural(deadLetters, "dead job")} in ${stream} / ${group}`,
+      href: href(namespace, "queues", stream, group, "dead"),
+      remedy: "Read the errors and fix the cause, then retry or discard the jobs.",
+    })),
+    ...groups.filter(({ isLagGrowing }) => isLagGrowing).map(({ stream, group, lag }): Finding => ({
+      kind: "Growing lag",
+      tone: "warn",
+      text: `${plural(lag, "unfinished record")} in ${stream} / ${group}`,
+      href: href(namespace, "queues", stream, group),
+      remedy: "Add workers, or check that they run and that the queue is not paused.",
+    })),
+  ];
+  return findings.filter((finding) => finding !== false);
+}
+
+/** The first few distinct names. */
+function listed(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  return names.slice(0, 3).join(", ") + (names.length > 3 ? ` and ${names.length - 3} more` : "");
+}

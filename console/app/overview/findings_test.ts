@@ -1,0 +1,51 @@
+// Rates and findings from samples.
+
+import type { NodeInfo, ShardCopies } from "@felix/client/admin";
+import { assertEquals } from "@std/assert";
+import { Activity } from "./activity.ts";
+import { findingsOf } from "./findings.ts";
+
+/** One sample each two seconds, with 20 more records each time. */
+function activityWith(lags: readonly number[]): Activity {
+  const activity = new Activity();
+  for (const [at, lag] of lags.entries()) {
+    const records = 100 + at * 20;
+    const group = { stream: "orders", group: "billing", inFlight: 0, deadLetters: 0 };
+    activity.record("orders", {
+      atMs: at * 2000,
+      records,
+      groups: [{ ...group, lag, finished: records - lag }],
+    });
+  }
+  return activity;
+}
+
+Deno.test("rates need two samples, and are never negative", () => {
+  const rates = (lags: number[]) => Object.values(activityWith(lags).totals());
+  assertEquals(rates([5]), [null, null, 5]);
+  assertEquals(rates([5, 15]), [10, 5, 15]);
+  assertEquals(rates([5, 120]), [10, 0, 120]);
+});
+
+Deno.test("lag is growing only if it rose three times in a row", () => {
+  const isGrowing = (lags: number[]) => activityWith(lags).groups()[0]!.isLagGrowing;
+  assertEquals([[1, 2, 3], [1, 2, 2, 3], [9, 1, 2, 3, 4]].map(isGrowing), [false, false, true]);
+});
+
+Deno.test("findings come by urgency, and name a shard once", () => {
+  const shard = (name: string, leader: string | null) =>
+    ({ namespace: "shop", name, leader, underReplicated: true }) as ShardCopies;
+  const findings = findingsOf({
+    namespace: "shop",
+    nodes: [{ node: { nodeId: "broker-2", status: { lifecycle: "down" } } } as NodeInfo],
+    shards: [shard("orders", "broker-1"), shard("orders", "broker-3"), shard("audit", null)],
+    groups: activityWith([1, 2, 3, 4]).groups(),
+    failures: new Map(),
+  });
+  assertEquals(findings.map(({ kind, text }) => `${kind}: ${text}`), [
+    "No leader: 1 shard of shop/audit",
+    "Broker down: broker-2",
+    "Under-replicated: 2 shards of shop/orders",
+    "Growing lag: 4 unfinished records in orders / billing",
+  ]);
+});

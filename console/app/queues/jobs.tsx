@@ -1,0 +1,174 @@
+// The jobs of a queue in one state, and what a user can do to them.
+
+import type { JobInfo, JobState } from "@felix/client";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { useScope } from "../scope.ts";
+import { Action } from "../ui/action.tsx";
+import { plural, time } from "../ui/format.ts";
+import { Card } from "../ui/layout.tsx";
+import { Payload, useFormat } from "../ui/payload.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, PAGE_ROWS, Pager, Table } from "../ui/table.tsx";
+import type { Queue } from "./queue.ts";
+
+type Job = JobInfo<Uint8Array, Uint8Array>;
+
+/** Dead jobs that are discarded at a time. */
+const DISCARD_BATCH = 64;
+
+/** One page, and one job more if another page follows. */
+async function readJobs(queue: Queue, state: JobState, page: number): Promise<Job[]> {
+  const jobs: Job[] = [];
+  let skipped = 0;
+  for await (const job of (await queue.handle()).jobs(state)) {
+    if (skipped++ >= page * PAGE_ROWS && jobs.push(job) > PAGE_ROWS) break;
+  }
+  return jobs;
+}
+
+/** `onChange` is called when the user has changed a job. */
+export function Jobs(
+  { queue, state, onChange }: { queue: Queue; state: JobState; onChange: () => void },
+): JSX.Element {
+  const [page, setPage] = useState(0);
+  const [format, formatControl] = useFormat();
+  const jobs = useQuery(() => readJobs(queue, state, page), [page]);
+  const onDone = (): void => {
+    jobs.reload();
+    onChange();
+  };
+  const result: Column<Job> = [
+    "Result",
+    (job) => <Payload bytes={job.result} format={format} />,
+    "text",
+  ];
+  const attempts: Column<Job> = ["Attempts", (job) => job.attempts, "number"];
+  const error: Column<Job> = ["Error", (job) => job.error ?? "–", "text"];
+  const due: Column<Job> = ["Due", (job) => time(job.dueAt)];
+  const actions: Column<Job> = [
+    "Actions",
+    (job) => <JobActions queue={queue} job={job} onDone={onDone} />,
+    "actions",
+  ];
+  const columns: Partial<Record<JobState, Column<Job>[]>> = {
+    waiting: [["Priority", (job) => job.priority, "number"], actions],
+    active: [attempts],
+    delayed: [due, actions],
+    retrying: [attempts, due, actions],
+    dead: [error, attempts, actions],
+    completed: [result],
+  };
+  const tools = (
+    <>
+      {state === "dead" && Boolean(jobs.data?.length) && (
+        <DeadActions queue={queue} onDone={onDone} />
+      )}
+      {formatControl}
+    </>
+  );
+  return (
+    <Card title="Jobs" tools={tools}>
+      <Loaded query={jobs}>
+        {(rows) => (
+          <>
+            <Table
+              label="Jobs"
+              rows={rows.slice(0, PAGE_ROWS)}
+              rowKey={({ id }) => id}
+              empty={<Empty title={`No ${state} jobs`} advice="This list updates by itself." />}
+              columns={[
+                ["ID", ({ id }) => <span class="mono">{id}</span>],
+                ["Data", ({ data }) => <Payload bytes={data} format={format} />, "wide"],
+                ["Key", ({ key }) => key ?? "–"],
+                ...columns[state] ?? [],
+              ]}
+            />
+            {(page > 0 || rows.length > PAGE_ROWS) && (
+              <Pager
+                text={`Page ${page + 1}`}
+                previous={page > 0 && (() => setPage(page - 1))}
+                next={rows.length > PAGE_ROWS && (() => setPage(page + 1))}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function JobActions(
+  { queue, job: { id, state }, onDone }: { queue: Queue; job: Job; onDone: () => void },
+): JSX.Element {
+  const change = async (verb: "retry" | "cancel", done: string): Promise<string> =>
+    await (await queue.handle()).job(id)[verb]()
+      ? `${done} ${id}`
+      : `Nothing was changed: ${id} is no longer ${state}`;
+  return (
+    <>
+      {state === "dead" && (
+        <Action
+          label="Retry"
+          title={`Retry ${id}?`}
+          effect="It gets all its attempts again."
+          command={() => queue.command("job", "retry", id)}
+          run={() => change("retry", "Retried")}
+          onDone={onDone}
+        />
+      )}
+      <Action
+        label="Discard"
+        title={`Discard ${id}?`}
+        tone="danger"
+        effect="It is cancelled and will never run."
+        command={() => queue.command("job", "cancel", id)}
+        run={() => change("cancel", "Discarded")}
+        onDone={onDone}
+      />
+    </>
+  );
+}
+
+function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => void }): JSX.Element {
+  const { command } = useScope();
+  const discardAll = async (): Promise<string> => {
+    const group = await queue.groupHandle();
+    const dead = await group.deadLetters();
+    for (let at = 0; at < dead.length; at += DISCARD_BATCH) {
+      await Promise.all(dead.slice(at, at + DISCARD_BATCH).map((job) => group.discard(job)));
+    }
+    return `Discarded ${plural(dead.length, "job")}`;
+  };
+  return (
+    <>
+      <Action
+        label="Retry all"
+        title="Retry all dead jobs?"
+        effect="Each gets all its attempts again."
+        command={() => queue.command("job", "retry", "--all")}
+        run={async () => `Retried ${plural(await (await queue.handle()).retryDead(), "job")}`}
+        onDone={onDone}
+      />
+      <Action
+        label="Discard all"
+        title="Discard all dead jobs?"
+        tone="danger"
+        effect="They will never run. The command discards one job, and is repeated for each."
+        command={() =>
+          command(
+            "group",
+            "dead-letters",
+            "discard",
+            queue.name,
+            queue.group,
+            "SHARD:OFFSET",
+            "--yes",
+          )}
+        run={discardAll}
+        onDone={onDone}
+      />
+    </>
+  );
+}

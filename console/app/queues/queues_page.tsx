@@ -1,0 +1,78 @@
+// The queues of a namespace. Brokers list groups by stream, so one page of streams is asked at a
+// time.
+
+import type { JSX } from "preact";
+import { useScope } from "../scope.ts";
+import { Catalog, CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
+import { Heading } from "../ui/layout.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Empty, Loaded, Problem } from "../ui/states.tsx";
+import { usePage } from "../ui/table.tsx";
+import { GroupTable } from "./group_table.tsx";
+import { groupsOf } from "./groups.ts";
+import { QueuePage } from "./queue_page.tsx";
+
+/** The list, or the queue that the URL names. */
+export function QueuesPage({ rest: [name, group, tab] }: { rest: readonly string[] }): JSX.Element {
+  if (!name) return <QueueList />;
+  return <QueuePage key={group} name={name} group={group || "workers"} tab={tab} />;
+}
+
+function QueueList(): JSX.Element {
+  const { admin, link } = useScope();
+  const streams = useQuery(
+    async () => (await Array.fromAsync(admin.streams.list())).filter(({ durable }) => durable),
+    [],
+    CATALOG_REFRESH_MS,
+  );
+  return (
+    <>
+      <Heading title="Queues" />
+      <Catalog
+        noun="queue"
+        title="Queues and consumer groups"
+        query={streams}
+        link={(name) => link("queues", name)}
+        empty={
+          <Empty title="No queues yet" advice="A queue needs a durable stream: create one first." />
+        }
+      >
+        {(rows) => <Groups streams={rows.map(({ name }) => name)} />}
+      </Catalog>
+    </>
+  );
+}
+
+function Groups({ streams }: { streams: readonly string[] }): JSX.Element {
+  const { data, command } = useScope();
+  const [page, pager] = usePage(streams, "streams");
+  const query = useQuery(async () => {
+    const view = await data();
+    // One stream without a leader must not hide the others.
+    const answers = await Promise.allSettled(page.map((name) => groupsOf(view, name)));
+    return {
+      rows: answers.flatMap((answer) => answer.status === "fulfilled" ? answer.value : []),
+      failure: answers.find((answer) => answer.status === "rejected")?.reason as Error | undefined,
+    };
+  }, [page.join("/")]);
+  const empty = (
+    <Empty
+      title="No queues on these streams"
+      advice="A queue appears with its first job or worker."
+      command={command("job", "add", page[0]!, "{}")}
+    />
+  );
+  return (
+    <>
+      <Loaded query={query}>
+        {({ rows, failure }) => (
+          <>
+            {failure && <Problem error={failure} />}
+            <GroupTable rows={rows} empty={!failure && empty} />
+          </>
+        )}
+      </Loaded>
+      {pager}
+    </>
+  );
+}

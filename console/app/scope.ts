@@ -1,0 +1,30 @@
+// What every page is given: the clients, bound to the namespace that the user is in.
+
+import type { FelixClient, NamespaceView } from "@felix/client";
+import type { AdminClient } from "@felix/client/admin";
+import { type Context, createContext } from "preact";
+import { useContext } from "preact/hooks";
+
+/** One namespace, as the user sees it. */
+export interface Scope {
+  readonly tenant: string;
+  readonly namespace: string;
+  readonly admin: AdminClient;
+  readonly client: () => Promise<FelixClient>;
+  /** The namespace's streams, queues and caches on the brokers. */
+  readonly data: () => Promise<NamespaceView>;
+  /** The fragment of a page of this namespace. */
+  readonly link: (...parts: readonly string[]) => string;
+  /** The `felix` command with these arguments, for this namespace. */
+  readonly command: (...words: readonly string[]) => string;
+  /** Shows a short message. */
+  readonly notify: (message: string) => void;
+}
+
+/** Provided by the shell. */
+export const ScopeContext: Context<Scope | null> = createContext<Scope | null>(null);
+
+/** The current scope. */
+export function useScope(): Scope {
+  return useContext(ScopeContext)!;
+}

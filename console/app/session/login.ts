@@ -1,0 +1,97 @@
+// What the user signed in with, and where the browser stores it. Rule: a token or credential lasts
+// only as long as its tab. A link's session is shared by all tabs, and ends with its server.
+
+import type { Audience, LinkSession } from "../../server/contract.ts";
+import { request, SignInError } from "./request.ts";
+
+const KEY = "felix.login";
+
+/** A way to get tokens. */
+export type Login =
+  | ({ readonly kind: "link" } & LinkSession)
+  | { readonly kind: "tokens"; readonly tokens: Partial<Record<Audience, string>> }
+  | {
+    readonly kind: "credential";
+    readonly tenant: string;
+    readonly name: string;
+    readonly secret: string;
+    readonly namespace: string;
+  };
+
+/** What a token says of itself. Only servers verify it. */
+export interface Claims {
+  readonly tid: string;
+  readonly sub: string;
+  readonly aud: string | readonly string[];
+  readonly exp: number;
+}
+
+/** Decodes a token. @throws {SignInError} */
+export function claimsOf(token: string): Claims {
+  try {
+    const bytes = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
+    const utf8 = Uint8Array.from(bytes, (character) => character.charCodeAt(0));
+    const claims = JSON.parse(new TextDecoder().decode(utf8));
+    if (typeof claims.tid === "string" && typeof claims.sub === "string") return claims;
+  } catch {
+    // Refused below.
+  }
+  throw new SignInError("This is not a Felix token. Paste a whole token or credentials file.");
+}
+
+/** Reads a pasted credentials file, or a token for each audience. @throws {SignInError} */
+export function parseLogin(text: string, nowMs: number): Login {
+  if (text.trim().startsWith("{")) return parseCredential(text);
+  const tokens: Partial<Record<Audience, string>> = {};
+  for (const token of text.trim().split(/\s+/)) {
+    const { aud, exp } = claimsOf(token);
+    if (exp * 1000 <= nowMs) throw new SignInError("This token has expired. Get a new one.");
+    tokens[[aud].flat().includes("felix-broker") ? "felix-broker" : "felix-controlplane"] = token;
+  }
+  return { kind: "tokens", tokens };
+}
+
+function parseCredential(text: string): Login {
+  try {
+    const { tenant, name, secret, namespace = "default" } = JSON.parse(text);
+    if ([tenant, name, secret, namespace].every((value) => typeof value === "string")) {
+      return { kind: "credential", tenant, name, secret, namespace };
+    }
+  } catch {
+    // The parser's message would quote the secret.
+  }
+  throw new SignInError("This is not a file that `felix credential create` wrote.");
+}
+
+/** Spends the one-time link in the address bar; `null` if there is none. @throws {SignInError} */
+export async function redeemLink(): Promise<Login | null> {
+  const code = /^#code=(\w+)$/.exec(location.hash)?.[1];
+  if (code === undefined) return null;
+  history.replaceState(null, "", location.pathname);
+  try {
+    return { kind: "link", ...await request<LinkSession>("POST", "session", { secret: code }) };
+  } catch (error) {
+    // A second click on the same link, in the browser that it signed in.
+    if (remembered() !== null) return null;
+    throw error;
+  }
+}
+
+/** Stores a login. */
+export function remember(login: Login): void {
+  sessionStorage.removeItem(KEY);
+  (login.kind === "link" ? localStorage : sessionStorage).setItem(KEY, JSON.stringify(login));
+}
+
+/** The stored login. */
+export function remembered(): Login | null {
+  return JSON.parse(sessionStorage.getItem(KEY) ?? localStorage.getItem(KEY) ?? "null");
+}
+
+/** Removes the stored login, and ends a link's session on the server. */
+export function forget(): void {
+  const shared: LinkSession | null = JSON.parse(localStorage.getItem(KEY) ?? "null");
+  if (shared !== null) request("DELETE", "session", shared).catch(() => {});
+  sessionStorage.removeItem(KEY);
+  localStorage.removeItem(KEY);
+}

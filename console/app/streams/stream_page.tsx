@@ -1,0 +1,91 @@
+// One stream: its settings, records, shards and consumer groups.
+
+import type { StreamInfo } from "@felix/client/admin";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { GroupTable } from "../queues/group_table.tsx";
+import { groupsOf } from "../queues/groups.ts";
+import { useScope } from "../scope.ts";
+import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
+import { count, duration, size } from "../ui/format.ts";
+import { Card, Facts, Heading, Tabs } from "../ui/layout.tsx";
+import { useQuery } from "../ui/query.ts";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { LiveTail, Records } from "./records.tsx";
+import { Shards } from "./shards.tsx";
+import { DeleteStream, EditStream, Publish } from "./stream_actions.tsx";
+
+const TABS = { records: "Records", live: "Live tail", shards: "Shards", groups: "Groups" };
+/** A stream in memory has neither a log nor groups. */
+const IN_MEMORY_TABS = { live: TABS.live };
+
+/** A stream's retention in a few words. */
+export function retentionText({ durable, retention }: StreamInfo): string {
+  const { maxAgeSeconds, maxSizeBytes } = retention;
+  const bounds = [
+    maxAgeSeconds && duration(maxAgeSeconds * 1000),
+    maxSizeBytes && size(maxSizeBytes),
+  ];
+  return durable ? bounds.filter(Boolean).join(", ") || "not set" : "none";
+}
+
+/** `tab`: one of its views; default the first. */
+export function StreamPage(
+  { name, tab = "" }: { name: string; tab: string | undefined },
+): JSX.Element {
+  const { admin, data, link } = useScope();
+  // Without a manage permission there are no settings, and the rest still works.
+  const settings = useQuery(() => admin.streams.get(name), [], CATALOG_REFRESH_MS);
+  const routing = useQuery(async () => (await data()).stream(name).routing(), [], null);
+  const [published, setPublished] = useState(0);
+  const info = settings.data;
+  const tabs = info?.durable === false ? IN_MEMORY_TABS : TABS;
+  const current = Object.hasOwn(tabs, tab) ? tab : Object.keys(tabs)[0]!;
+  return (
+    <>
+      <Heading title={name} parent={{ title: "Streams", href: link("streams") }}>
+        <Publish name={name} onDone={() => setPublished(published + 1)} />
+        {info && <EditStream stream={info} onDone={settings.reload} />}
+        {info && <DeleteStream name={name} onDone={() => location.hash = link("streams")} />}
+      </Heading>
+      {info && (
+        <Facts
+          facts={{
+            Shards: count(info.shards),
+            Replicas: count(info.replicationFactor),
+            Consistency: info.consistency,
+            Retention: retentionText(info),
+          }}
+        />
+      )}
+      <Tabs tabs={tabs} current={current} link={(tab) => link("streams", name, tab)} />
+      <Loaded query={routing}>
+        {({ shards }) => (
+          <>
+            {current === "records" && <Records name={name} shards={shards} published={published} />}
+            {current === "live" && <LiveTail name={name} />}
+            {current === "shards" && <Shards name={name} shards={shards} />}
+            {current === "groups" && <Groups name={name} />}
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Groups({ name }: { name: string }): JSX.Element {
+  const { data, command } = useScope();
+  const groups = useQuery(async () => groupsOf(await data(), name), []);
+  const empty = (
+    <Empty
+      title="No consumer groups"
+      advice="A group appears at its first poll, or when you create it."
+      command={command("group", "create", name, "NAME")}
+    />
+  );
+  return (
+    <Card title="Consumer groups">
+      <Loaded query={groups}>{(rows) => <GroupTable rows={rows} empty={empty} />}</Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,129 @@
+// A button that changes something. Rule: it asks once, in a dialog that shows the equivalent
+// command, and a refusal stays in that dialog with what the user entered.
+
+import type { JSX } from "preact";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useScope } from "../scope.ts";
+import { Problem } from "./states.tsx";
+
+/** One input of a dialog. */
+export interface Field {
+  readonly label: string;
+  /** Default: a line of text. `count` is a whole number from 1. */
+  readonly kind?: "count" | "lines" | readonly string[];
+  readonly initial?: string | number | null;
+  readonly isOptional?: boolean;
+  readonly hint?: string;
+}
+
+/** What an action asks and does. `Name`: the names of its fields. */
+export interface ActionProps<Name extends string> {
+  /** The text of the button, and of the one that confirms. */
+  readonly label: string;
+  readonly title: string;
+  readonly tone?: "primary" | "danger";
+  /** What will happen. */
+  readonly effect?: string;
+  readonly fields?: Readonly<Record<Name, Field>>;
+  /** The `felix` command that does the same. */
+  readonly command: (values: Record<NoInfer<Name>, string>) => string;
+  /** Resolves to the message that reports success. */
+  readonly run: (values: Record<NoInfer<Name>, string>) => Promise<string>;
+  readonly onDone: () => void;
+}
+
+/** A flag and its value, or nothing if the field is empty. */
+export function flag(name: string, value: string): string[] {
+  return value === "" ? [] : [`--${name}`, value];
+}
+
+/** The button and its dialog. */
+export function Action<Name extends string = never>(props: ActionProps<Name>): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button type="button" class={props.tone} onClick={() => setOpen(true)}>{props.label}</button>
+      {isOpen && <Dialog {...props} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function Dialog<Name extends string>(
+  props: ActionProps<Name> & { onClose: () => void },
+): JSX.Element {
+  const { label, title, tone, effect, command, run, onDone, onClose } = props;
+  const fields = Object.entries<Field>(props.fields ?? {});
+  const { notify } = useScope();
+  const [id, dialog] = [useId(), useRef<HTMLDialogElement>(null)];
+  const [values, setValues] = useState(() =>
+    Object.fromEntries(fields.map(([name, { initial }]) => [name, `${initial ?? ""}`])) as Record<
+      Name,
+      string
+    >
+  );
+  const [state, setState] = useState<Error | "idle" | "busy">("idle");
+  useLayoutEffect(() => dialog.current!.showModal(), []);
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    setState("busy");
+    try {
+      notify(await run(values));
+      dialog.current?.close();
+      onDone();
+    } catch (error) {
+      setState(error as Error);
+    }
+  };
+  return (
+    <dialog ref={dialog} aria-labelledby={id} onClose={onClose}>
+      <form class="stack" onSubmit={submit}>
+        <h2 id={id}>{title}</h2>
+        {effect !== undefined && <p>{effect}</p>}
+        {fields.map(([name, field]) => (
+          <Input
+            key={name}
+            field={field}
+            value={values[name as Name]}
+            set={(value) => setValues((last) => ({ ...last, [name]: value }))}
+          />
+        ))}
+        <div class="field">
+          <small>Equivalent command</small>
+          <code class="command">{command(values)}</code>
+        </div>
+        {state instanceof Error && <Problem error={state} />}
+        <div class="row end">
+          <button type="button" onClick={() => dialog.current!.close()}>Close</button>
+          <button type="submit" class={tone ?? "primary"} disabled={state === "busy"}>
+            {label}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+function Input(
+  { field, value, set }: { field: Field; value: string; set: (value: string) => void },
+): JSX.Element {
+  const { label, kind, isOptional = false, hint } = field;
+  const id = useId();
+  const common = {
+    id,
+    value,
+    required: !isOptional,
+    onInput: ({ currentTarget }: { currentTarget: { value: string } }) => set(currentTarget.value),
+  };
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {kind === undefined && <input {...common} autocomplete="off" spellcheck={false} />}
+      {kind === "count" && <input {...common} type="number" min={1} />}
+      {kind === "lines" && <textarea {...common} rows={5} spellcheck={false} />}
+      {typeof kind === "object" && (
+        <select {...common}>{kind.map((choice) => <option key={choice}>{choice}</option>)}</select>
+      )}
+      {hint !== undefined && <small>{hint}</small>}
+    </div>
+  );
+}

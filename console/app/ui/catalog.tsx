@@ -1,0 +1,60 @@
+// The list of a namespace's streams or caches, with its filter. Listing needs a manage permission,
+// so the filter also opens a name that the list does not show.
+
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { plural } from "./format.ts";
+import { Card } from "./layout.tsx";
+import type { Query } from "./query.ts";
+import { Empty, Loaded } from "./states.tsx";
+
+/** How often a list is loaded again. */
+export const CATALOG_REFRESH_MS = 15_000;
+
+/** Calls `children` with the entries that match the filter, if there are any. */
+export function Catalog<Entry extends { readonly name: string }>(props: {
+  noun: string;
+  /** Default: the number of entries. */
+  title?: string;
+  query: Query<readonly Entry[]>;
+  link: (name: string) => string;
+  empty: ComponentChildren;
+  children: (entries: readonly Entry[]) => ComponentChildren;
+}): JSX.Element {
+  const { noun, query, link, empty, children } = props;
+  const [filter, setFilter] = useState("");
+  const open = (event: Event): void => {
+    event.preventDefault();
+    location.hash = link(filter);
+  };
+  const tools = (
+    <form class="row" onSubmit={open}>
+      <input
+        type="search"
+        aria-label="Name"
+        placeholder="Filter or open by name"
+        onInput={({ currentTarget }) => setFilter(currentTarget.value.trim())}
+      />
+      <button type="submit" disabled={filter === ""}>Open</button>
+    </form>
+  );
+  const title = props.title ?? (query.data ? plural(query.data.length, noun) : `All ${noun}s`);
+  return (
+    <Card title={title} tools={tools}>
+      <Loaded query={query}>
+        {(all) => {
+          const entries = all.filter(({ name }) =>
+            name.toLowerCase().includes(filter.toLowerCase())
+          );
+          if (entries.length > 0) return children(entries);
+          return all.length === 0
+            ? empty
+            : <Empty title="No name matches" advice="Change the filter." />;
+        }}
+      </Loaded>
+      {query.error && !query.data && (
+        <p class="note muted">You can still open a {noun} by its name.</p>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,78 @@
+// Numbers, times, bytes and commands as text.
+
+const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const;
+const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]] as const;
+const HEX_LINE_BYTES = 16;
+
+/** How a payload is shown. */
+export type PayloadFormat = "text" | "json" | "hex";
+
+/** A number with separators, and at most one decimal. */
+export function count(value: number | bigint): string {
+  return value.toLocaleString("en-US", { maximumFractionDigits: 1 });
+}
+
+/** A number and its noun, as `2 jobs`. */
+export function plural(value: number | bigint, noun: string): string {
+  return `${count(value)} ${noun}${Number(value) === 1 ? "" : "s"}`;
+}
+
+/** Milliseconds in their largest unit. */
+export function duration(ms: number): string {
+  const [unit, unitMs] = DURATIONS.find(([, least]) => ms >= least) ?? ["ms", 1];
+  return `${count(unit === "s" ? Math.round(ms / unitMs) : ms / unitMs)} ${unit}`;
+}
+
+/** Bytes in their largest unit. */
+export function size(bytes: number): string {
+  const [unit, unitBytes] = SIZES.find(([, least]) => bytes >= least) ?? ["B", 1];
+  return `${count(bytes / unitBytes)} ${unit}`;
+}
+
+/** A local time, as `2026-12-31 18:00:00`. */
+export function time(date: Date | null | undefined): string {
+  return date?.toLocaleString("sv-SE") ?? "–";
+}
+
+/** A command that is safe to paste into a POSIX shell. */
+export function commandLine(words: readonly string[]): string {
+  const quoted = (word: string) =>
+    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  return ["felix", ...words.map(quoted)].join(" ");
+}
+
+/** A payload as text. What is not UTF-8 is shown as hex, and what is not JSON as it is. */
+export function payloadText(bytes: Uint8Array, format: PayloadFormat, isCut = false): string {
+  if (format === "hex") return hex(bytes);
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes, { stream: isCut });
+    return format === "json" ? indented(text) : text;
+  } catch {
+    return hex(bytes);
+  }
+}
+
+function hex(bytes: Uint8Array): string {
+  const separator = (at: number) => at === 0 ? "" : at % HEX_LINE_BYTES === 0 ? "\n" : " ";
+  return Array.from(bytes, (byte, at) => separator(at) + byte.toString(16).padStart(2, "0")).join(
+    "",
+  );
+}
+
+/** Indents token by token, because parsing would round large numbers and drop repeated keys. */
+function indented(text: string): string {
+  try {
+    JSON.parse(text);
+  } catch {
+    return text;
+  }
+  let depth = 0;
+  const line = () => `\n${"  ".repeat(Math.min(depth, 32))}`;
+  return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === "{" || token === "[") depth++;
+    if (token === "}" || token === "]") depth--;
+    if (token === "{" || token === "[" || token === ",") return token + line();
+    if (token === "}" || token === "]") return line() + token;
+    return token === ":" ? ": " : token.trim();
+  });
+}

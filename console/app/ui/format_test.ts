@@ -1,0 +1,24 @@
+// Payloads are shown without loss, and commands are safe to paste.
+
+import { assertEquals } from "@std/assert";
+import { commandLine, payloadText } from "./format.ts";
+
+const bytes = (text: string) => new TextEncoder().encode(text);
+
+Deno.test("JSON is indented without changing numbers or strings", () => {
+  const text = payloadText(bytes('{"id":12345678901234567890, "a":["x, {y}\\"",[]]}'), "json");
+  assertEquals(
+    text,
+    '{\n  "id": 12345678901234567890,\n  "a": [\n    "x, {y}\\"",\n    []\n  ]\n}',
+  );
+  assertEquals(payloadText(bytes("{not json"), "json"), "{not json");
+});
+
+Deno.test("what is not UTF-8 is shown as hex, unless it was cut within a character", () => {
+  const cut = bytes("aé").subarray(0, 2);
+  assertEquals([payloadText(cut, "text"), payloadText(cut, "text", true)], ["61 c3", "a"]);
+});
+
+Deno.test("a command quotes what a shell would interpret", () => {
+  assertEquals(commandLine(["pub", "a.b", "it's $(x)", ""]), `felix pub a.b 'it'\\''s $(x)' ''`);
+});

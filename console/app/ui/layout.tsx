@@ -1,0 +1,80 @@
+// The parts that pages are laid out with.
+
+import type { ComponentChildren, JSX } from "preact";
+
+/** The color of a state. */
+export type Tone = "good" | "warn" | "bad";
+
+/** A page's title, with its actions as children. `parent`: the list that it belongs to. */
+export function Heading({ title, parent, children }: {
+  title: string;
+  parent?: { readonly title: string; readonly href: string };
+  children?: ComponentChildren;
+}): JSX.Element {
+  return (
+    <div class="heading">
+      <div>
+        {parent && <a href={parent.href}>‹ {parent.title}</a>}
+        <h1>{title}</h1>
+      </div>
+      <div class="row">{children}</div>
+    </div>
+  );
+}
+
+/** A section with a title, and `tools` beside it. */
+export function Card(
+  { title, tools, children }: {
+    title: string;
+    tools?: ComponentChildren;
+    children: ComponentChildren;
+  },
+): JSX.Element {
+  return (
+    <section class="card">
+      <header>
+        <h2>{title}</h2>
+        {tools}
+      </header>
+      {children}
+    </section>
+  );
+}
+
+/** A state in a word or two. */
+export function Badge(
+  { tone, children }: { tone?: Tone | undefined; children: ComponentChildren },
+): JSX.Element {
+  return <span class={`badge ${tone ?? ""}`}>{children}</span>;
+}
+
+/** Figures by their names. */
+export function Facts({ facts }: { facts: Readonly<Record<string, string>> }): JSX.Element {
+  return (
+    <dl class="facts">
+      {Object.entries(facts).map(([name, value]) => (
+        <div class="card" key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** Links to the views of a page. `tabs`: the label of each by its name. */
+export function Tabs({ tabs, current, link }: {
+  tabs: Readonly<Record<string, string>>;
+  current: string;
+  link: (name: string) => string;
+}): JSX.Element {
+  return (
+    <nav class="tabs" aria-label="Views">
+      {Object.entries(tabs).map(([name, label]) => (
+        <a key={name} href={link(name)} aria-current={name === current ? "page" : undefined}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+}

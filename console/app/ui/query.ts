@@ -1,0 +1,57 @@
+// Data that a view loads and refreshes. Rules: one request at a time, none while the tab is hidden,
+// and the last answer stays on screen when a refresh fails.
+
+import { useEffect, useMemo, useState } from "preact/hooks";
+
+/** The state of one load. */
+export interface Query<Data> {
+  /** `undefined` until the first answer. */
+  readonly data: Data | undefined;
+  /** Why the last attempt failed. */
+  readonly error: Error | undefined;
+  /** Loads again now. */
+  readonly reload: () => void;
+}
+
+const RETRY_MS = 5000;
+
+/** Loads when `inputs` change, after a failure, and `everyMs` after each answer unless `null`. */
+export function useQuery<Data>(
+  load: () => Promise<Data>,
+  inputs: readonly unknown[],
+  everyMs: number | null = 5000,
+): Query<Data> {
+  const subject = useMemo(() => ({}), inputs);
+  const [state, setState] = useState<{ subject?: object; data?: Data | undefined; error?: Error }>(
+    {},
+  );
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    const stop = new AbortController();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const run = async (): Promise<void> => {
+      if (document.hidden) {
+        return document.addEventListener("visibilitychange", run, {
+          once: true,
+          signal: stop.signal,
+        });
+      }
+      const outcome = await load().then((data) => ({ data }), (error: Error) => ({ error }));
+      if (stop.signal.aborted) return;
+      setState((last) => ({
+        subject,
+        data: last.subject === subject ? last.data : undefined,
+        ...outcome,
+      }));
+      const againMs = "error" in outcome ? Math.min(everyMs ?? RETRY_MS, RETRY_MS) : everyMs;
+      if (againMs !== null) timer = setTimeout(run, againMs);
+    };
+    void run();
+    return () => {
+      stop.abort();
+      clearTimeout(timer);
+    };
+  }, [subject, round]);
+  const { data, error } = state.subject === subject ? state : {};
+  return { data, error, reload: () => setRound((last) => last + 1) };
+}

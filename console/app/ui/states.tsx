@@ -1,0 +1,62 @@
+// What a view shows in place of data: loading, empty, or a failure. Each says what to do.
+
+import type { ComponentChildren, JSX } from "preact";
+import { diagnose } from "./diagnosis.ts";
+import type { Query } from "./query.ts";
+
+/** A sentence whose parts in backticks are code. */
+export function Prose({ text }: { text: string }): JSX.Element {
+  return (
+    <p>{text.split("`").map((part, at) => at % 2 === 1 ? <code key={at}>{part}</code> : part)}</p>
+  );
+}
+
+/** Shown until the first answer. */
+export function Loading(): JSX.Element {
+  return (
+    <div class="empty" aria-busy="true">
+      <p>Loading…</p>
+    </div>
+  );
+}
+
+/** There is nothing to show. */
+export function Empty(
+  { title, advice, command }: { title: string; advice: string; command?: string },
+): JSX.Element {
+  return (
+    <div class="empty">
+      <strong>{title}</strong>
+      <Prose text={advice} />
+      {command !== undefined && <code class="command">{command}</code>}
+    </div>
+  );
+}
+
+/** A failure, with the server's own words. */
+export function Problem({ error }: { error: Error }): JSX.Element {
+  const { kind, title, advice } = diagnose(error);
+  const isExpected = kind === "forbidden" || kind === "unsupported";
+  return (
+    <div class={`problem ${isExpected ? "warn" : "bad"}`} role="alert">
+      <strong>{title}</strong>
+      <Prose text={error.message} />
+      {advice !== undefined && <p>{advice}</p>}
+    </div>
+  );
+}
+
+/** The data of a query, below its failure if it has one. */
+export function Loaded<Data>(
+  { query: { data, error }, children }: {
+    query: Query<Data>;
+    children: (data: Data) => ComponentChildren;
+  },
+): JSX.Element {
+  return (
+    <>
+      {error !== undefined && <Problem error={error} />}
+      {data !== undefined ? children(data) : error === undefined && <Loading />}
+    </>
+  );
+}

@@ -1,0 +1,110 @@
+// Tables, and pages of long ones. Rule: only one page of rows is ever in the document.
+
+import type { ComponentChildren, JSX } from "preact";
+import { useState } from "preact/hooks";
+import { count } from "./format.ts";
+
+/** Rows of a page. */
+export const PAGE_ROWS = 25;
+
+/** A title, a cell, and a layout: `wide` takes the free space, `text` wraps. */
+export type Column<Row> = readonly [
+  title: string,
+  cell: (row: Row) => ComponentChildren,
+  layout?: "number" | "wide" | "text" | "actions",
+];
+
+/** What a table shows. */
+export interface TableProps<Row> {
+  /** Its name for screen readers. */
+  readonly label: string;
+  readonly rows: readonly Row[];
+  /** Identifies a row, so that its open dialog stays with it when the rows change. */
+  readonly rowKey: (row: Row) => string | number;
+  readonly columns: readonly Column<Row>[];
+  /** Shown if there are no rows. */
+  readonly empty?: ComponentChildren;
+}
+
+/** All rows at once. */
+export function Table<Row>({ label, rows, rowKey, columns, empty }: TableProps<Row>): JSX.Element {
+  if (rows.length === 0) return <>{empty}</>;
+  return (
+    <div class="scroll" role="group" aria-label={label} tabIndex={0}>
+      <table aria-label={label}>
+        <thead>
+          <tr>
+            {columns.map(([title, , layout]) => (
+              <th key={title} scope="col" class={layout}>
+                {layout === "actions" ? <span class="unseen">{title}</span> : title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr key={rowKey(row)}>
+              {columns.map(([title, cell, layout]) => (
+                <td key={title} class={layout}>
+                  {layout === "actions" ? <div class="row">{cell(row)}</div> : cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+/** The rows, a page at a time. */
+export function PagedTable<Row>(props: TableProps<Row>): JSX.Element {
+  const [rows, pager] = usePage(props.rows);
+  return (
+    <>
+      <Table {...props} rows={rows} />
+      {pager}
+    </>
+  );
+}
+
+/** The current page of `all`, and the control that turns it. */
+export function usePage<Row>(all: readonly Row[], noun = ""): [readonly Row[], ComponentChildren] {
+  const [wanted, setPage] = useState(0);
+  const last = Math.max(0, Math.ceil(all.length / PAGE_ROWS) - 1);
+  const page = Math.min(wanted, last);
+  const first = page * PAGE_ROWS;
+  const rows = all.slice(first, first + PAGE_ROWS);
+  const pager = last > 0 && (
+    <Pager
+      text={`${count(first + 1)}–${count(first + rows.length)} of ${count(all.length)} ${noun}`}
+      previous={page > 0 && (() => setPage(page - 1))}
+      next={page < last && (() => setPage(page + 1))}
+    />
+  );
+  return [rows, pager];
+}
+
+/** Buttons that turn pages; `false` disables one. */
+export function Pager({ text, previous, next, labels = ["Previous", "Next"] }: {
+  text: string;
+  previous: (() => void) | false;
+  next: (() => void) | false;
+  labels?: readonly [string, string];
+}): JSX.Element {
+  return (
+    <footer>
+      <span class="muted">{text}</span>
+      {[previous, next].map((turn, at) => (
+        <button
+          key={at}
+          type="button"
+          disabled={!turn}
+          onClick={() => turn && turn()}
+        >
+          {labels[at]}
+        </button>
+      ))}
+    </footer>
+  );
+}

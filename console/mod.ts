@@ -1,0 +1,6 @@
+// The web console as servers see it. The page itself, in `app/`, is bundled and never imported.
+
+export { BUILD_PERMISSIONS, buildConsole, ConsoleUnavailable } from "./server/files.ts";
+export { SignInLinks } from "./server/links.ts";
+export { serveLocalConsole } from "./server/local_console.ts";
+export { consoleSite } from "./server/site.ts";

@@ -1,0 +1,19 @@
+// What the page and its server tell each other. Everything else goes through the public API.
+
+/** Who accepts a token. */
+export type Audience = "felix-broker" | "felix-controlplane";
+
+/** `GET /console/config.json`. */
+export interface ConsoleConfig {
+  /** Client addresses of the brokers, as `host:port`. */
+  readonly brokers: readonly string[];
+  /** Whether the page reaches brokers through `/console/brokers/HOST:PORT` instead of directly. */
+  readonly relay: boolean;
+}
+
+/** The answer to `POST /console/session`, which spends a one-time link. */
+export interface LinkSession {
+  /** Exchanged for tokens at `POST /console/token`. */
+  readonly secret: string;
+  readonly namespace: string;
+}

@@ -1,0 +1,144 @@
+// A console on loopback for a control plane elsewhere. It adds one-time links, and spares the
+// browser the cluster's CA. Rule: it adds no token to what it forwards; the page sends its own.
+
+import type { Audience } from "./contract.ts";
+import { ConsoleUnavailable } from "./files.ts";
+import { SignInLinks } from "./links.ts";
+import { relayWebSocket } from "./relay.ts";
+import { consoleSite, isSameOrigin, refusal } from "./site.ts";
+
+const REQUEST_HEADERS = ["authorization", "content-type"];
+const RESPONSE_HEADERS = ["content-type", "x-felix-warnings"];
+const READY_TIMEOUT_MS = 3000;
+const BROKER_PATH = "/console/brokers/";
+
+/** The cluster that a local console shows. */
+export interface LocalConsoleOptions {
+  /** URLs of the control plane's members. */
+  readonly controlPlanes: readonly string[];
+  /** CA certificates to trust, in PEM. */
+  readonly caCerts?: readonly string[];
+  /** The namespace that the page opens. */
+  readonly namespace: string;
+  /** A current token. */
+  readonly token: (audience: Audience) => Promise<string>;
+  /** Default: a free one. */
+  readonly port?: number;
+  /** Called with the next link when one was used. */
+  readonly onLink: (link: string) => void;
+}
+
+/** A console that is being served. */
+export interface LocalConsole extends AsyncDisposable {
+  /** Its URL. */
+  readonly address: string;
+  /** The one-time link that is valid now. */
+  link(): string;
+  /** Resolves when it has stopped. */
+  readonly finished: Promise<void>;
+}
+
+/** Starts listening on 127.0.0.1. @throws {ConsoleUnavailable} the port cannot be used */
+export function serveLocalConsole(options: LocalConsoleOptions): LocalConsole {
+  const { controlPlanes, caCerts = [], port = 0, onLink } = options;
+  const client = Deno.createHttpClient({ caCerts: [...caCerts] });
+  const send = sender(controlPlanes, client);
+  const read = async (name: string): Promise<string> => {
+    const response = await send(`/console/${name}`, {});
+    const text = await response.text();
+    if (response.ok) return text;
+    throw new ConsoleUnavailable(
+      `the control plane serves no console (${response.status}): ${text}`,
+    );
+  };
+  const isBroker = async (address: string): Promise<boolean> => {
+    const hostOf = (text: string) => text.replace(/:\d+$/, "");
+    // By host, since the workers of a broker have ports of their own.
+    return /:\d+$/.test(address) && (await refresh()).map(hostOf).includes(hostOf(address));
+  };
+  let brokers: readonly string[] = [];
+  const refresh = async () => brokers = JSON.parse(await read("config.json")).brokers;
+  const links = new SignInLinks({ ...options, onUsed: () => onLink(links.link(address)) });
+  const site = consoleSite({
+    brokers: () => brokers,
+    failed() {},
+    files: read,
+    links,
+    relay: true,
+  });
+
+  const answer = async (request: Request): Promise<Response> => {
+    const { hostname, pathname, search } = new URL(request.url);
+    // Another name would be a page elsewhere whose DNS record points here.
+    if (!["127.0.0.1", "localhost"].includes(hostname) || !isSameOrigin(request)) {
+      return refusal(403, "forbidden", `open ${address}`);
+    }
+    if (pathname.startsWith("/v1/")) return await forward(send, request, pathname + search);
+    if (pathname.startsWith(BROKER_PATH)) {
+      const broker = decodeURIComponent(pathname.slice(BROKER_PATH.length));
+      if (request.headers.has("upgrade") && await isBroker(broker)) {
+        return await relayWebSocket(request, `wss://${broker}/`, client);
+      }
+    }
+    if (pathname === "/console/config.json") await refresh();
+    return await site(request) ?? refusal(404, "not_found", "there is no such route");
+  };
+  const stop = new AbortController();
+  let server: Deno.HttpServer<Deno.NetAddr>;
+  try {
+    server = Deno.serve(
+      { hostname: "127.0.0.1", port, signal: stop.signal, onListen() {} },
+      (request) => answer(request).catch(({ message }) => refusal(502, "unavailable", message)),
+    );
+  } catch (cause) {
+    client.close();
+    throw new ConsoleUnavailable(`port ${port} cannot be used: choose another`, { cause });
+  }
+  const address = `http://127.0.0.1:${server.addr.port}/console/`;
+  return {
+    address,
+    link: () => links.link(address),
+    finished: server.finished,
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await server.finished;
+      client.close();
+    },
+  };
+}
+
+type Send = (path: string, init: RequestInit) => Promise<Response>;
+
+/** Sends to one member, and after a failure to the next. Only a read is sent twice. */
+function sender(urls: readonly string[], client: Deno.HttpClient): Send {
+  let at = 0;
+  return async (path, init) => {
+    const isRead = (init.method ?? "GET") === "GET";
+    const signal = () => path === "/v1/system/ready" ? AbortSignal.timeout(READY_TIMEOUT_MS) : null;
+    for (let attempt = 1;; attempt++) {
+      const used = at;
+      const url = urls[used]!.replace(/\/+$/, "");
+      try {
+        const request = { ...init, client, redirect: "manual", signal: signal() } as const;
+        const response = await fetch(url + path, request);
+        if (response.status === 503) at = (used + 1) % urls.length;
+        return response;
+      } catch (cause) {
+        at = (used + 1) % urls.length;
+        if (isRead && attempt < urls.length) continue;
+        throw new ConsoleUnavailable(`${url} cannot be reached: check that it runs`, { cause });
+      }
+    }
+  };
+}
+
+async function forward(send: Send, request: Request, path: string): Promise<Response> {
+  const only = (headers: Headers, names: readonly string[]) =>
+    [...headers].filter(([name]) => names.includes(name));
+  const { body, status, headers } = await send(path, {
+    method: request.method,
+    headers: only(request.headers, REQUEST_HEADERS),
+    body: request.body && await request.arrayBuffer(),
+  });
+  return new Response(body, { status, headers: only(headers, RESPONSE_HEADERS) });
+}

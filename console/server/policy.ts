@@ -1,0 +1,34 @@
+// The console's content security policy. Rule: the page runs only its own script, cannot turn text
+// into markup, and connects only to its own server and to the hosts of brokers.
+
+import type { ConsoleConfig } from "./contract.ts";
+
+const FIXED = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+  "trusted-types 'none'",
+];
+
+/** The value of the `content-security-policy` header. */
+export function contentSecurityPolicy({ brokers, relay }: ConsoleConfig): string {
+  const sources = new Set(["'self'", ...relay ? [] : brokers.flatMap(sourcesOf)]);
+  return [...FIXED, `connect-src ${[...sources].join(" ")}`].join("; ");
+}
+
+/** Any port of the host, since the workers of a broker have ports of their own. */
+function sourcesOf(address: string): string[] {
+  // A policy has no syntax for IPv6 addresses or for names with an underscore.
+  if (/^(\[[0-9a-f:.]+\]|[\w.-]*_[\w.-]*):\d+$/i.test(address)) {
+    return address.startsWith("[::1]") ? ["ws:"] : ["wss:"];
+  }
+  const host = /^([a-z0-9.-]+):\d+$/i.exec(address)?.[1];
+  if (host === undefined) return [];
+  const isLoopback = /^(localhost|127(\.\d+){3})$/.test(host);
+  return [`wss://${host}:*`, ...isLoopback ? [`ws://${host}:*`] : []];
+}
