@@ -31,7 +31,11 @@ async function run(args: readonly string[]): Promise<number> {
     Deno.stderr.writeSync(new TextEncoder().encode(text));
     return 2;
   }
-  return await (await import("@felix/client/cli")).runFelix(args, OTHERS);
+  return await (await import("@felix/client/cli")).runFelix(
+    args,
+    OTHERS,
+    async (options) => (await import("@felix/console")).serveLocalConsole(options),
+  );
 }
 
 try {

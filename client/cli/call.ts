@@ -6,6 +6,7 @@ import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import { FelixError } from "../failure/felix_error.ts";
 import { DEVELOPMENT_FILE } from "../development_file.ts";
+import type { ConnectOptions } from "../options.ts";
 import { connectionOptions } from "./connection.ts";
 import { chosenContext, CONTEXT_CREDENTIALS, contextsPath, readContexts } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
@@ -57,14 +58,19 @@ export class Call {
     return { isNamed: name !== null, flags: chosenContext(contexts, name) };
   }
 
-  /** Connects; the command closes. */
-  async connect(): Promise<FelixClient> {
+  /** Where and as whom it connects. @throws {InvalidArgumentError} something is set nowhere */
+  async connectOptions(): Promise<ConnectOptions> {
     const { isNamed, flags: context } = await this.context();
-    const options = connectionOptions(this.flags, this.host.environment, {
+    return connectionOptions(this.flags, this.host.environment, {
       // A context that is named is meant; the current one is only what is left.
       development: isNamed ? null : await this.developmentText(),
       context,
     });
+  }
+
+  /** Connects; the command closes. */
+  async connect(): Promise<FelixClient> {
+    const options = await this.connectOptions();
     // To the client a file that cannot be read is a token that was refused.
     if (typeof options.token === "object") await options.token.token();
     return await connect({ ...DIAL, ...options });

@@ -16,6 +16,7 @@ import { CLUSTER_COMMANDS } from "./cluster/cluster_commands.ts";
 import type { Command } from "./command.ts";
 import { COMMIT_COMMANDS } from "./commit_commands.ts";
 import { completionsCommand } from "./completions.ts";
+import { CONSOLE_COMMAND } from "./console_command.ts";
 import { CONTEXT_COMMANDS } from "./context_commands.ts";
 import { GROUP_CLAIM_COMMANDS } from "./group_claims.ts";
 import { GROUP_POSITION_COMMANDS } from "./group_positions.ts";
@@ -31,6 +32,7 @@ import { TRIM_COMMAND } from "./trim_command.ts";
 
 /** Commands that ask the control plane. */
 const ADMIN: readonly Command[] = [
+  CONSOLE_COMMAND,
   ...CLUSTER_COMMANDS,
   ...TENANCY_COMMANDS,
   ...STREAM_ADMIN_COMMANDS,

@@ -21,7 +21,19 @@ export interface CommandHost {
   writePrivateFile(path: string, text: string): Promise<void>;
   /** Standard input, or a file, piece by piece. */
   read(path: string | undefined): AsyncIterable<Uint8Array>;
+  /** Absent in a program that does not include the web console. */
+  readonly serveConsole?: ServeConsole | undefined;
 }
+
+/** Starts the web console on loopback, for a cluster and with the tokens of the command. */
+export type ServeConsole = (options: {
+  readonly controlPlanes: readonly string[];
+  readonly caCerts: readonly string[];
+  readonly namespace: string;
+  readonly token: (audience: "felix-broker" | "felix-controlplane") => Promise<string>;
+  readonly port: number;
+  readonly onLink: (link: string) => void;
+}) => Promise<{ link(): string; readonly finished: Promise<void> }>;
 
 /** Whoever read the output has seen enough, as `head` has. */
 export class OutputClosedError extends Error {

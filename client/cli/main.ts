@@ -15,7 +15,10 @@
 import { dirname } from "node:path";
 import process from "node:process";
 import { OutputClosedError } from "./host.ts";
+import type { ServeConsole } from "./host.ts";
 import { runCommand } from "./run_command.ts";
+
+export type { ServeConsole };
 
 /** Writes everything, at once: what was printed stays printed whatever happens next. */
 function write(stream: { writeSync(bytes: Uint8Array): number }, text: string | Uint8Array): void {
@@ -43,11 +46,12 @@ async function writePrivateFile(path: string, text: string): Promise<void> {
 /**
  * Runs `felix ARGS` and resolves to the exit code. `others` are commands that somebody else runs,
  * with what they do: help lists them. Needs `--allow-net`, `--allow-env` and `--allow-read`, and
- * `--allow-write` for `felix context`.
+ * `--allow-write` for `felix context`. `felix console` works only with `serveConsole`.
  */
 export async function runFelix(
   args: readonly string[],
   others: Readonly<Record<string, string>> = {},
+  serveConsole?: ServeConsole,
 ): Promise<number> {
   // A task runs in the project's directory and says here where it was called.
   const { INIT_CWD } = process.env;
@@ -63,6 +67,7 @@ export async function runFelix(
       readFile: (path) => Deno.readFile(path),
       writePrivateFile,
       read,
+      serveConsole,
     },
     args,
     others,
