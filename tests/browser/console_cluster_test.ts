@@ -1,0 +1,95 @@
+// The console of `felix server` in real Chromium: from its control plane over TLS, and through
+// `felix console`. One machine is enough for every action.
+
+import { AdminClient } from "@felix/client/admin";
+import { assertEquals } from "@std/assert";
+import { testWith } from "../deploy/program.ts";
+import { freeBasePort, Machines } from "../support/machines.ts";
+import { ServerProcess } from "../support/server_process.ts";
+import { installFelix } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+import { ConsoleTab, launchChromium, printedLink } from "./console_tab.ts";
+
+testWith("chromium", "the console of a cluster", async (test) => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  await machines.shell.type(
+    `felix cluster init --hosts 127.0.0.1 --out prod --base-port ${await freeBasePort()}`,
+  );
+  await machines.install(1);
+  // A slow machine must not make the broker count as down.
+  machines.start(1, "env FELIX_NODE_EXPIRY_TIMEOUT_MS=120000 felix server prod/node-1");
+  await using browser = await launchChromium();
+  await machines.status();
+  const credentials = `${folder.path}/prod/admin/credentials.json`;
+  await using command = new ServerProcess({
+    module: "felix.ts",
+    args: ["console", "--credentials", credentials],
+  });
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => command.stdout));
+  await tab.sees(/^Connected$/);
+
+  await test.step("felix console reaches the control plane and the broker", async () => {
+    await tab.go("streams");
+    await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });
+    await tab.go("streams/orders/shards");
+    await tab.sees("node-1", tab.row("serving"));
+  });
+
+  await test.step("felix console relays for its own page, and only to brokers", async () => {
+    const status = async (path: string, headers = {}): Promise<number> => {
+      const response = await fetch(new URL(path, tab.page.url()), { headers });
+      await response.body?.cancel();
+      return response.status;
+    };
+    assertEquals(await status("/v1/nodes"), 401);
+    assertEquals(await status("/v1/system/ready", { origin: "https://elsewhere.example" }), 403);
+    assertEquals(await status("brokers/localhost:1", { upgrade: "websocket" }), 404);
+  });
+
+  await test.step("a credential signs in at the control plane, and is revoked", async () => {
+    const { tenant, controlPlanes } = JSON.parse(await Deno.readTextFile(credentials));
+    using admin = new AdminClient({ credentials });
+    const permissions = [`stream.subscribe:stream:${tenant}/default/*`];
+    const { secret } = await admin.credentials.create({ name: "reader", permissions });
+    await using reader = await ConsoleTab.open(browser, controlPlanes[0]);
+    await reader.signIn(JSON.stringify({ tenant, name: "reader", secret }));
+    await reader.go("streams/orders");
+    await reader.sees("No records here");
+    await reader.go("cluster");
+    await reader.sees("Not allowed");
+
+    await tab.go("cluster/credentials");
+    await tab.act("Revoke", "felix credential delete reader --yes", { within: tab.row("reader") });
+    await tab.row("reader").waitFor({ state: "detached" });
+    await reader.page.reload();
+    await reader.sees("the credential is not valid");
+  });
+
+  await test.step("policies and roles are added and removed", async () => {
+    await tab.go("cluster/permissions");
+    await tab.act("Add policy", "felix rbac policy add role:app stream.publish", {
+      fields: { Subject: "role:app", Action: "stream.publish" },
+    });
+    await tab.act("Assign role", "felix rbac grouping add alice role:app", {
+      fields: { Principal: "alice", Role: "role:app" },
+    });
+    await tab.audit();
+    for (const text of ["alice", "role:app"]) {
+      await tab.act("Remove", text, { within: tab.row(text) });
+      await tab.row(text).waitFor({ state: "detached" });
+    }
+  });
+
+  await test.step("a broker is drained and activated", async () => {
+    await tab.go("cluster/moves");
+    await tab.sees("No shard is moving");
+    await tab.go("cluster");
+    await tab.act("Drain", "felix node drain node-1");
+    await tab.sees("draining", tab.row("node-1"));
+    await tab.audit();
+    await tab.act("Activate", "felix node activate node-1");
+    await tab.sees("live", tab.row("node-1"));
+  });
+});

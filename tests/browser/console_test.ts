@@ -1,0 +1,219 @@
+// The console of `felix dev` in real Chromium: one broker and one browser for all steps.
+
+import type { FelixClient } from "@felix/client";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import type { Browser } from "playwright-core";
+import { testWith } from "../deploy/program.ts";
+import { connectTo } from "../support/dev_client.ts";
+import { ServerProcess } from "../support/server_process.ts";
+import { DevBroker } from "../support/servers.ts";
+import { ConsoleTab, eventually, launchChromium, MARKUP, printedLink } from "./console_tab.ts";
+
+interface Setting {
+  readonly broker: DevBroker;
+  readonly client: FelixClient;
+  readonly browser: Browser;
+  /** Signed in by the one-time link. */
+  readonly tab: ConsoleTab;
+  readonly address: string;
+}
+
+function offsets(newest: number, oldest: number): string[] {
+  return Array.from({ length: newest - oldest + 1 }, (_, at) => `0:${newest - at}`);
+}
+
+async function streams({ tab, client }: Setting): Promise<void> {
+  await tab.go("streams");
+  await tab.act("Create stream", "felix stream create orders --shards 1", {
+    fields: { Name: "orders" },
+  });
+  await tab.enter("Name", "orders");
+  await tab.sees("No records here");
+  await tab.act("Publish", "felix pub orders '<img", { fields: { Payload: MARKUP } });
+  await tab.sees(MARKUP, tab.row("0:0"));
+
+  const orders = client.stream("orders");
+  await orders.publishBatch(Array.from({ length: 28 }, (_, at) => `{"order":${at}}`));
+  await orders.publish(new Uint8Array([0xff, 0]), { recordKey: MARKUP, headers: { via: MARKUP } });
+  await tab.click("Newest");
+  await tab.lists(offsets(29, 5));
+  await tab.sees("ff 00");
+  await tab.sees(`via: ${MARKUP}`);
+  await tab.page.getByLabel("Format").selectOption("json");
+  await tab.sees('"order": 27');
+  await tab.audit();
+  await tab.click("Older");
+  await tab.lists(offsets(24, 0));
+  await tab.enter("From offset", "28");
+  await tab.lists(offsets(29, 28));
+  await tab.page.getByLabel("From time").fill("2001-01-01T00:00");
+  await tab.lists(offsets(24, 0));
+
+  await tab.go("streams/orders/live");
+  await tab.sees(/^Live$/);
+  await orders.publish("just now");
+  await tab.sees("just now", tab.row("0:30"));
+  await tab.go("streams/orders/shards");
+  await tab.sees(/^31$/, tab.row("serving"));
+
+  await tab.act("Edit", "--max-age-seconds 7200", { fields: { "Maximum age in seconds": "7200" } });
+  await tab.sees(/^2 h$/);
+  await tab.act("Delete", "felix stream delete orders --yes");
+  await tab.row("events").waitFor();
+  assertEquals(await tab.row("orders").count(), 0);
+}
+
+async function queues({ tab, client }: Setting): Promise<void> {
+  const queue = client.queue<string, string>("events");
+  const failing = ["a", "b", "c", "d"].map((name) => `job-${name}`);
+  await queue.addMany([...failing, "job-ok"].map((id) => ({ id, data: id, attempts: 1 })));
+  await queue.schedule("digest", { cron: "0 3 1 1 *" }, MARKUP);
+  const workUntilDead = async (dead: number): Promise<void> => {
+    await using _worker = queue.work(({ id }) =>
+      id === "job-ok" ? "sent" : Promise.reject(new Error(MARKUP))
+    );
+    await eventually(async () => {
+      const counts = await queue.counts();
+      return counts.dead === dead && counts.waiting + counts.active === 0;
+    }, "dead jobs");
+  };
+  await workUntilDead(4);
+
+  await tab.go("overview");
+  await tab.sees("4 dead jobs in events / workers");
+  await tab.audit();
+  await tab.page.getByText("4 dead jobs").click();
+  await tab.lists(failing);
+  await tab.sees(MARKUP, tab.row("job-a"));
+  await tab.audit();
+  await tab.act("Retry", "felix job retry events job-a", { within: tab.row("job-a") });
+  await tab.act("Discard", "felix job cancel events job-b", { within: tab.row("job-b") });
+  await tab.lists(["job-c", "job-d"]);
+  await tab.act("Retry all", "felix job retry events --all");
+  await tab.sees("No dead jobs");
+  await workUntilDead(3);
+  await tab.act("Discard all", "felix group dead-letters discard events workers");
+  assertEquals((await queue.counts()).dead, 0);
+
+  await tab.act("Pause", "felix queue pause events");
+  assert((await queue.settings()).paused);
+  await tab.act("Resume", "felix queue resume events");
+  assert(!(await queue.settings()).paused);
+  await tab.go("queues/events/workers/completed");
+  await tab.sees('"sent"', tab.row("job-ok"));
+  await tab.go("queues/events/workers/schedules");
+  await tab.sees("0 3 1 1 * (UTC)");
+  await tab.act("Delete", "felix schedule delete events digest");
+  await tab.sees("No schedules");
+  await tab.go("queues");
+  await tab.lists(["events / workers"]);
+}
+
+async function caches({ tab, client }: Setting): Promise<void> {
+  await tab.go("caches");
+  await tab.act("Create cache", "felix cache create carts", {
+    fields: { Name: "carts", Shards: "2" },
+  });
+  await tab.page.getByRole("link", { name: "carts" }).click();
+  await tab.sees("No keys here");
+  const fields = { Key: MARKUP, Value: MARKUP, "Time to live in seconds": "9000" };
+  await tab.act("Put", "--ttl-ms 9000000", { fields });
+  await tab.lists([MARKUP]);
+
+  const carts = client.cache("carts");
+  const keys = Array.from({ length: 30 }, (_, at) => `user-${at + 10}`);
+  await Promise.all(keys.map((key) => carts.put(key, "empty")));
+  await tab.lists([MARKUP, ...keys.slice(0, 24)]);
+  await tab.page.reload();
+  await tab.sees(/^2\.\d h$/, tab.row(MARKUP));
+  await tab.audit();
+  await tab.click("Next");
+  await tab.lists(keys.slice(24));
+  await tab.enter("Key prefix", "user-1");
+  await tab.lists(keys.slice(0, 10));
+  await carts.put("user-12", "two books");
+  await tab.sees("two books", tab.row("user-12"));
+  await tab.act("Delete", "felix cache del carts user-12", { within: tab.row("user-12") });
+  assertEquals(await carts.get("user-12"), null);
+
+  await tab.go("caches");
+  await tab.act("Delete", "felix cache delete carts --yes", { within: tab.row("carts") });
+  await tab.row("carts").waitFor({ state: "detached" });
+}
+
+async function readOnlyToken({ browser, broker, client, address }: Setting): Promise<void> {
+  await client.stream("events").publish("for readers");
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => broker.stdout));
+  await tab.sees("This link was already used");
+  assertEquals(tab.page.url(), address);
+  await tab.signIn("no token");
+  await tab.sees("This is not a Felix token");
+  await tab.audit();
+  await tab.signIn(await broker.mintToken(["stream.subscribe:stream:t1/default/events"]));
+  await tab.go("streams");
+  await tab.sees("without a token for the control plane");
+  await tab.enter("Name", "events");
+  await tab.sees("for readers");
+  const dialog = await tab.attempt("Publish", "felix pub", { fields: { Payload: "refused" } });
+  await tab.sees("Not allowed", dialog);
+  await tab.page.emulateMedia({ colorScheme: "dark" });
+  await tab.audit();
+  await tab.click("Close");
+  await tab.go("caches/sessions");
+  await tab.sees("your permissions");
+  await tab.click("Sign out");
+  await tab.page.reload();
+  await tab.sees("Credentials file or tokens");
+}
+
+async function anotherOrigin({ broker, address }: Setting): Promise<void> {
+  const code = (await printedLink(() => broker.stdout, 1)).split("=")[1];
+  const headers = { origin: "https://elsewhere.example", authorization: `Bearer ${code}` };
+  const refused = await fetch(`${address}session`, { method: "POST", headers });
+  assertEquals([refused.status, (await refused.json()).code], [403, "forbidden"]);
+  assertStringIncludes(refused.headers.get("content-security-policy")!, "frame-ancestors 'none'");
+}
+
+async function consoleCommand({ browser, broker }: Setting): Promise<void> {
+  const env = { FELIX_DEV_FILE: `${broker.state}/dev.json` };
+  await using command = new ServerProcess({ module: "felix.ts", args: ["console"], env });
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => command.stdout));
+  await tab.sees("All clear");
+  await tab.go("streams/events");
+  await tab.sees("for readers");
+}
+
+async function brokerDies({ tab, broker }: Setting): Promise<void> {
+  await tab.go("cluster");
+  await tab.sees("One development broker");
+  await tab.page.getByLabel("Theme").selectOption("dark");
+  await tab.page.setViewportSize({ width: 380, height: 800 });
+  await tab.go("streams/events");
+  await tab.sees("for readers");
+  await broker.kill();
+  await tab.sees("Disconnected");
+  await tab.sees("for readers");
+  await tab.audit();
+  assertEquals(await tab.page.evaluate("document.documentElement.scrollWidth"), 380);
+}
+
+testWith("chromium", "the console of a development broker", async (test) => {
+  await using broker = await DevBroker.start({ durable: true, launcher: true });
+  await using client = await connectTo(broker);
+  await using browser = await launchChromium();
+  await using tab = await ConsoleTab.open(browser, await printedLink(() => broker.stdout));
+  await tab.sees("All clear");
+  const address = JSON.parse(await Deno.readTextFile(`${broker.state}/dev.json`)).console;
+  const steps = {
+    "streams are created, read, followed, edited and deleted": streams,
+    "dead jobs need attention, and are retried or discarded": queues,
+    "keys are listed live, put and deleted": caches,
+    "a link works once, and a read-only token only reads": readOnlyToken,
+    "another origin cannot spend a link": anotherOrigin,
+    "felix console serves it with the command's own access": consoleCommand,
+    "when the broker dies, the page says so and keeps its data": brokerDies,
+  };
+  for (const [name, step] of Object.entries(steps)) {
+    await test.step(name, () => step({ broker, client, browser, tab, address }));
+  }
+});
