@@ -15,7 +15,7 @@ import { Chart } from "./chart.tsx";
 import { type Finding, findingsOf } from "./findings.ts";
 import { Sampler } from "./sampler.ts";
 
-const SAMPLE_MS = 3000;
+const SAMPLE_MS = 5000;
 
 /** The overview of the current namespace. */
 export function OverviewPage(): JSX.Element {
