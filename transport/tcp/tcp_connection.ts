@@ -74,7 +74,10 @@ export class TcpConnection implements Connection {
       chunks?.flush();
       session.lose(reason);
     };
-    socket.on("data", chunks === null ? receive : (chunk) => chunks.push(chunk));
+    socket.on("data", (chunk: Uint8Array) => {
+      if (chunks === null) receive(chunk);
+      else chunks.push(chunk as Uint8Array<ArrayBuffer>);
+    });
     socket.on("error", (error) => lose(error.message));
     for (const event of ["end", "close"]) {
       socket.on(event, () => lose("the peer closed the TCP connection"));
