@@ -9,7 +9,7 @@ import { MUTANTS as RAFT } from "./raft/mutants.ts";
 import { MUTANTS as REPLICATION } from "./replication/mutants.ts";
 
 /** Where the safeguards of each simulation are, and the scenarios beside them. */
-const PLACES = {
+export const PLACES = {
   raft: { mutants: RAFT, folder: "raft", scenarios: "raft/scenarios_test.ts" },
   replication: {
     mutants: REPLICATION,
