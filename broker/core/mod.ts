@@ -57,7 +57,6 @@ export type { StreamShard, SubscribeResult, SubscribeStart } from "./stream_shar
 export { DEFAULT_SUBSCRIBER_BYTES } from "./subscriber.ts";
 export type { DeliveryCounters, QueuePolicy, Subscriber, SubscriberOptions } from "./subscriber.ts";
 export type { JournalLeader, JournalLogName } from "./groups/group_journal.ts";
-export { backoffMs } from "./backoff.ts";
 export { invariant } from "./core_error.ts";
 export type { NewJob } from "./jobs/add_jobs.ts";
 export { type JobEnvironment, jobEnvironment } from "./jobs/job_environment.ts";

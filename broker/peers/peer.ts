@@ -2,7 +2,7 @@
 // when nobody uses it (spec/replication.md §4.3). Rule: a broker that cannot be reached costs
 // those who ask it nothing; they are told at once until the next attempt is due.
 
-import { backoffMs } from "../core/mod.ts";
+import { backoffMs } from "../replication/mod.ts";
 import type { PeerFailure } from "./counters.ts";
 import { Link } from "./link.ts";
 import type { PeerOutcome } from "./link.ts";

@@ -3,7 +3,7 @@
 // them; the high watermark is counted from answers alone.
 
 import { StorageError } from "@felix/storage";
-import { backoffMs } from "../core/mod.ts";
+import { backoffMs } from "./backoff.ts";
 import type { CopiedLog } from "./copied_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";

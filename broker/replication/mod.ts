@@ -1,5 +1,6 @@
 // Entry point of replication, for the rest of the broker and for its simulation.
 
+export { backoffMs } from "./backoff.ts";
 export { assignedShard } from "./assigned_shard.ts";
 export type { AssignedCopies, AssignedShard } from "./assigned_shard.ts";
 export { CopiedLog } from "./copied_log.ts";

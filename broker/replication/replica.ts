@@ -5,7 +5,8 @@
 
 import { StorageError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
-import { backoffMs, invariant } from "../core/mod.ts";
+import { invariant } from "../core/mod.ts";
+import { backoffMs } from "./backoff.ts";
 import type { AssignedShard } from "./assigned_shard.ts";
 import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leader.ts";

@@ -1,7 +1,7 @@
 // When to send the next heartbeat (spec/controlplane.md §11.1). Rule: a failure is retried well
 // within the lease, and brokers that started together do not stay together.
 
-import { backoffMs } from "../core/mod.ts";
+import { backoffMs } from "../replication/mod.ts";
 import { usableLeaseMs } from "./lease.ts";
 
 const LONGEST_RETRY_MS = 30_000;

@@ -4,7 +4,7 @@
 
 import type { Logger } from "@felix/service";
 import { decodeJwt } from "jose";
-import { backoffMs } from "../core/mod.ts";
+import { backoffMs } from "../replication/mod.ts";
 import type { ControlPlane } from "./control_plane.ts";
 import { ControlPlaneError } from "./control_plane.ts";
 

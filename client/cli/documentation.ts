@@ -53,8 +53,8 @@ Payloads and values that are not text are in \`payload_base64\` and \`value_base
 cannot be undone ask for confirmation on a terminal and need \`--yes\` elsewhere.
 
 In human-readable output, names and errors stay on one line: line breaks and control or invisible
-characters are shown as \`\\n\`, \`\\x1b\` or \`\\u202e\`. With \`--json\` they are exact, and payloads
-are exact bytes in pipes and files.
+characters are shown as \`\\n\`, \`\\x1b\` or \`\\u202e\`. With \`--json\` they are exact, and
+payloads are exact bytes in pipes and files.
 `;
 
 const ELSEWHERE = `## Without a broker

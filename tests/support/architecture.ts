@@ -46,7 +46,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
   "broker/peers": {
     rooms: ["wire", "transport", "storage"],
     packages: ["node:"],
-    beside: ["broker/core", "broker/replication"],
+    beside: ["broker/replication"],
   },
   controlplane: {
     rooms: ["raft", "storage", "service", "console"],

@@ -2,7 +2,7 @@
 // end (spec/replication.md §11.2). Pure. Rules: what may have changed something is never sent
 // twice; no redirect leads to where it came from.
 
-import { backoffMs } from "../../core/mod.ts";
+import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
