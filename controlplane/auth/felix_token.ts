@@ -9,7 +9,7 @@ import { readUnverified } from "./jws.ts";
 import { formatPermission } from "./permissions.ts";
 import type { Permission } from "./permissions.ts";
 import { Refused } from "./refusal.ts";
-import { publishedJwk } from "./signing_keys.ts";
+import { checkSigningKey, publishedJwk } from "./signing_keys.ts";
 import type { PublishedKey } from "./signing_keys.ts";
 import { fitPermissions, MAX_PAYLOAD_BYTES } from "./token_size.ts";
 
@@ -67,6 +67,7 @@ export function isAudience(text: unknown): text is Audience {
  * Signs a token. Permissions that others contain are left out when it would be too large.
  *
  * @throws {Refused} `forbidden` when it is too large even so
+ * @throws {SigningKeyError} the key's halves do not match
  */
 export async function mintToken(key: SigningKey, content: TokenContent): Promise<string> {
   const { audience, tenant, subject, issuedAtSeconds, ttlSeconds, actor, mayAct } = content;
@@ -88,6 +89,7 @@ export async function mintToken(key: SigningKey, content: TokenContent): Promise
     const hint = "ask for fewer with `requested` or `resources`";
     throw new Refused("forbidden", `the permissions do not fit into a token: ${hint}`);
   }
+  checkSigningKey(key);
   claims.perms = fitted.map(formatPermission);
   return await new CompactSign(encoder.encode(JSON.stringify(claims)))
     .setProtectedHeader({ typ: "JWT", alg: "EdDSA", kid: key.kid })

@@ -1,10 +1,10 @@
 // Tokens byte by byte, and every way in which one can be wrong.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertRejects } from "@std/assert";
 import { mintToken, verifyToken } from "./felix_token.ts";
 import type { TokenRules } from "./felix_token.ts";
 import { parsePermission } from "./permissions.ts";
-import { createSigningKey } from "./signing_keys.ts";
+import { createSigningKey, SigningKeyError } from "./signing_keys.ts";
 import { labClaims, labPart, labToken, NOW, refusalOf, RFC_KEY } from "./testing/token_lab.ts";
 import type { RefusalReason } from "./refusal.ts";
 
@@ -26,6 +26,11 @@ const CONTENT = {
   issuedAtSeconds: NOW,
   ttlSeconds: 900,
 } as const;
+
+Deno.test("a key whose halves do not match signs nothing", async () => {
+  const key = { ...RFC_KEY, public_key: other.public_key };
+  await assertRejects(() => mintToken(key, CONTENT), SigningKeyError);
+});
 
 Deno.test("a minted token is the same to the byte each time", async () => {
   const token = await mintToken(RFC_KEY, CONTENT);

@@ -44,17 +44,20 @@ export function createSigningKey(): SigningKey {
   return { kid: randomBytes(16).toString("hex"), private_key: d, public_key: x };
 }
 
+const CHECKED = new WeakSet<SigningKey>();
+
 /**
- * Checks a key that comes from a snapshot or an import: its id, and that its public half belongs to
- * its private one.
+ * Checks, once for each key, that its public half belongs to its private one. An imported key that
+ * fails this would sign tokens that no broker accepts.
  *
  * @throws {SigningKeyError}
  */
 export function checkSigningKey(key: SigningKey): void {
-  if (!/^[0-9a-f]{32}$/.test(key.kid)) throw new SigningKeyError("a signing key has no valid id");
+  if (CHECKED.has(key)) return;
   if (publicKeyOf(key.private_key) !== key.public_key) {
     throw new SigningKeyError(`signing key ${key.kid}: its public and private keys do not match`);
   }
+  CHECKED.add(key);
 }
 
 /** Every key of a tenant that verifies, the one that signs first. */

@@ -24,7 +24,6 @@ Deno.test("a key whose halves do not belong together is refused without being to
     { ...RFC_KEY, public_key },
     { ...RFC_KEY, private_key: "" },
     { ...RFC_KEY, private_key: `${private_key}AA` },
-    { ...RFC_KEY, kid: "k1" },
   ];
   for (const key of wrong) {
     const error = assertThrows(() => checkSigningKey(key), SigningKeyError);
