@@ -1,9 +1,11 @@
 // The documentation in an npm package: a README and the pages of `docs/`. Rule: every relative link
-// leads to a file of the package; a link to any other file of the repository becomes plain text.
+// leads to a file of the package; a link to any other file of the repository becomes plain text,
+// and images are left out.
 
 import { join } from "@std/path";
 import { posix } from "node:path";
 
+const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
 /** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */
@@ -22,7 +24,8 @@ export async function writeGuides(root: string, readme: string, folder: string):
 /** The page `source` with links for the package; `shipped` maps repository to package paths. */
 export function relink(page: string, source: string, shipped: ReadonlyMap<string, string>): string {
   const from = posix.dirname(shipped.get(source)!);
-  return page.replace(RELATIVE_LINK, (_, text: string, path: string, anchor = "") => {
+  const plain = page.replace(IMAGE, "");
+  return plain.replace(RELATIVE_LINK, (_, text: string, path: string, anchor = "") => {
     const target = shipped.get(posix.join(posix.dirname(source), path));
     return target === undefined ? text : `[${text}](${posix.relative(from, target)}${anchor})`;
   });

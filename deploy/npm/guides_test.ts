@@ -11,6 +11,7 @@ Deno.test("links follow the pages into the package, and those to other files bec
     relink("[client](../client/README.md), [the\nspec](../spec/wire.md)", "docs/a.md", SHIPPED),
     "[client](../README.md), the\nspec",
   );
+  assertEquals(relink("![a picture](a.png)\n\nText", "docs/a.md", SHIPPED), "Text");
   const unchanged = "[a](a.md) [here](#top) [Deno](https://deno.com)";
   assertEquals(relink(unchanged, "docs/a.md", SHIPPED), unchanged);
 });
