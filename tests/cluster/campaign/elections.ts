@@ -30,7 +30,7 @@ export class Elections {
   /** Those of which nobody knows yet that they are over. */
   #changes: Change[] = [];
   #seen: string | null = null;
-  /** By process, what it told last: one that stands still tells nothing and opens nothing. */
+  /** The last value of the metric, by process. */
   readonly #opened = new Map<number, number>();
   #lastLookMs = performance.now();
 
@@ -70,9 +70,8 @@ export class Elections {
     const { leader, generation } = assignment!;
     const broker = this.#cluster.brokers.find(({ id }) => id === leader)!;
     const { address, pid, isRunning } = broker;
-    const opened = await broker.metric(OPENED, "", ANSWER_MS).catch(() =>
-      this.#opened.get(pid) ?? 0
-    );
+    const told = await broker.metric(OPENED, "", ANSWER_MS).catch(() => null);
+    const opened = told ?? this.#opened.get(pid) ?? 0;
     this.#opened.set(pid, opened);
     const seen = `${leader} ${generation} ${isRunning ? `${pid} ${opened}` : "ended"}`;
     if (seen !== this.#seen) {
@@ -81,6 +80,7 @@ export class Elections {
       if (this.#seen !== null) this.#changes.push({ ...change, seenMs: performance.now() });
       this.#seen = seen;
     }
-    this.#lastLookMs = lookMs;
+    // A broker that is too busy to answer may have opened the shard again meanwhile.
+    if (told !== null || !isRunning) this.#lastLookMs = lookMs;
   }
 }
