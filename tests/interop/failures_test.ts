@@ -3,6 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { createCertificateAuthority } from "@felix/transport";
+import { freeUdpPort } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
 import { type DriverEvent, PublishedClientError, textOf } from "./python_driver.ts";
@@ -74,20 +75,12 @@ const STEPS: readonly Step[] = [
 
 testInWorld("published client: refusals", {}, STEPS);
 
-/** A UDP port that was free a moment ago: the restarted broker has to come back on it. */
-function freeUdpPort(): number {
-  const socket = Deno.listenDatagram({ hostname: "127.0.0.1", port: 0, transport: "udp" });
-  const { port } = socket.addr as Deno.NetAddr;
-  socket.close();
-  return port;
-}
-
 Deno.test({
   name: "published client: reconnects when the broker comes back on its address",
   sanitizeOps: true,
   sanitizeResources: true,
   fn: async () => {
-    const env = { FELIX_QUIC_BIND: `127.0.0.1:${freeUdpPort()}` };
+    const env = { FELIX_QUIC_BIND: `127.0.0.1:${await freeUdpPort()}` };
     await using world = await World.open({ env });
     const client = await world.connectPython();
     const reader = await world.subscribe(client, STREAM);

@@ -1,24 +1,69 @@
-// Ports on loopback that nobody uses at the moment. They lie below those that systems give to
-// outgoing connections: one of these may take any other port before a test listens on it.
+// Ports on loopback for servers that a test is about to start, or restarts. They lie below those
+// that systems give to outgoing connections, and each is reserved in a file: until its server
+// listens, nothing else would keep a test in another process from choosing it too.
 
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "@std/path";
 import { IN_MEMORY } from "./permissions.ts";
 
+/** Local control planes choose among the next ten thousand. */
 const FIRST_PORT = 10_000;
 const PORTS = 10_000;
+/** Longer than a test runs. */
+const RESERVED_MS = 20 * 60_000;
 
-/** `count` different TCP ports. */
+/** `count` different ports that are free for TCP and UDP. */
 export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  while (ports.size < count) {
-    const port = FIRST_PORT + Math.floor(Math.random() * PORTS);
-    if (!ports.has(port) && await isFree(port)) ports.add(port);
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const port = randomPort();
+    if (await take(port)) ports.push(port);
   }
-  return [...ports];
+  return ports;
 }
 
-async function isFree(port: number): Promise<boolean> {
+/** The first of `count` such ports in a row. */
+export async function freePortRange(count: number): Promise<number> {
+  for (;;) {
+    const first = randomPort();
+    let taken = 0;
+    while (taken < count && await take(first + taken)) taken++;
+    if (taken === count) return first;
+  }
+}
+
+/** A port for a broker that is to come back where it was. */
+export async function freeUdpPort(): Promise<number> {
+  // Each in-memory broker has a network of its own.
+  return IN_MEMORY ? randomPort() : (await freePorts(1))[0]!;
+}
+
+function randomPort(): number {
+  return FIRST_PORT + Math.floor(Math.random() * PORTS);
+}
+
+async function take(port: number): Promise<boolean> {
+  return reserve(port) && await isFreeForTcp(port) && await isFreeForUdp(port);
+}
+
+function reserve(port: number): boolean {
+  const folder = join(tmpdir(), `felix-ports-${Deno.env.get("USER") ?? ""}`);
+  const path = join(folder, `${port}`);
+  Deno.mkdirSync(folder, { recursive: true });
+  try {
+    Deno.openSync(path, { write: true, createNew: true }).close();
+    return true;
+  } catch (error) {
+    if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
+  }
+  if (Date.now() - Deno.statSync(path).mtime!.getTime() < RESERVED_MS) return false;
+  Deno.utimeSync(path, new Date(), new Date());
+  return true;
+}
+
+async function isFreeForTcp(port: number): Promise<boolean> {
   const server = createServer();
   const isListening = await new Promise<boolean>((resolve) => {
     server.once("error", () => resolve(false));
@@ -28,19 +73,12 @@ async function isFree(port: number): Promise<boolean> {
   return isListening;
 }
 
-/** A port that is free for UDP and TCP, for a broker that is to come back where it was. */
-export async function freeUdpPort(): Promise<number> {
-  for (;;) {
-    // Apart from the ports above, which some use for UDP as well.
-    const port = FIRST_PORT + PORTS + Math.floor(Math.random() * PORTS);
-    // Each in-memory broker has a network of its own.
-    if (IN_MEMORY) return port;
-    const socket = createSocket("udp4");
-    const isBound = await new Promise<boolean>((resolve) => {
-      socket.once("error", () => resolve(false));
-      socket.bind(port, "127.0.0.1", () => resolve(true));
-    });
-    await new Promise<void>((resolve) => socket.close(() => resolve()));
-    if (isBound && await isFree(port)) return port;
-  }
+async function isFreeForUdp(port: number): Promise<boolean> {
+  const socket = createSocket("udp4");
+  const isBound = await new Promise<boolean>((resolve) => {
+    socket.once("error", () => resolve(false));
+    socket.bind(port, "127.0.0.1", () => resolve(true));
+  });
+  await new Promise<void>((resolve) => socket.close(() => resolve()));
+  return isBound;
 }

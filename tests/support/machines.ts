@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { connect } from "@felix/client";
-import { freePorts } from "./free_ports.ts";
+import { freePortRange } from "./free_ports.ts";
 import { poll, within } from "./poll.ts";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { Shell, shellBlocks } from "./shell_page.ts";
@@ -19,12 +19,8 @@ const QUICK = {
 };
 
 /** The first of six ports in a row that are free. */
-export async function freeBasePort(): Promise<number> {
-  return await poll(async () => {
-    const [first] = await freePorts(1) as [number];
-    for (let at = 0; at < 6; at++) Deno.listen({ hostname: "127.0.0.1", port: first + at }).close();
-    return first;
-  });
+export function freeBasePort(): Promise<number> {
+  return freePortRange(6);
 }
 
 /** The operator's `prod/` in `folder`, and a copy of each machine's directory in `machines/`. */
