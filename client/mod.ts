@@ -127,6 +127,7 @@ export type {
   Transport,
 } from "@felix/transport";
 export type {
+  InspectedBroker,
   InspectedCopy,
   InspectedShard,
   InspectedSubscription,

@@ -113,6 +113,7 @@ import type {
   SchedulePageMessage,
   SchedulePutMessage,
 } from "./messages_job.ts";
+import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "./messages_stats.ts";
 
 /** A JSON message. */
 export type Message =
@@ -197,6 +198,8 @@ export type Message =
   | ShardInspectInfoMessage
   | SubscriptionsListMessage
   | SubscriptionsListInfoMessage
+  | BrokerStatsMessage
+  | BrokerStatsInfoMessage
   | CacheKeysMessage
   | CacheKeyPageMessage
   | JobAddMessage

@@ -7,6 +7,7 @@ import { GROUP_MESSAGES } from "./schema_group.ts";
 import { JOB_MESSAGES } from "./schema_job.ts";
 import { PUBLISH_MESSAGES } from "./schema_publish.ts";
 import { SESSION_MESSAGES } from "./schema_session.ts";
+import { STATS_MESSAGES } from "./schema_stats.ts";
 import { SUBSCRIBE_MESSAGES } from "./schema_subscribe.ts";
 
 /** Every message's table. */
@@ -18,6 +19,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...CACHE_MESSAGES,
     ...GROUP_MESSAGES,
     ...JOB_MESSAGES,
+    ...STATS_MESSAGES,
   ]
     .map((schema) => [schema.type, schema]),
 );

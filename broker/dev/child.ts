@@ -74,6 +74,7 @@ export function brokerArguments(
     `--allow-read=${read.join(",")}`,
     `--allow-write=${write.join(",")}`,
     `--allow-env=FELIX_*,RUST_LOG,${LIBRARY_VARIABLES.join(",")}`,
+    "--allow-sys=statfs",
     ...more,
     ...programArguments("broker"),
   ];

@@ -64,6 +64,7 @@ Deno.test("the broker gets its state directory, FELIX_* and no more", async () =
     `--allow-read=${state.directory},/usr/local/felix`,
     `--allow-write=${state.directory}`,
     "--allow-env=FELIX_*,RUST_LOG,LOG_STREAM,LOG_TOKENS",
+    "--allow-sys=statfs",
   ]);
   assertEquals(plan.env["FELIX_QUIC_ALPN_BIND"], "127.0.0.1:0");
   const quiche = planChild(OPTIONS, state, { FELIX_QUIC_ENGINE: "quiche" });

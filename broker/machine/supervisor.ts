@@ -24,6 +24,7 @@ class Child {
   constructor(program: "broker" | "controlplane", env: Readonly<Record<string, string>>) {
     const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS];
     if (program === "controlplane") flags.push(...BUILD_PERMISSIONS);
+    else flags.push("--allow-sys=statfs");
     this.#process = new Deno.Command(Deno.execPath(), {
       args: ["run", ...flags, ...programArguments(program)],
       env: { ...env, FELIX_STOP_WITH_STDIN: "true" },

@@ -23,6 +23,7 @@ import type { RunningBroker } from "../server/server.ts";
 import type { Fetch } from "./cluster_link.ts";
 import { keyFile } from "./files.ts";
 import { groupEnvironment } from "./group_environment.ts";
+import { readHealth } from "./health.ts";
 import type { BrokerHost } from "./host.ts";
 import type { Prepared } from "./prepare.ts";
 import { retentionOf } from "./storage.ts";
@@ -132,12 +133,13 @@ export interface Serving {
 
 /** Serves clients; `null`: the listener cannot be started, and the log says why. */
 export async function listen(
-  { settings, catalog, view, metrics, log }: Parts,
+  { settings, catalog, store, view, metrics, log }: Parts,
   { clientTransport, tcpTransport }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
   fetchKeys: Fetch,
   forwarding: ForwardLinks | null = null,
+  certificates: CertificateWatch | null = null,
 ): Promise<Serving | null> {
   const isComplete = listed !== null || settings.nodeId !== null;
   const tokens = createTokenVerifier({
@@ -171,6 +173,7 @@ export async function listen(
       forwarding,
       log,
       metrics,
+      health: () => readHealth(store, settings.durableStorageDir, certificates),
     });
     if (listeners.some(({ engine }) => engine === clientTransport)) {
       log.info("quic listener started", {

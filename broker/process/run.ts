@@ -112,6 +112,7 @@ async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<nu
     tls,
     fetchKeys,
     cluster?.forwarding,
+    certificates,
   );
   const isComplete = serving !== null &&
     (workers === null || await workers.start(serving.broker.port, prepared, tls));

@@ -13,6 +13,20 @@ import type { WriterPool } from "./outbox.ts";
 import type { QuickRequest } from "./caches/quick_cache.ts";
 import type { TurnQueue } from "./turn.ts";
 
+/** What a broker's process knows of its storage and certificates; absent: unknown. */
+export interface BrokerHealth {
+  /** Writes refused because the disk was full. */
+  readonly fullWrites?: number;
+  /** Open logs that refuse writes after an I/O error. */
+  readonly failedLogs?: number;
+  /** Logs in which corruption was found. */
+  readonly damagedLogs?: number;
+  /** The file system of the data directory. */
+  readonly disk?: { readonly bytes: bigint; readonly freeBytes: bigint } | undefined;
+  /** The certificate that expires first. */
+  readonly certificate?: { readonly listener: string; readonly endMs: number } | undefined;
+}
+
 /** The parts of a running broker that its sessions use. */
 export interface BrokerContext {
   readonly settings: BrokerSettings;
@@ -39,6 +53,8 @@ export interface BrokerContext {
   nextSubscriptionId(): bigint;
   /** The subscriptions of all connections, as they are now. */
   subscriptions(): Iterable<SubscriptionInfo>;
+  /** The state of storage and certificates now. */
+  health(): BrokerHealth;
   /** `true` once shutdown began. */
   draining(): boolean;
   /** Address that topology answers name; `null` = none. */

@@ -1,12 +1,14 @@
-// An operator's questions about shards and subscriptions (spec/wire.md §4.11). Rules: they are
-// answered from what this broker has in memory, about any tenant, and change nothing.
+// An operator's questions about a broker, its shards and subscriptions (spec/wire.md §4.11). Rules:
+// this broker alone answers them, about any tenant, and they change nothing.
 
 import type {
+  BrokerStatsMessage,
   Message,
   ShardInspectMessage,
   ShardView,
   SubscriptionsListMessage,
 } from "@felix/wire";
+import { brokerStats } from "./broker_stats.ts";
 import type { NamedShard } from "./cluster_view.ts";
 import type { BrokerContext } from "./context.ts";
 import { notServed } from "./elsewhere.ts";
@@ -33,9 +35,10 @@ interface Listed {
 export function inspect(
   context: BrokerContext,
   peer: Peer,
-  request: ShardInspectMessage | SubscriptionsListMessage,
+  request: BrokerStatsMessage | ShardInspectMessage | SubscriptionsListMessage,
 ): Message | Refusal {
   if (peer.grants.viewsCluster !== true) return FORBIDDEN;
+  if (request.type === "deno.broker_stats") return brokerStats(context, request);
   if (request.type === "subscriptions_list") return listSubscriptions(context, request);
   const { kind, tenant_id: tenant, namespace, name, shard, request_id } = request;
   const named = { kind, tenant, namespace, name, shard };

@@ -13,7 +13,7 @@ import type { SessionMaker } from "./connection.ts";
 import { PublishOnlySession } from "./streams/publish_only_session.ts";
 import { Session } from "./session.ts";
 import { atDistance } from "./alpn_addresses.ts";
-import type { BrokerContext } from "./context.ts";
+import type { BrokerContext, BrokerHealth } from "./context.ts";
 import type { ClusterView } from "./cluster_view.ts";
 import type { ForwardLinks } from "./forwarding/forward.ts";
 import { Forwards } from "./forwarding/forwards.ts";
@@ -33,6 +33,8 @@ export interface BrokerOptions extends ListenerOptions {
   /** The links to the others; absent or `null`: nothing is handed on. */
   readonly forwarding?: ForwardLinks | null;
   readonly metrics: BrokerMetrics;
+  /** Reads the state of storage and certificates, for operators; default: unknown. */
+  readonly health?: () => BrokerHealth;
 }
 
 /** A broker that serves. */
@@ -161,6 +163,7 @@ class BrokerServer implements RunningBroker {
       onAuthRefused: (reason, remoteAddress) => this.#authRefused(reason, remoteAddress),
       nextSubscriptionId: () => ++this.#subscriptionId,
       subscriptions: () => subscriptionsOf(this.#connections, nowMs()),
+      health: this.#options.health ?? (() => ({})),
       draining: () => this.#draining,
       advertisedAddress: settings.clientAdvertiseAddr,
     };

@@ -197,6 +197,7 @@ export class Session {
       case "cache_shards":
       case "shard_owners":
         return this.#query(peer, message);
+      case "deno.broker_stats":
       case "shard_inspect":
       case "subscriptions_list": {
         const answer = inspect(this.#context, peer, message);

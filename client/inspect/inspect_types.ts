@@ -97,8 +97,36 @@ export interface InspectedSubscription {
   readonly ageMs: number;
 }
 
+/** Traffic and health of one broker or worker. Counts are over all tenants, since it started. */
+export interface InspectedBroker {
+  /** The broker that answered; empty outside a cluster. */
+  readonly nodeId: string;
+  /** Milliseconds since it started. Divide the change of a count by the change of this. */
+  readonly uptimeMs: number;
+  /** Records that clients published. */
+  readonly published: number;
+  /** Records sent to subscribers. */
+  readonly delivered: number;
+  /** Jobs and group records that consumers acknowledged. */
+  readonly acknowledged: number;
+  /** Cache and counter requests. */
+  readonly cacheRequests: number;
+  /** Writes refused because the disk was full. */
+  readonly fullWrites: number;
+  /** Open logs that refuse writes after an I/O error. */
+  readonly failedLogs: number;
+  /** Logs in which corruption was found. */
+  readonly damagedLogs: number;
+  /** The file system of its data directory; `null` if it has none or cannot measure it. */
+  readonly disk: { readonly bytes: number; readonly freeBytes: number } | null;
+  /** Its certificate that expires first; `null` if it does not say. */
+  readonly certificate: { readonly listener: string; readonly expiresAt: Date } | null;
+}
+
 /** An operator's questions to one broker. They need the right `node.view:cluster:*`. */
 export interface Inspector {
+  /** The broker's traffic and health. @throws {AuthError} @throws {UnsupportedError} */
+  broker(options?: Omit<InspectOptions, "tenant" | "namespace">): Promise<InspectedBroker>;
   /** How a shard is. @throws {AuthError} @throws {NotFoundError} @throws {UnsupportedError} */
   shard(
     kind: "stream" | "cache",

@@ -1,7 +1,12 @@
 // An operator's questions (spec/wire.md §4.11). Rule: each is answered by the one broker that was
 // asked, also page after page: what another one sees is another answer.
 
-import type { ShardView, SubscriptionCursor, SubscriptionInfo } from "@felix/wire";
+import type {
+  BrokerStatsInfoMessage,
+  ShardView,
+  SubscriptionCursor,
+  SubscriptionInfo,
+} from "@felix/wire";
 import { parseAddress } from "../address.ts";
 import { requireName } from "../bytes.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
@@ -9,6 +14,7 @@ import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import type { Queries } from "../routing/queries.ts";
 import type {
+  InspectedBroker,
   InspectedShard,
   InspectedSubscription,
   InspectOptions,
@@ -35,6 +41,15 @@ export function inspectorOf(
     broker === undefined ? fleet.reach() : fleet.broker(parseAddress(broker));
   const numbered = () => ({ request_id: BigInt(core.nextRequestId()) });
   return {
+    broker: (options = {}) =>
+      guarded(operation, undefined, options, async () => {
+        const context = { operation, resource: "broker" };
+        const request = { type: "deno.broker_stats", ...numbered() } as const;
+        const broker = await whom(options);
+        return brokerOf(
+          await queries.ask("unsupported", "deno.broker_stats_info", context, request, broker),
+        );
+      }),
     shard: (kind, name, shard, options = {}) =>
       guarded(operation, name, options, async () => {
         const { tenant = core.settings.tenant, namespace = core.settings.namespace } = options;
@@ -77,6 +92,28 @@ export function inspectorOf(
 function requireShard(shard: number): void {
   if (shard >>> 0 === shard) return;
   throw new InvalidArgumentError({ message: `${shard} is no index of a shard`, operation });
+}
+
+function brokerOf(stats: BrokerStatsInfoMessage): InspectedBroker {
+  const { disk_bytes: bytes, disk_free_bytes: freeBytes } = stats;
+  const { certificate_listener: listener, certificate_expires_at_ms: expiresAtMs } = stats;
+  return {
+    nodeId: stats.node_id,
+    uptimeMs: Number(stats.uptime_ms),
+    published: Number(stats.published),
+    delivered: Number(stats.delivered),
+    acknowledged: Number(stats.acknowledged),
+    cacheRequests: Number(stats.cache_requests),
+    fullWrites: Number(stats.full_writes),
+    failedLogs: stats.failed_logs,
+    damagedLogs: stats.damaged_logs,
+    disk: bytes === undefined || freeBytes === undefined
+      ? null
+      : { bytes: Number(bytes), freeBytes: Number(freeBytes) },
+    certificate: listener === undefined || expiresAtMs === undefined
+      ? null
+      : { listener, expiresAt: new Date(Number(expiresAtMs)) },
+  };
 }
 
 function shardOf(view: ShardView): InspectedShard {

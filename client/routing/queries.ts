@@ -23,6 +23,7 @@ type Numbered = Extract<
       | "shard_owners_view"
       | "shard_inspect_info"
       | "subscriptions_list_info"
+      | "deno.broker_stats_info"
       | "extension";
   }
 >;

@@ -55,6 +55,12 @@ export class CertificateWatch {
     Deno.unrefTimer(this.#timer);
   }
 
+  /** The listener whose certificate expires first, and when; `undefined` if there is none. */
+  get firstToExpire(): { readonly listener: string; readonly endMs: number } | undefined {
+    const [first] = this.#entries.toSorted((one, other) => one.endMs - other.endMs);
+    return first && { listener: first.name, endMs: first.endMs };
+  }
+
   /** Looks after one more listener. */
   add<Shown extends KeyPair>(listener: CertifiedListener<Shown>): void {
     const { name, shown } = listener;

@@ -1,11 +1,12 @@
 // An operator's questions to a broker that stands alone (spec/wire.md §4.11), in frames of the
 // test's own, then through the client and the command.
 
-import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
 import { connectTo } from "../support/dev_client.ts";
 import { done, fails, felixIn } from "../support/felix_command.ts";
 import { needingPermissions, testsOnOneBroker } from "../support/one_broker.ts";
 import { testWithPermissions } from "../support/permissions.ts";
+import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { publish } from "./frames.ts";
 import { FULL_OFFER, RawConnection } from "./raw_client.ts";
@@ -14,6 +15,7 @@ type Told = Record<string, unknown>;
 
 const SHARD = { type: "shard_inspect", tenant_id: "t1", kind: "stream", shard: 0, request_id: 1 };
 const LIST = { type: "subscriptions_list", request_id: 2 };
+const STATS = { type: "deno.broker_stats", request_id: 3 };
 
 const felixAt = (broker: DevBroker) =>
   felixIn(broker.state, {
@@ -45,7 +47,22 @@ async function strangers(broker: DevBroker, namespace: string): Promise<void> {
   const rights = ["node.view:*", "node.view:cluster:**", "node.manage:cluster:*", "ns.manage:*"];
   const stream = await connection.stream(FULL_OFFER, await broker.mintToken(rights));
   assertEquals((await stream.ask({ ...SHARD, namespace, name: "events" }))["code"], "forbidden");
+  assertEquals((await stream.ask(STATS))["code"], "forbidden");
   assertEquals((await stream.ask(LIST))["code"], "forbidden");
+}
+
+async function figures(broker: DevBroker, namespace: string): Promise<void> {
+  await using connection = await RawConnection.connect(broker);
+  const stream = await connection.stream();
+  const before = await stream.ask(STATS);
+  assertEquals([before["type"], before["request_id"]], ["deno.broker_stats_info", 3]);
+  const { events } = await connection.subscribe({ namespace });
+  await (await connection.stream()).send(publish({ namespace, payloads: ["a", "b"] }));
+  await events.events(2);
+  const after = await stream.ask(STATS);
+  for (const name of ["published", "delivered"]) {
+    assert(Number(after[name]) >= Number(before[name]) + 2, name);
+  }
 }
 
 async function pages(broker: DevBroker, namespace: string): Promise<void> {
@@ -88,10 +105,28 @@ for (const durable of [false, true]) {
   testsOnOneBroker(`inspection ${durable ? "with logs" : "in memory"}`, { durable }, {
     "a shard is led and active, and refusals leave the stream open": shards,
     "no other right will do": strangers,
+    "the broker's figures count its traffic": figures,
     "subscriptions come in order, filtered and in pages": pages,
     "the client and the command ask": needingPermissions(clients),
   });
 }
+
+testWithPermissions("inspection: the client reads a broker's traffic and health", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  await client.cache("sessions").put("a", "b");
+  await client.cache("sessions").get("a");
+  const queue = client.queue<string, string>("events");
+  await queue.add("job");
+  await using _worker = queue.work(() => "done");
+  const { cacheRequests, failedLogs, disk, certificate } = await poll(async () => {
+    const stats = await client.inspect.broker();
+    return stats.acknowledged === 1 && stats;
+  }, { deadlineMs: 60_000 });
+  assertEquals([cacheRequests, failedLogs, certificate?.listener], [2, 0, "clients"]);
+  assert(disk !== null && disk.freeBytes > 0 && disk.freeBytes <= disk.bytes);
+  assert(certificate!.expiresAt > new Date());
+});
 
 testWithPermissions("inspection: of several workers, one serves a shard", async () => {
   await using broker = await DevBroker.start({ env: { FELIX_BROKER_WORKERS: "2" } });

@@ -1,0 +1,43 @@
+// A broker's traffic and health, for operators (spec/wire.md §4.11).
+
+/** Asks one broker for its figures; answered by `deno.broker_stats_info`. */
+export interface BrokerStatsMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.broker_stats";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+}
+
+/** The figures of one broker or worker. Counts are over all tenants, since it started. */
+export interface BrokerStatsInfoMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.broker_stats_info";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The broker that answered; empty outside a cluster. */
+  readonly node_id: string;
+  /** Milliseconds since it started, on a monotonic clock. */
+  readonly uptime_ms: bigint;
+  /** Records that clients published. */
+  readonly published: bigint;
+  /** Records sent to subscribers. */
+  readonly delivered: bigint;
+  /** Jobs and group records that consumers acknowledged. */
+  readonly acknowledged: bigint;
+  /** Cache and counter requests. */
+  readonly cache_requests: bigint;
+  /** Writes refused because the disk was full. */
+  readonly full_writes: bigint;
+  /** Open logs that refuse writes after an I/O error. */
+  readonly failed_logs: number;
+  /** Logs in which corruption was found. */
+  readonly damaged_logs: number;
+  /** Used and available bytes of the data directory's file system, if known. */
+  readonly disk_bytes?: bigint;
+  /** Available bytes of that file system. */
+  readonly disk_free_bytes?: bigint;
+  /** The listener whose certificate expires first, if known. */
+  readonly certificate_listener?: string;
+  /** When that certificate expires, in milliseconds since the Unix epoch. */
+  readonly certificate_expires_at_ms?: bigint;
+}
