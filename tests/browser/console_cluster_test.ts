@@ -3,6 +3,7 @@
 
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
+import { credentialTokens } from "../../client/token/credentials.ts";
 import { testWith } from "../deploy/program.ts";
 import { freeBasePort, Machines } from "../support/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
@@ -31,6 +32,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
   await tab.sees(/^Connected$/);
 
   await test.step("felix console reaches the control plane and the broker", async () => {
+    await tab.sees("All tenants, on 1 broker.");
     await tab.go("streams");
     await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });
     await tab.go("streams/orders/shards");
@@ -48,19 +50,38 @@ testWith("chromium", "the console of a cluster", async (test) => {
     assertEquals(await status("brokers/localhost:1", { upgrade: "websocket" }), 404);
   });
 
-  await test.step("a credential signs in at the control plane, and is revoked", async () => {
+  await test.step("a credential is created, rotated, used at the control plane and revoked", async () => {
     const { tenant, controlPlanes } = JSON.parse(await Deno.readTextFile(credentials));
-    using admin = new AdminClient({ credentials });
-    const permissions = [`stream.subscribe:stream:${tenant}/default/*`];
-    const { secret } = await admin.credentials.create({ name: "reader", permissions });
+    const permission = `stream.subscribe:stream:${tenant}/default/*`;
+    const takeSecret = async (): Promise<string> => {
+      const text = await tab.page.getByText('"secret": "felix_').innerText();
+      await tab.audit();
+      await tab.click("Hide");
+      await tab.page.getByText("felix_").waitFor({ state: "detached" });
+      return text;
+    };
+    await tab.go("cluster/credentials");
+    await tab.act("Create credential", `felix credential create reader --allow '${permission}'`, {
+      fields: { Name: "reader", Permissions: `${permission}\n` },
+    });
+    const first = await takeSecret();
+    await tab.sees(permission, tab.row("reader"));
+    await tab.act("Rotate", "felix credential rotate reader --grace-seconds 0", {
+      within: tab.row("reader"),
+      fields: { "Grace period in seconds": "0" },
+    });
+    const second = await takeSecret();
+
     await using reader = await ConsoleTab.open(browser, controlPlanes[0]);
-    await reader.signIn(JSON.stringify({ tenant, name: "reader", secret }));
+    await reader.signIn(first);
+    await reader.sees("the credential is not valid");
+    await reader.signIn(second);
+    await reader.sees("they need the permission node.view");
     await reader.go("streams/orders");
     await reader.sees("No records here");
     await reader.go("cluster");
     await reader.sees("Not allowed");
 
-    await tab.go("cluster/credentials");
     await tab.act("Revoke", "felix credential delete reader --yes", { within: tab.row("reader") });
     await tab.row("reader").waitFor({ state: "detached" });
     await reader.page.reload();
@@ -91,5 +112,40 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.audit();
     await tab.act("Activate", "felix node activate node-1");
     await tab.sees("live", tab.row("node-1"));
+  });
+
+  await test.step("a move is refused, started and cancelled", async () => {
+    using admin = new AdminClient({ credentials });
+    await admin.placement.pause();
+    // A broker that never answers, so that the move lasts until it is cancelled.
+    const silent = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
+    using _closing = { [Symbol.dispose]: () => silent.close() };
+    const { spec, status } = (await admin.nodes.get("node-1")).node;
+    const token = await credentialTokens(credentials, "felix-controlplane").token();
+    const registered = await fetch(new URL("/v1/nodes", tab.page.url()), {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({
+        node_id: "silent",
+        advertise_addr: `127.0.0.1:${(silent.addr as Deno.NetAddr).port}`,
+        region: spec.region,
+        store_id: "0".repeat(32),
+        features: status.features,
+      }),
+    });
+    assertEquals(registered.status, 200, await registered.text());
+
+    await tab.go("cluster/moves");
+    const to = (broker: string) => ({ fields: { Name: "orders", "To broker": broker } });
+    await tab.sees(
+      "nowhere",
+      (await tab.attempt("Move shard", "felix shard move", to("nowhere"))).getByRole("alert"),
+    );
+    await tab.click("Close");
+    await tab.act("Move shard", "felix shard move orders/0 silent", to("silent"));
+    await tab.sees("silent", tab.row("orders/0"));
+    await tab.audit();
+    await tab.act("Cancel move", "felix shard cancel orders/0");
+    await tab.sees("No shard is moving");
   });
 });

@@ -11,6 +11,9 @@ const DEADLINE_MS = 60_000;
 /** Text that would run a script, and show no brackets, if it were parsed as markup. */
 export const MARKUP = `<img src=x onerror="document.title='ran'"><b>bold</b>`;
 
+/** The overview of a healthy broker, whatever the state of this machine's disk. */
+export const HEALTHY = /All clear|Disk nearly full/;
+
 /** Starts the installed Chromium. */
 export function launchChromium(): Promise<Browser> {
   return chromium.launch({ executablePath: locate("chromium")!, args: ["--disable-gpu"] });

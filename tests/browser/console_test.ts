@@ -1,13 +1,21 @@
 // The console of `felix dev` in real Chromium: one broker and one browser for all steps.
 
 import type { FelixClient } from "@felix/client";
+import { issueCertificate } from "@felix/transport/certificates";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { Browser } from "playwright-core";
 import { testWith } from "../deploy/program.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { ServerProcess } from "../support/server_process.ts";
 import { DevBroker } from "../support/servers.ts";
-import { ConsoleTab, eventually, launchChromium, MARKUP, printedLink } from "./console_tab.ts";
+import {
+  ConsoleTab,
+  eventually,
+  HEALTHY,
+  launchChromium,
+  MARKUP,
+  printedLink,
+} from "./console_tab.ts";
 
 interface Setting {
   readonly broker: DevBroker;
@@ -161,24 +169,99 @@ async function readOnlyToken({ browser, broker, client, address }: Setting): Pro
   await tab.click("Close");
   await tab.go("caches/sessions");
   await tab.sees("your permissions");
+  await tab.go("overview");
+  await tab.sees("they need the permission node.view:cluster:*");
+  // With another name for the request, this broker answers as an older one does.
+  const script = await (await fetch(`${address}app.js`)).text();
+  const body = script.replaceAll('"deno.broker_stats"', '"deno.unknown_request"');
+  await tab.page.route(
+    "**/app.js",
+    (route) => route.fulfill({ contentType: "text/javascript", body }),
+  );
+  await tab.page.reload();
+  await tab.sees("The brokers are too old");
   await tab.click("Sign out");
   await tab.page.reload();
   await tab.sees("Credentials file or tokens");
 }
 
-async function anotherOrigin({ broker, address }: Setting): Promise<void> {
+async function charts({ tab, client }: Setting): Promise<void> {
+  await tab.go("overview");
+  const [stream, queue] = [client.stream("events"), client.queue<string, string>("events")];
+  await using subscription = await stream.subscribe();
+  await using _worker = queue.work(() => "done");
+  const waiting = new Set(["Publishes", "Deliveries", "Jobs", "Cache requests"]);
+  await eventually(async () => {
+    await Promise.all([stream.publish('"x"'), client.cache("sessions").get("x")]);
+    await subscription.readBatch(1);
+    for (const caption of await tab.page.locator("figcaption").allTextContents()) {
+      waiting.delete(/^(.*) per second[0.]*[1-9]/.exec(caption)?.[1] ?? "");
+    }
+    return waiting.size === 0;
+  }, "traffic in every chart");
+  await tab.audit();
+}
+
+async function certificateExpires({ tab, broker }: Setting): Promise<void> {
+  const read = (name: string) => Deno.readTextFile(`${broker.state}/${name}`);
+  const { cert, key } = await issueCertificate(
+    { cert: await read("ca.pem"), key: await read("ca_key.pem") },
+    { names: ["localhost", "127.0.0.1"], validUntil: new Date(Date.now() + 3 * 86_400_000) },
+  );
+  await Deno.writeTextFile(`${broker.state}/server_key.pem`, key);
+  await Deno.writeTextFile(`${broker.state}/server.pem`, cert);
+  broker.signal("SIGHUP");
+  await tab.go("overview");
+  await tab.sees("The certificate for clients of the broker expires in 3 d");
+  await tab.sees("Replace the certificate and key files");
+}
+
+/** The page has valid tokens, so only its origin is against it. */
+async function anotherOrigin({ browser, broker, address }: Setting): Promise<void> {
   const code = (await printedLink(() => broker.stdout, 1)).split("=")[1];
   const headers = { origin: "https://elsewhere.example", authorization: `Bearer ${code}` };
   const refused = await fetch(`${address}session`, { method: "POST", headers });
   assertEquals([refused.status, (await refused.json()).code], [403, "forbidden"]);
-  assertStringIncludes(refused.headers.get("content-security-policy")!, "frame-ancestors 'none'");
+
+  await using site = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => new Response("<title>Elsewhere</title>", { headers: { "content-type": "text/html" } }),
+  );
+  await using page = await browser.newPage();
+  page.setDefaultTimeout(60_000);
+  const openSocket = () =>
+    page.evaluate(`new Promise((resolve) => {
+      const socket = new WebSocket("ws://${broker.broker}", "qmux-02.felix-1");
+      socket.onopen = socket.onerror = ({ type }) => resolve(type);
+    })`);
+  // A development broker admits 127.0.0.1 and localhost. Chromium resolves both names itself.
+  await page.goto(`http://127.0.0.1:${site.addr.port}`);
+  assertEquals(await openSocket(), "open");
+  await page.goto(`http://elsewhere.localhost:${site.addr.port}`);
+  assertEquals(await openSocket(), "error");
+
+  const streams = new URL("/v1/tenants/t1/namespaces/default/streams", address).href;
+  const token = (await Deno.readTextFile(`${broker.state}/operator.token`)).trim();
+  const authorized = { headers: { authorization: `Bearer ${token}` } };
+  const attempt = (url: string, init: RequestInit = {}) =>
+    page.evaluate(
+      `fetch("${url}", ${JSON.stringify(init)}).then(({ status }) => status, () => "blocked")`,
+    );
+  assertEquals(await attempt(streams, authorized), "blocked");
+  assertEquals(await attempt(`${streams}/events`, { ...authorized, method: "DELETE" }), "blocked");
+  assertEquals(await attempt(`${address}config.json`), "blocked");
+  assertStringIncludes(await (await fetch(streams, authorized)).text(), '"events"');
+
+  const framing = page.waitForEvent("console", (line) => line.text().includes("frame-ancestors"));
+  await page.setContent(`<iframe src="${address}"></iframe>`);
+  await framing;
 }
 
 async function consoleCommand({ browser, broker }: Setting): Promise<void> {
   const env = { FELIX_DEV_FILE: `${broker.state}/dev.json` };
   await using command = new ServerProcess({ module: "felix.ts", args: ["console"], env });
   await using tab = await ConsoleTab.open(browser, await printedLink(() => command.stdout));
-  await tab.sees("All clear");
+  await tab.sees(HEALTHY);
   await tab.go("streams/events");
   await tab.sees("for readers");
 }
@@ -202,15 +285,17 @@ testWith("chromium", "the console of a development broker", async (test) => {
   await using client = await connectTo(broker);
   await using browser = await launchChromium();
   await using tab = await ConsoleTab.open(browser, await printedLink(() => broker.stdout));
-  await tab.sees("All clear");
+  await tab.sees(HEALTHY);
   const address = JSON.parse(await Deno.readTextFile(`${broker.state}/dev.json`)).console;
   const steps = {
     "streams are created, read, followed, edited and deleted": streams,
     "dead jobs need attention, and are retried or discarded": queues,
     "keys are listed live, put and deleted": caches,
+    "publishes, deliveries, jobs and cache requests are charted": charts,
     "a link works once, and a read-only token only reads": readOnlyToken,
-    "another origin cannot spend a link": anotherOrigin,
+    "a page of another origin cannot use a link, the API or the broker": anotherOrigin,
     "felix console serves it with the command's own access": consoleCommand,
+    "a certificate that expires soon needs attention": certificateExpires,
     "when the broker dies, the page says so and keeps its data": brokerDies,
   };
   for (const [name, step] of Object.entries(steps)) {

@@ -1,61 +1,18 @@
-// Who may do what in the tenant: credentials, policies and roles.
+// Who may do what in the tenant: policies and roles.
 
-import type { CredentialInfo, Grouping, Policy } from "@felix/client/admin";
+import type { Grouping, Policy } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { commandLine, time } from "../ui/format.ts";
+import { commandLine } from "../ui/format.ts";
 import { Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 
-const TOKENS_LAST = "Tokens that were already issued work until they expire.";
-
-/** The tenant's credentials. Creating one needs the cluster's CA, so it is left to the command. */
-export function Credentials(): JSX.Element {
-  const { admin } = useScope();
-  const all = useQuery(() => Array.fromAsync(admin.credentials.list()), [], CATALOG_REFRESH_MS);
-  const revoke = ({ name }: CredentialInfo) => (
-    <Action
-      label="Revoke"
-      title={`Revoke ${name}?`}
-      tone="danger"
-      effect={`Its secret stops working. ${TOKENS_LAST}`}
-      command={() => commandLine(["credential", "delete", name, "--yes"])}
-      run={() => admin.credentials.delete(name).then(() => `Revoked ${name}`)}
-      onDone={all.reload}
-    />
-  );
-  const empty = (
-    <Empty
-      title="No credentials"
-      advice="A credential gives an application access without an identity provider."
-      command="felix credential create NAME --allow stream.subscribe:STREAM"
-    />
-  );
-  return (
-    <Card title="Credentials">
-      <Loaded query={all}>
-        {(rows) => (
-          <PagedTable
-            label="Credentials"
-            rows={rows}
-            rowKey={({ name }) => name}
-            empty={empty}
-            columns={[
-              ["Name", ({ name }) => name],
-              ["Permissions", ({ permissions }) => <pre>{permissions.join("\n")}</pre>, "wide"],
-              ["Created", ({ createdAtMillis }) => time(new Date(createdAtMillis))],
-              ["Actions", revoke, "actions"],
-            ]}
-          />
-        )}
-      </Loaded>
-    </Card>
-  );
-}
+/** What taking a permission away does not do. */
+export const TOKENS_LAST = "Tokens that were already issued work until they expire.";
 
 /** The tenant's policies, and who has which role. */
 export function Permissions(): JSX.Element {

@@ -3,8 +3,9 @@
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Heading, Tabs } from "../ui/layout.tsx";
-import { Credentials, Permissions } from "./access.tsx";
+import { Permissions } from "./access.tsx";
 import { Brokers } from "./brokers.tsx";
+import { Credentials } from "./credentials.tsx";
 import { Moves } from "./moves.tsx";
 
 const TABS = {

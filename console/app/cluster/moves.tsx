@@ -1,9 +1,10 @@
-// The shards that are moving between brokers.
+// The shards that are moving between brokers; starting and cancelling a move.
 
-import type { ShardKey } from "@felix/client/admin";
+import type { Move, ShardKey } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
-import { count, duration } from "../ui/format.ts";
+import { Action } from "../ui/action.tsx";
+import { commandLine, count, duration } from "../ui/format.ts";
 import { Badge, Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -15,17 +16,16 @@ function shardName({ kind, tenant, namespace, name, shard }: ShardKey): string {
 
 /** Moves in progress. */
 export function Moves(): JSX.Element {
-  const { admin, command } = useScope();
+  const { admin } = useScope();
   const moves = useQuery(() => admin.placement.moves(), [], 3000);
   const empty = (
     <Empty
       title="No shard is moving"
       advice="Shards move when a broker joins or drains, or when you ask for it."
-      command={command("shard", "move", "STREAM/SHARD", "BROKER")}
     />
   );
   return (
-    <Card title="Moves">
+    <Card title="Moves" tools={moves.data && <StartMove onDone={moves.reload} />}>
       <Loaded query={moves}>
         {(rows) => (
           <PagedTable
@@ -43,10 +43,60 @@ export function Moves(): JSX.Element {
                 lagRecords === undefined ? "–" : count(lagRecords), "number"],
               ["Running for", ({ startedAtMillis: at }) =>
                 at ? duration(Math.max(0, Date.now() - at)) : "–", "number"],
+              ["Actions", (move) => <CancelMove move={move} onDone={moves.reload} />, "actions"],
             ]}
           />
         )}
       </Loaded>
     </Card>
   );
+}
+
+function StartMove({ onDone }: { onDone: () => void }): JSX.Element {
+  const { admin, command, namespace } = useScope();
+  return (
+    <Action
+      label="Move shard"
+      title={`Move a shard of ${namespace}`}
+      effect="The broker copies the shard, then becomes its leader. Writes pause briefly."
+      fields={{
+        kind: { label: "Kind", kind: ["stream", "cache"], initial: "stream" },
+        name: { label: "Name" },
+        shard: { label: "Shard", kind: "whole", initial: 0 },
+        to: { label: "To broker", hint: "Its name, as under Brokers" },
+      }}
+      command={({ kind, name, shard, to }) =>
+        command("shard", "move", `${name}/${shard}`, to, ...kindFlag(kind))}
+      run={async ({ kind, name, shard, to }) => {
+        await admin.shards.move({ kind: kind as ShardKey["kind"], name, shard: Number(shard) }, to);
+        return `Moving ${name}/${shard} to ${to}`;
+      }}
+      onDone={onDone}
+    />
+  );
+}
+
+function CancelMove({ move, onDone }: { move: Move; onDone: () => void }): JSX.Element {
+  const { admin, tenant: own } = useScope();
+  const { kind, tenant, namespace, name, shard, leader } = move;
+  const place = ["-n", namespace, ...tenant === own ? [] : ["--tenant", tenant]];
+  return (
+    <Action
+      label="Cancel move"
+      title={`Cancel the move of ${name}/${shard}?`}
+      tone="danger"
+      effect={`The shard stays on ${leader}. Placement may start another move later.`}
+      command={() =>
+        commandLine(["shard", "cancel", `${name}/${shard}`, ...kindFlag(kind), ...place])}
+      run={async () => {
+        await admin.shards.cancelMove({ kind, tenant, namespace, name, shard });
+        return `Cancelled the move of ${name}/${shard}`;
+      }}
+      onDone={onDone}
+    />
+  );
+}
+
+function kindFlag(kind: string): string[] {
+  return kind === "cache" ? ["--cache"] : [];
 }

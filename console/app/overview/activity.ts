@@ -1,4 +1,4 @@
-// Rates and trends from samples of streams. Pure. A large namespace is sampled a part at a time,
+// Rates and trends from samples of groups. Pure. A large namespace is sampled a part at a time,
 // so each stream counts with its own last two samples.
 
 import type { GroupSummary } from "../queues/groups.ts";
@@ -9,14 +9,11 @@ const TREND_SAMPLES = 4;
 /** A stream at one moment. */
 export interface Sample {
   readonly atMs: number;
-  /** The sum of its shards' tails. */
-  readonly records: number;
   readonly groups: readonly GroupSummary[];
 }
 
 /** A namespace at one moment. A rate is `null` until some stream has two samples. */
 export interface Totals {
-  readonly publishedPerSecond: number | null;
   readonly finishedPerSecond: number | null;
   readonly backlog: number;
 }
@@ -53,7 +50,6 @@ export class Activity {
 
   /** Sums over all streams. */
   totals(): Totals {
-    let published: number | null = null;
     let finished: number | null = null;
     for (const samples of this.#samples.values()) {
       const [before, last] = [samples.at(-2), samples.at(-1)!];
@@ -61,14 +57,13 @@ export class Activity {
       // A count falls when a group seeks back or a stream is created again.
       const rate = (from: number, to: number) =>
         Math.max(0, to - from) * 1000 / (last.atMs - before.atMs);
-      published = (published ?? 0) + rate(before.records, last.records);
       finished ??= 0;
       for (const { group, finished: now } of last.groups) {
         finished += rate(groupIn(before, group)?.finished ?? now, now);
       }
     }
     const backlog = this.groups().reduce((sum, { lag }) => sum + lag, 0);
-    return { publishedPerSecond: published, finishedPerSecond: finished, backlog };
+    return { finishedPerSecond: finished, backlog };
   }
 }
 

@@ -4,10 +4,9 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { count } from "../ui/format.ts";
-import type { Totals } from "./activity.ts";
-import type { Point } from "./sampler.ts";
+import type { Point } from "./history.ts";
 
-const HEIGHT = 160;
+const HEIGHT = 130;
 const MIN_SPAN_SECONDS = 60;
 const GRID = { stroke: "#8892a426", width: 1 };
 const COMPACT = new Intl.NumberFormat("en-US", { notation: "compact" });
@@ -42,8 +41,12 @@ function optionsFor(element: HTMLElement): uPlot.Options {
 }
 
 /** Draws one member of `points`. */
-export function Chart(
-  { title, points, figure }: { title: string; points: readonly Point[]; figure: keyof Totals },
+export function Chart<Name extends string>(
+  { title, points, figure }: {
+    title: string;
+    points: readonly Point<NoInfer<Name>>[];
+    figure: Name;
+  },
 ): JSX.Element {
   const element = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);

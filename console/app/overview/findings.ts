@@ -4,6 +4,8 @@ import type { NodeInfo, ShardCopies } from "@felix/client/admin";
 import { href } from "../route.ts";
 import { commandLine, plural } from "../ui/format.ts";
 import type { Activity } from "./activity.ts";
+import { brokerFindings } from "./broker_findings.ts";
+import type { BrokerState } from "./traffic.ts";
 
 /** One thing that is wrong. */
 export interface Finding {
@@ -19,6 +21,9 @@ export interface Finding {
 export interface Evidence {
   readonly namespace: string;
   readonly nodes: readonly NodeInfo[];
+  /** The brokers that gave their figures. */
+  readonly states: readonly BrokerState[];
+  readonly nowMs: number;
   /** The shards that lack replicas or a leader. */
   readonly shards: readonly ShardCopies[];
   readonly groups: ReturnType<Activity["groups"]>;
@@ -27,7 +32,8 @@ export interface Evidence {
 }
 
 /** All findings. */
-export function findingsOf({ namespace, nodes, shards, groups, failures }: Evidence): Finding[] {
+export function findingsOf(evidence: Evidence): Finding[] {
+  const { namespace, nodes, states, nowMs, shards, groups, failures } = evidence;
   const brokers = href(namespace, "cluster");
   const isLeaderless = ({ leader, unavailable }: ShardCopies) => leader === null || unavailable;
   const leaderless = shards.filter(isLeaderless);
@@ -60,6 +66,7 @@ export function findingsOf({ namespace, nodes, shards, groups, failures }: Evide
       href: href(namespace, "streams", [...failures.keys()][0]!, "shards"),
       remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
     },
+    ...states.flatMap((state) => brokerFindings(state, brokers, nowMs)),
     lacking.length > 0 && {
       kind: "Under-replicated",
       tone: "warn",
@@ -85,7 +92,9 @@ export function findingsOf({ namespace, nodes, shards, groups, failures }: Evide
       remedy: "Add workers, or check that they run and that the queue is not paused.",
     })),
   ];
-  return findings.filter((finding) => finding !== false);
+  const urgency = ({ tone }: Finding) => tone === "bad" ? 0 : 1;
+  return findings.filter((finding) => finding !== false)
+    .sort((one, other) => urgency(one) - urgency(other));
 }
 
 /** The first few distinct names. */

@@ -13,7 +13,6 @@ function activityWith(lags: readonly number[]): Activity {
     const group = { stream: "orders", group: "billing", inFlight: 0, deadLetters: 0 };
     activity.record("orders", {
       atMs: at * 2000,
-      records,
       groups: [{ ...group, lag, finished: records - lag }],
     });
   }
@@ -22,9 +21,9 @@ function activityWith(lags: readonly number[]): Activity {
 
 Deno.test("rates need two samples, and are never negative", () => {
   const rates = (lags: number[]) => Object.values(activityWith(lags).totals());
-  assertEquals(rates([5]), [null, null, 5]);
-  assertEquals(rates([5, 15]), [10, 5, 15]);
-  assertEquals(rates([5, 120]), [10, 0, 120]);
+  assertEquals(rates([5]), [null, 5]);
+  assertEquals(rates([5, 15]), [5, 15]);
+  assertEquals(rates([5, 120]), [0, 120]);
 });
 
 Deno.test("lag is growing only if it rose three times in a row", () => {
@@ -41,6 +40,8 @@ Deno.test("findings come by urgency, and name a shard once", () => {
     shards: [shard("orders", "broker-1"), shard("orders", "broker-3"), shard("audit", null)],
     groups: activityWith([1, 2, 3, 4]).groups(),
     failures: new Map(),
+    states: [],
+    nowMs: 0,
   });
   assertEquals(findings.map(({ kind, text }) => `${kind}: ${text}`), [
     "No leader: 1 shard of shop/audit",

@@ -1,30 +1,39 @@
-// The first page: what needs attention, live charts of the namespace, and the brokers.
+// The first page: what needs attention, live charts of the brokers and the namespace, and the
+// list of brokers.
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Brokers } from "../cluster/brokers.tsx";
 import { useScope } from "../scope.ts";
-import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
 import { ifOffered } from "../ui/diagnosis.ts";
 import { count, plural } from "../ui/format.ts";
 import { Badge, Card, Heading } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Loading, Problem } from "../ui/states.tsx";
 import { usePage } from "../ui/table.tsx";
+import { BrokerSampler } from "./broker_sampler.ts";
 import { Chart } from "./chart.tsx";
 import { type Finding, findingsOf } from "./findings.ts";
-import { Sampler } from "./sampler.ts";
+import { GroupSampler } from "./group_sampler.ts";
+import { TrafficCharts } from "./traffic_charts.tsx";
 
-const SAMPLE_MS = 5000;
+const BROKERS_MS = 5000;
+const GROUPS_MS = 10_000;
+/** Listing thousands of streams is the most expensive request of this page. */
+const STREAMS_MS = 60_000;
 
-/** The overview of the current namespace. */
+/** The overview of the cluster and the current namespace. */
 export function OverviewPage(): JSX.Element {
-  const { admin, data, namespace } = useScope();
-  const sampler = useMemo(() => new Sampler(), []);
+  const { admin, client, data, namespace } = useScope();
+  const [brokers, groups] = useMemo(() => [new BrokerSampler(), new GroupSampler()] as const, []);
+  const figures = useQuery(async () => brokers.round(await client()), [], BROKERS_MS);
   const streams = useQuery(
-    async () => (await Array.fromAsync(admin.streams.list())).filter(({ durable }) => durable),
+    async () =>
+      (await Array.fromAsync(admin.streams.list())).flatMap(({ name, durable }) =>
+        durable ? name : []
+      ),
     [],
-    CATALOG_REFRESH_MS,
+    STREAMS_MS,
   );
   const cluster = useQuery(() =>
     ifOffered(Promise.all([
@@ -34,18 +43,32 @@ export function OverviewPage(): JSX.Element {
   const durable = streams.data;
   const sampling = useQuery(
     async () => {
-      if (durable) await sampler.round(await data(), durable);
+      if (durable) await groups.round(await data(), durable);
     },
-    [durable?.map(({ name }) => name).join("/")],
-    SAMPLE_MS,
+    [durable?.join("/")],
+    GROUPS_MS,
   );
-  const { activity, failures, points } = sampler;
+  const { activity, failures, points } = groups;
   const [nodes = [], { items: shards = [] } = {}] = cluster.data ?? [];
-  const findings = findingsOf({ namespace, nodes, shards, groups: activity.groups(), failures });
+  const states = brokers.traffic.brokers();
+  const findings = findingsOf({
+    namespace,
+    nodes,
+    states,
+    nowMs: Date.now(),
+    shards,
+    groups: activity.groups(),
+    failures,
+  });
   const [shown, pager] = usePage(findings);
   const error = streams.error ?? cluster.error ?? sampling.error;
-  const isChecked = cluster.data !== undefined && sampler.hasRun;
+  const isChecked = cluster.data !== undefined && groups.hasRun && (figures.data || figures.error);
   const checked = `${count(activity.size)} of ${plural(durable?.length ?? 0, "durable stream")}`;
+  const places = [
+    ...cluster.data ? ["the cluster"] : [],
+    ...states.length > 0 ? [plural(states.length, "broker")] : [],
+    checked,
+  ];
   return (
     <>
       <Heading title="Overview" />
@@ -54,20 +77,23 @@ export function OverviewPage(): JSX.Element {
         {findings.length > 0 ? <Findings findings={shown} /> : !error && (
           !isChecked ? <Loading /> : (
             <p class="note">
-              <Badge tone="good">All clear</Badge> No problems in{" "}
-              {cluster.data && "the cluster or in "}
-              {checked}.
+              <Badge tone="good">All clear</Badge> Checked{" "}
+              {new Intl.ListFormat("en").format(places)}.
             </p>
           )
         )}
         {pager}
       </Card>
+      <TrafficCharts sampler={brokers} error={figures.error} />
       <div class="charts">
-        <Chart title="Records published per second" points={points} figure="publishedPerSecond" />
-        <Chart title="Jobs finished per second" points={points} figure="finishedPerSecond" />
-        <Chart title="Unfinished jobs" points={points} figure="backlog" />
+        <Chart
+          title={`Jobs finished per second in ${namespace}`}
+          points={points}
+          figure="finishedPerSecond"
+        />
+        <Chart title={`Unfinished jobs in ${namespace}`} points={points} figure="backlog" />
       </div>
-      <small>Measured on {checked} of {namespace}, while this page is open.</small>
+      <small>Measured on {checked}, while this page is open.</small>
       <Brokers />
     </>
   );

@@ -7,7 +7,7 @@ import { CursorError } from "@felix/client/errors";
 const BEYOND_ANY_TAIL = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** The offset that the next record of a shard gets. */
-export function tailOf(stream: StreamHandle, shard: number): Promise<bigint> {
+function tailOf(stream: StreamHandle, shard: number): Promise<bigint> {
   return nearest(stream, shard, BEYOND_ANY_TAIL);
 }
 

@@ -9,8 +9,8 @@ import { Problem } from "./states.tsx";
 /** One input of a dialog. */
 export interface Field {
   readonly label: string;
-  /** Default: a line of text. `count` is a whole number from 1. */
-  readonly kind?: "count" | "lines" | readonly string[];
+  /** Default: a line of text. `count` is a whole number from 1, `whole` one from 0. */
+  readonly kind?: "count" | "whole" | "lines" | readonly string[];
   readonly initial?: string | number | null;
   readonly isOptional?: boolean;
   readonly hint?: string;
@@ -119,6 +119,7 @@ function Input(
       <label for={id}>{label}</label>
       {kind === undefined && <input {...common} autocomplete="off" spellcheck={false} />}
       {kind === "count" && <input {...common} type="number" min={1} />}
+      {kind === "whole" && <input {...common} type="number" min={0} />}
       {kind === "lines" && <textarea {...common} rows={5} spellcheck={false} />}
       {typeof kind === "object" && (
         <select {...common}>{kind.map((choice) => <option key={choice}>{choice}</option>)}</select>

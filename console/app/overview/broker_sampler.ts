@@ -1,0 +1,36 @@
+// Samples the brokers' figures, with one request for each. Rule: a broker that does not answer
+// never hides the others.
+
+import type { FelixClient } from "@felix/client";
+import { ifOffered } from "../ui/diagnosis.ts";
+import { extended, type Point } from "./history.ts";
+import { type Figure, Traffic } from "./traffic.ts";
+
+/** The traffic of all brokers, since the page was opened. */
+export class BrokerSampler {
+  readonly traffic: Traffic = new Traffic();
+  /** Oldest first. */
+  points: readonly Point<Figure>[] = [];
+  /** Why each broker that gave no figures in the last round did not. */
+  failures: readonly Error[] = [];
+
+  /** Asks every broker. Throws the first failure if none answers. */
+  async round(client: FelixClient): Promise<true> {
+    const known = await ifOffered(client.refreshTopology()) ?? [];
+    const targets = known.length === 0 ? [{}] : known.map(({ addr }) => ({ broker: addr }));
+    const outcomes = await Promise.allSettled(targets.map((each) => client.inspect.broker(each)));
+    const answers = outcomes.flatMap((each) => each.status === "fulfilled" ? each.value : []);
+    this.failures = outcomes.flatMap((each) => each.status === "rejected" ? each.reason : []);
+    const { traffic } = this;
+    traffic.record(answers);
+    this.points = extended(this.points, {
+      atMs: Date.now(),
+      published: traffic.perSecond("published"),
+      delivered: traffic.perSecond("delivered"),
+      acknowledged: traffic.perSecond("acknowledged"),
+      cacheRequests: traffic.perSecond("cacheRequests"),
+    });
+    if (answers.length === 0) throw this.failures[0];
+    return true;
+  }
+}

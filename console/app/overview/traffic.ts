@@ -1,0 +1,59 @@
+// Rates and health from the brokers' own figures. Pure. Each broker counts with its own clock and
+// last two answers, so a slow answer or a restart causes no spike.
+
+import type { InspectedBroker } from "@felix/client";
+
+/** A disk counts as full for this long after a refused write. */
+const FULL_MS = 5 * 60_000;
+
+/** A count that is charted. */
+export type Figure = "published" | "delivered" | "acknowledged" | "cacheRequests";
+
+/** A broker as last seen. */
+export interface BrokerState extends InspectedBroker {
+  /** Whether it recently refused a write because its disk was full. */
+  readonly isFull: boolean;
+}
+
+interface Seen {
+  readonly last: InspectedBroker;
+  readonly before: InspectedBroker | undefined;
+  /** Its uptime when `fullWrites` last rose. */
+  readonly fullAtMs: number;
+}
+
+/** The last answers of the brokers. */
+export class Traffic {
+  #seen = new Map<string, Seen>();
+
+  /** Takes the answers of one round, and forgets the brokers that gave none. */
+  record(answers: readonly InspectedBroker[]): void {
+    this.#seen = new Map(answers.map((last): [string, Seen] => {
+      const known = this.#seen.get(last.nodeId);
+      if (known === undefined || known.last.uptimeMs >= last.uptimeMs) {
+        return [last.nodeId, { last, before: undefined, fullAtMs: -Infinity }];
+      }
+      const fullAtMs = last.fullWrites > known.last.fullWrites ? last.uptimeMs : known.fullAtMs;
+      return [last.nodeId, { last, before: known.last, fullAtMs }];
+    }));
+  }
+
+  /** The brokers that answered in the last round. */
+  brokers(): BrokerState[] {
+    return [...this.#seen.values()].map(({ last, fullAtMs }) => ({
+      ...last,
+      isFull: last.uptimeMs - fullAtMs < FULL_MS,
+    }));
+  }
+
+  /** The sum over all brokers; `null` until one has answered twice. */
+  perSecond(figure: Figure): number | null {
+    let sum: number | null = null;
+    for (const { last, before } of this.#seen.values()) {
+      if (before === undefined) continue;
+      const added = Math.max(0, last[figure] - before[figure]);
+      sum = (sum ?? 0) + added * 1000 / (last.uptimeMs - before.uptimeMs);
+    }
+    return sum;
+  }
+}
