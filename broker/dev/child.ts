@@ -30,6 +30,9 @@ const LISTENER_VARIABLES = [
   "FELIX_BROKER_CONFIG",
 ];
 const LOOPBACK_ORIGINS = "http://localhost:*,http://127.0.0.1:*,http://[::1]:*";
+/** Linux starts no process with a variable of 128 KiB or more. */
+const MAX_NAMES_BYTES = 120 * 1024;
+const FIRST_NAMES = 100;
 const DEFAULT_CONFIG = "/usr/local/felix/config.yml";
 const PASSED_VARIABLES = ["RUST_LOG", "HOSTNAME", "HOME", "PATH", "TMPDIR", "TZ", "NO_COLOR"];
 
@@ -100,8 +103,7 @@ function ownSettings(
       tokenFile: state.tokenFile,
       tenant: TENANT,
       namespace: NAMESPACE,
-      streams: state.streams,
-      caches: state.caches,
+      ...listedNames(state),
       ...admin,
     }),
   };
@@ -115,6 +117,13 @@ function ownSettings(
     own["FELIX_QUIC_ALPN_BIND"] = `127.0.0.1:${alpnPort}`;
   }
   return { ...own, ...webSettings(env) };
+}
+
+/** The names for `dev.json`: all, or only the first if they do not fit into one variable. */
+function listedNames({ streams, caches }: DevelopmentState): object {
+  const bytes = new TextEncoder().encode(JSON.stringify([streams, caches])).length;
+  const count = bytes > MAX_NAMES_BYTES ? FIRST_NAMES : Infinity;
+  return { streams: streams.slice(0, count), caches: caches.slice(0, count) };
 }
 
 /** Settings that let pages on this machine connect without a certificate, unless `env` objects. */

@@ -67,6 +67,9 @@ Deno.test("the broker gets its state directory, FELIX_* and no more", async () =
     "--allow-sys=statfs",
   ]);
   assertEquals(plan.env["FELIX_QUIC_ALPN_BIND"], "127.0.0.1:0");
+  const streams = Array.from({ length: 10_000 }, (_, at) => `stream-${at}`);
+  const large = planChild(OPTIONS, { ...state, streams }, {}).env["FELIX_DEV_INFO"]!;
+  assertEquals(JSON.parse(large).streams, streams.slice(0, 100));
   const quiche = planChild(OPTIONS, state, { FELIX_QUIC_ENGINE: "quiche" });
   assertEquals(quiche.env["FELIX_QUIC_ALPN_BIND"], undefined);
   assertEquals(quiche.args.includes("--allow-ffi"), true);
