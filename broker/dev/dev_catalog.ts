@@ -59,6 +59,8 @@ export class DevCatalog {
   readonly isInMemory: boolean;
   readonly #directory: string;
   readonly #extra: string | null;
+  /** Parsing thousands of streams takes about a second, so only a changed file is parsed. */
+  #parsed: { readonly text: string; readonly document: CatalogDocument } | null = null;
   #last: Promise<unknown> = Promise.resolve();
 
   /** `extra`: the `--catalog` file. @throws {CatalogError} `created.json` is damaged */
@@ -77,9 +79,11 @@ export class DevCatalog {
     }
   }
 
-  /** Everything that the broker serves. */
+  /** Everything that the broker serves. Callers share the result, and must not change it. */
   served(): CatalogDocument {
-    return parse(Deno.readTextFileSync(join(this.#directory, "catalog.yml")));
+    const text = Deno.readTextFileSync(join(this.#directory, "catalog.yml"));
+    if (this.#parsed?.text !== text) this.#parsed = { text, document: parse(text) };
+    return this.#parsed.document;
   }
 
   /** Runs `task` after all earlier ones. */
