@@ -61,7 +61,7 @@ const BAD: [string, string][] = [
   ["tenants: [{}]", "tenants[0].id: must be a name"],
   ["tenants: [{ di: a }]", "tenants[0].di: unknown key; known here: id, namespaces"],
   ["tenants: [{ id: 7 }]", "tenants[0].id: must be a name, in quotes"],
-  ["tenants: [{ id: a }, { id: a }]", 'tenants[1].id: "a" is there twice'],
+  ["tenants: [{ id: a }, { id: a }]", 'tenants[1].id: "a" appears twice'],
   ["tenants: [{ id: a, name: b }]", "tenants[0].name: unknown key"],
   ["tenants: [{ id: a, namespaces: {} }]", "tenants[0].namespaces: must be a list"],
   [`${NS} stream: [] }] }]`, "tenants[0].namespaces[0].stream: unknown key"],
@@ -81,7 +81,7 @@ const BAD: [string, string][] = [
     `${NS} streams: [{ name: s, retention: { max_size_bytes: -1 } }] }] }]`,
     "retention.max_size_bytes: must be a whole number, 1 or more",
   ],
-  [`${NS} streams: [{ name: s }, { name: s }] }] }]`, 'streams[1].name: "s" is there twice'],
+  [`${NS} streams: [{ name: s }, { name: s }] }] }]`, 'streams[1].name: "s" appears twice'],
   [`${NS} caches: [{ name: c, routing: modulo }] }] }]`, "caches[0].routing: unknown key"],
   [`tenants: [{ id: "${"x".repeat(65_536)}" }]`, "longer than 65535 bytes"],
   ["tenants: [", "Flow sequence"],
@@ -145,7 +145,7 @@ Deno.test("a changed width or routing is refused by name and stays as it was", a
     "stream t1/default/wide",
     "cache t1/default/events",
   ]);
-  assertStringIncludes(change.refused[0]!.error, "exists with another width");
+  assertStringIncludes(change.refused[0]!.error, "exists with a different shard count");
   assertEquals([change.added, change.removed], [[], []]);
   assertEquals(catalog.streams.find("t1", "default", "wide")!.shards.length, 8);
   assertEquals(catalog.caches.find("t1", "default", "events")!.shards.length, 4);

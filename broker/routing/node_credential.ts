@@ -4,6 +4,7 @@
 
 import type { Logger } from "@felix/service";
 import { decodeJwt } from "jose";
+import { backoffMs } from "../replication/mod.ts";
 import type { ControlPlane } from "./control_plane.ts";
 import { ControlPlaneError } from "./control_plane.ts";
 
@@ -111,11 +112,11 @@ export class NodeCredential {
       refreshes[isRefused ? "rejected" : "unavailable"]++;
       const expires_in_seconds = Math.round(this.expiresInSeconds());
       if (isRefused) {
-        log.error("the refresh token is not taken any more; put a new one into its file", {
+        log.error("the refresh token is no longer accepted; write a new one to its file", {
           error,
           code: "refresh_refused",
           expires_in_seconds,
-          hint: "`felix token exchange ID-TOKEN --save FILE` writes both files anew",
+          hint: "`felix token exchange ID-TOKEN --save FILE` rewrites both files",
         });
       } else log.warn("the token could not be renewed", { error, expires_in_seconds });
       return false;
@@ -125,11 +126,12 @@ export class NodeCredential {
   /** Keeps the token valid until `signal` is aborted; what has begun by then is finished. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#options.refreshFile === null) return;
-    for (let retryMs = FIRST_RETRY_MS; !signal.aborted;) {
+    for (let failures = 0; !signal.aborted;) {
       const isWell = await this.renewIfDue();
       const untilDue = Math.max(this.#dueMs - this.#options.nowMs(), 0);
+      const retryMs = backoffMs(FIRST_RETRY_MS, LAST_RETRY_MS, failures);
       await this.#options.sleep(isWell ? Math.min(untilDue, LOOK_MS) : retryMs, signal);
-      retryMs = isWell ? FIRST_RETRY_MS : Math.min(2 * retryMs, LAST_RETRY_MS);
+      failures = isWell ? 0 : failures + 1;
     }
   }
 
@@ -155,7 +157,7 @@ export class NodeCredential {
     const holds = tenant !== null && expiresMs > nowMs();
     rotations[holds ? "ok" : "rejected"]++;
     if (holds) this.#take(token, expiresMs - nowMs());
-    else log.warn("a new token for the control plane does not hold; the one before stays");
+    else log.warn("the new control plane token is invalid; keeping the previous one");
   }
 
   async #renew(file: RefreshTokenFile): Promise<void> {

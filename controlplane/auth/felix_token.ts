@@ -9,7 +9,7 @@ import { readUnverified } from "./jws.ts";
 import { formatPermission } from "./permissions.ts";
 import type { Permission } from "./permissions.ts";
 import { Refused } from "./refusal.ts";
-import { publishedJwk } from "./signing_keys.ts";
+import { checkSigningKey, publishedJwk } from "./signing_keys.ts";
 import type { PublishedKey } from "./signing_keys.ts";
 import { fitPermissions, MAX_PAYLOAD_BYTES } from "./token_size.ts";
 
@@ -67,6 +67,7 @@ export function isAudience(text: unknown): text is Audience {
  * Signs a token. Permissions that others contain are left out when it would be too large.
  *
  * @throws {Refused} `forbidden` when it is too large even so
+ * @throws {SigningKeyError} the key's halves do not match
  */
 export async function mintToken(key: SigningKey, content: TokenContent): Promise<string> {
   const { audience, tenant, subject, issuedAtSeconds, ttlSeconds, actor, mayAct } = content;
@@ -88,6 +89,7 @@ export async function mintToken(key: SigningKey, content: TokenContent): Promise
     const hint = "ask for fewer with `requested` or `resources`";
     throw new Refused("forbidden", `the permissions do not fit into a token: ${hint}`);
   }
+  checkSigningKey(key);
   claims.perms = fitted.map(formatPermission);
   return await new CompactSign(encoder.encode(JSON.stringify(claims)))
     .setProtectedHeader({ typ: "JWT", alg: "EdDSA", kid: key.kid })
@@ -130,13 +132,13 @@ function checkClaims(payload: Readonly<Record<string, unknown>>, rules: TokenRul
   if (nowSeconds > exp + leewaySeconds) throw invalid("it has expired");
   if (!isSeconds(iat)) throw claim("iat");
   if (nbf !== undefined && !isSeconds(nbf)) throw claim("nbf");
-  if (nbf !== undefined && nbf > nowSeconds + leewaySeconds) throw invalid("it does not hold yet");
+  if (nbf !== undefined && nbf > nowSeconds + leewaySeconds) throw invalid("it is not valid yet");
   if (typeof sub !== "string" || sub === "") throw claim("sub");
   if (typeof tid !== "string") throw claim("tid");
   if (!Array.isArray(perms) || !perms.every((each) => typeof each === "string")) {
     throw claim("perms");
   }
-  if (tid !== tenant) throw new Refused("tenant_mismatch", "the token is another tenant's");
+  if (tid !== tenant) throw new Refused("tenant_mismatch", "the token belongs to another tenant");
   const times = { issuedAtSeconds: iat, expiresAtSeconds: exp };
   const others = { actor: subjectIn("act", act), mayAct: subjectIn("may_act", may_act) };
   return { audience: aud, tenant, subject: sub, permissions: perms, ...times, ...others };
@@ -150,7 +152,7 @@ function subjectIn(name: string, value: unknown): string | null {
 }
 
 function invalid(what: string): Refused {
-  return new Refused("invalid_token", `the token does not hold: ${what}`);
+  return new Refused("invalid_token", `the token is invalid: ${what}`);
 }
 
 function claim(name: string): Refused {

@@ -6,7 +6,7 @@ import type { Command } from "../command.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 const DISPLAY_NAME: FlagTable = {
-  "display-name": { takes: "TEXT", summary: "what people call it" },
+  "display-name": { takes: "TEXT", summary: "human-readable name" },
 };
 
 function displayName({ flags }: Call): { displayName?: string } {
@@ -17,23 +17,24 @@ function displayName({ flags }: Call): { displayName?: string } {
 const TENANT_COMMANDS: readonly Command[] = [
   listing({
     name: "tenant list",
-    summary: "the tenants there are",
+    summary: "list tenants",
     examples: ["tenant list"],
     items: "tenants",
     list: (admin) => admin.tenants.list(),
     columns: { TENANT: ({ tenant }) => tenant, NAME: ({ displayName }) => displayName },
   }),
   showing({
-    name: "tenant get",
+    name: "tenant show",
+    aliases: ["tenant get"],
     takes: "TENANT",
     summary: "show a tenant",
-    examples: ["tenant get acme"],
+    examples: ["tenant show acme"],
     show: (admin, { args }) => admin.tenants.get(args[0]!),
   }),
   showing({
     name: "tenant create",
     takes: "TENANT",
-    summary: "make a tenant, with a key that signs its tokens",
+    summary: "create a tenant and its token signing key",
     flags: DISPLAY_NAME,
     examples: ["tenant create acme --display-name Acme"],
     show: (admin, call) => admin.tenants.create({ tenant: call.args[0]!, ...displayName(call) }),
@@ -52,23 +53,24 @@ const TENANT_COMMANDS: readonly Command[] = [
 const NAMESPACE_COMMANDS: readonly Command[] = [
   listing({
     name: "namespace list",
-    summary: "the tenant's namespaces",
+    summary: "list the tenant's namespaces",
     examples: ["namespace list"],
     items: "namespaces",
     list: (admin) => admin.namespaces.list(),
     columns: { NAMESPACE: ({ namespace }) => namespace, NAME: ({ displayName }) => displayName },
   }),
   showing({
-    name: "namespace get",
+    name: "namespace show",
+    aliases: ["namespace get"],
     takes: "NAMESPACE",
     summary: "show a namespace",
-    examples: ["namespace get default"],
+    examples: ["namespace show default"],
     show: (admin, { args }) => admin.namespaces.get(args[0]!),
   }),
   showing({
     name: "namespace create",
     takes: "NAMESPACE",
-    summary: "make a namespace",
+    summary: "create a namespace",
     flags: DISPLAY_NAME,
     examples: ["namespace create default"],
     show: (admin, call) =>
