@@ -3,7 +3,6 @@
 
 import { AdminClient } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
-import { credentialTokens } from "../../client/token/credentials.ts";
 import { testWith } from "../deploy/program.ts";
 import { freeBasePort, Machines } from "../support/machines.ts";
 import { ServerProcess } from "../support/server_process.ts";
@@ -50,7 +49,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
     assertEquals(await status("brokers/localhost:1", { upgrade: "websocket" }), 404);
   });
 
-  await test.step("a credential is created, rotated, used at the control plane and revoked", async () => {
+  await test.step("a credential is created, rotated, signed in with and revoked", async () => {
     const { tenant, controlPlanes } = JSON.parse(await Deno.readTextFile(credentials));
     const permission = `stream.subscribe:stream:${tenant}/default/*`;
     const takeSecret = async (): Promise<string> => {
@@ -90,10 +89,10 @@ testWith("chromium", "the console of a cluster", async (test) => {
 
   await test.step("policies and roles are added and removed", async () => {
     await tab.go("cluster/permissions");
-    await tab.act("Add policy", "felix rbac policy add role:app stream.publish", {
+    await tab.act("Add policy", "felix rbac policy create role:app stream.publish", {
       fields: { Subject: "role:app", Action: "stream.publish" },
     });
-    await tab.act("Assign role", "felix rbac grouping add alice role:app", {
+    await tab.act("Assign role", "felix rbac grouping create alice role:app", {
       fields: { Principal: "alice", Role: "role:app" },
     });
     await tab.audit();
@@ -121,7 +120,16 @@ testWith("chromium", "the console of a cluster", async (test) => {
     const silent = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
     using _closing = { [Symbol.dispose]: () => silent.close() };
     const { spec, status } = (await admin.nodes.get("node-1")).node;
-    const token = await credentialTokens(credentials, "felix-controlplane").token();
+    const { tenant, name, secret } = JSON.parse(await Deno.readTextFile(credentials));
+    const exchanged = await fetch(
+      new URL(`/v1/tenants/${tenant}/token/credential`, tab.page.url()),
+      {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ name, secret, audience: "felix-controlplane" }),
+      },
+    );
+    const token: string = (await exchanged.json()).felix_token;
     const registered = await fetch(new URL("/v1/nodes", tab.page.url()), {
       method: "POST",
       headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },

@@ -100,7 +100,7 @@ async function queues({ tab, client }: Setting): Promise<void> {
   await tab.act("Retry all", "felix job retry events --all");
   await tab.sees("No dead jobs");
   await workUntilDead(3);
-  await tab.act("Discard all", "felix group dead-letters discard events workers");
+  await tab.act("Discard all", "felix group dead-letters delete events workers");
   assertEquals((await queue.counts()).dead, 0);
 
   await tab.act("Pause", "felix queue pause events");

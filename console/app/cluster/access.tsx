@@ -38,7 +38,7 @@ function Policies(): JSX.Element {
         action: { label: "Action", hint: "For example stream.publish" },
         object: { label: "Object", initial: `stream:${tenant}/${namespace}/*` },
       }}
-      command={(policy) => command("add", policy)}
+      command={(policy) => command("create", policy)}
       run={(policy) => rbac.addPolicy(policy).then(() => "Added the policy")}
       onDone={all.reload}
     />
@@ -49,7 +49,7 @@ function Policies(): JSX.Element {
       title={`Remove ${action} from ${subject}?`}
       tone="danger"
       effect={TOKENS_LAST}
-      command={() => command("remove", { subject, action, object })}
+      command={() => command("delete", { subject, action, object })}
       run={() => rbac.removePolicy({ subject, action, object }).then(() => "Removed the policy")}
       onDone={all.reload}
     />
@@ -89,7 +89,7 @@ function Roles(): JSX.Element {
         user: { label: "Principal" },
         role: { label: "Role", hint: "For example role:app" },
       }}
-      command={(grouping) => command("add", grouping)}
+      command={(grouping) => command("create", grouping)}
       run={(grouping) => rbac.addGrouping(grouping).then(() => "Assigned the role")}
       onDone={all.reload}
     />
@@ -100,7 +100,7 @@ function Roles(): JSX.Element {
       title={`Remove ${role} from ${user}?`}
       tone="danger"
       effect={TOKENS_LAST}
-      command={() => command("remove", { user, role })}
+      command={() => command("delete", { user, role })}
       run={() => rbac.removeGrouping({ user, role }).then(() => "Removed the role")}
       onDone={all.reload}
     />

@@ -57,13 +57,13 @@ function StartMove({ onDone }: { onDone: () => void }): JSX.Element {
   return (
     <Action
       label="Move shard"
-      title={`Move a shard of ${namespace}`}
+      title={`Move a shard in namespace ${namespace}`}
       effect="The broker copies the shard, then becomes its leader. Writes pause briefly."
       fields={{
         kind: { label: "Kind", kind: ["stream", "cache"], initial: "stream" },
         name: { label: "Name" },
         shard: { label: "Shard", kind: "whole", initial: 0 },
-        to: { label: "To broker", hint: "Its name, as under Brokers" },
+        to: { label: "To broker", hint: "For example node-2" },
       }}
       command={({ kind, name, shard, to }) =>
         command("shard", "move", `${name}/${shard}`, to, ...kindFlag(kind))}

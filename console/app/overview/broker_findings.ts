@@ -1,7 +1,7 @@
 // What is wrong with one broker's disk or certificates, each with its remedy. Pure.
 
 import { duration, plural, size } from "../ui/format.ts";
-import type { Finding } from "./findings.ts";
+import type { Finding } from "./finding.ts";
 import type { BrokerState } from "./traffic.ts";
 
 /** A disk is nearly full when less than this share of it is free. */

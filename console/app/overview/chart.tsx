@@ -57,7 +57,16 @@ export function Chart<Name extends string>(
       made.setSize({ width: parent.clientWidth, height: HEIGHT })
     );
     sizes.observe(parent);
+    const recolor = () => made.redraw(false);
+    const [theme, system] = [
+      new MutationObserver(recolor),
+      matchMedia("(prefers-color-scheme: dark)"),
+    ];
+    theme.observe(document.documentElement, { attributeFilter: ["data-theme"] });
+    system.addEventListener("change", recolor);
     return () => {
+      system.removeEventListener("change", recolor);
+      theme.disconnect();
       sizes.disconnect();
       made.destroy();
     };

@@ -5,17 +5,8 @@ import { href } from "../route.ts";
 import { commandLine, plural } from "../ui/format.ts";
 import type { Activity } from "./activity.ts";
 import { brokerFindings } from "./broker_findings.ts";
+import type { Finding } from "./finding.ts";
 import type { BrokerState } from "./traffic.ts";
-
-/** One thing that is wrong. */
-export interface Finding {
-  readonly kind: string;
-  readonly tone: "bad" | "warn";
-  readonly text: string;
-  readonly href: string;
-  readonly remedy: string;
-  readonly command?: string;
-}
 
 /** What is known of the cluster and of one namespace. */
 export interface Evidence {

@@ -13,7 +13,8 @@ import { Loading, Problem } from "../ui/states.tsx";
 import { usePage } from "../ui/table.tsx";
 import { BrokerSampler } from "./broker_sampler.ts";
 import { Chart } from "./chart.tsx";
-import { type Finding, findingsOf } from "./findings.ts";
+import type { Finding } from "./finding.ts";
+import { findingsOf } from "./findings.ts";
 import { GroupSampler } from "./group_sampler.ts";
 import { TrafficCharts } from "./traffic_charts.tsx";
 

@@ -160,7 +160,7 @@ function DeadActions({ queue, onDone }: { queue: Queue; onDone: () => void }): J
           command(
             "group",
             "dead-letters",
-            "discard",
+            "delete",
             queue.name,
             queue.group,
             "SHARD:OFFSET",

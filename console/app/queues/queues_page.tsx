@@ -59,7 +59,7 @@ function Groups({ streams }: { streams: readonly string[] }): JSX.Element {
     <Empty
       title="No queues on these streams"
       advice="A queue appears with its first job or worker."
-      command={command("job", "add", page[0]!, "{}")}
+      command={command("job", "create", page[0]!, "{}")}
     />
   );
   return (

@@ -1,0 +1,11 @@
+// What the overview lists under "Needs attention". Rule: every finding has a remedy.
+
+/** One thing that is wrong. */
+export interface Finding {
+  readonly kind: string;
+  readonly tone: "bad" | "warn";
+  readonly text: string;
+  readonly href: string;
+  readonly remedy: string;
+  readonly command?: string;
+}
