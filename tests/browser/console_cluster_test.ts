@@ -31,6 +31,7 @@ testWith("chromium", "the console of a cluster", async (test) => {
   await tab.sees(/^Connected$/);
 
   await test.step("felix console reaches the control plane and the broker", async () => {
+    await tab.sees("All tenants, on 1 broker.");
     await tab.go("streams");
     await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });
     await tab.go("streams/orders/shards");
@@ -48,19 +49,38 @@ testWith("chromium", "the console of a cluster", async (test) => {
     assertEquals(await status("brokers/localhost:1", { upgrade: "websocket" }), 404);
   });
 
-  await test.step("a credential signs in at the control plane, and is revoked", async () => {
+  await test.step("a credential is created, rotated, signed in with and revoked", async () => {
     const { tenant, controlPlanes } = JSON.parse(await Deno.readTextFile(credentials));
-    using admin = new AdminClient({ credentials });
-    const permissions = [`stream.subscribe:stream:${tenant}/default/*`];
-    const { secret } = await admin.credentials.create({ name: "reader", permissions });
+    const permission = `stream.subscribe:stream:${tenant}/default/*`;
+    const takeSecret = async (): Promise<string> => {
+      const text = await tab.page.getByText('"secret": "felix_').innerText();
+      await tab.audit();
+      await tab.click("Hide");
+      await tab.page.getByText("felix_").waitFor({ state: "detached" });
+      return text;
+    };
+    await tab.go("cluster/credentials");
+    await tab.act("Create credential", `felix credential create reader --allow '${permission}'`, {
+      fields: { Name: "reader", Permissions: `${permission}\n` },
+    });
+    const first = await takeSecret();
+    await tab.sees(permission, tab.row("reader"));
+    await tab.act("Rotate", "felix credential rotate reader --grace-seconds 0", {
+      within: tab.row("reader"),
+      fields: { "Grace period in seconds": "0" },
+    });
+    const second = await takeSecret();
+
     await using reader = await ConsoleTab.open(browser, controlPlanes[0]);
-    await reader.signIn(JSON.stringify({ tenant, name: "reader", secret }));
+    await reader.signIn(first);
+    await reader.sees("the credential is not valid");
+    await reader.signIn(second);
+    await reader.sees("they need the permission node.view");
     await reader.go("streams/orders");
     await reader.sees("No records here");
     await reader.go("cluster");
     await reader.sees("Not allowed");
 
-    await tab.go("cluster/credentials");
     await tab.act("Revoke", "felix credential delete reader --yes", { within: tab.row("reader") });
     await tab.row("reader").waitFor({ state: "detached" });
     await reader.page.reload();
@@ -69,10 +89,10 @@ testWith("chromium", "the console of a cluster", async (test) => {
 
   await test.step("policies and roles are added and removed", async () => {
     await tab.go("cluster/permissions");
-    await tab.act("Add policy", "felix rbac policy add role:app stream.publish", {
+    await tab.act("Add policy", "felix rbac policy create role:app stream.publish", {
       fields: { Subject: "role:app", Action: "stream.publish" },
     });
-    await tab.act("Assign role", "felix rbac grouping add alice role:app", {
+    await tab.act("Assign role", "felix rbac grouping create alice role:app", {
       fields: { Principal: "alice", Role: "role:app" },
     });
     await tab.audit();
@@ -91,5 +111,49 @@ testWith("chromium", "the console of a cluster", async (test) => {
     await tab.audit();
     await tab.act("Activate", "felix node activate node-1");
     await tab.sees("live", tab.row("node-1"));
+  });
+
+  await test.step("a move is refused, started and cancelled", async () => {
+    using admin = new AdminClient({ credentials });
+    await admin.placement.pause();
+    // A broker that never answers, so that the move lasts until it is cancelled.
+    const silent = Deno.listenDatagram({ transport: "udp", hostname: "127.0.0.1", port: 0 });
+    using _closing = { [Symbol.dispose]: () => silent.close() };
+    const { spec, status } = (await admin.nodes.get("node-1")).node;
+    const { tenant, name, secret } = JSON.parse(await Deno.readTextFile(credentials));
+    const exchanged = await fetch(
+      new URL(`/v1/tenants/${tenant}/token/credential`, tab.page.url()),
+      {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+        body: JSON.stringify({ name, secret, audience: "felix-controlplane" }),
+      },
+    );
+    const token: string = (await exchanged.json()).felix_token;
+    const registered = await fetch(new URL("/v1/nodes", tab.page.url()), {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+      body: JSON.stringify({
+        node_id: "silent",
+        advertise_addr: `127.0.0.1:${(silent.addr as Deno.NetAddr).port}`,
+        region: spec.region,
+        store_id: "0".repeat(32),
+        features: status.features,
+      }),
+    });
+    assertEquals(registered.status, 200, await registered.text());
+
+    await tab.go("cluster/moves");
+    const to = (broker: string) => ({ fields: { Name: "orders", "To broker": broker } });
+    await tab.sees(
+      "nowhere",
+      (await tab.attempt("Move shard", "felix shard move", to("nowhere"))).getByRole("alert"),
+    );
+    await tab.click("Close");
+    await tab.act("Move shard", "felix shard move orders/0 silent", to("silent"));
+    await tab.sees("silent", tab.row("orders/0"));
+    await tab.audit();
+    await tab.act("Cancel move", "felix shard cancel orders/0");
+    await tab.sees("No shard is moving");
   });
 });

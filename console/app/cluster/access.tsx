@@ -1,61 +1,18 @@
-// Who may do what in the tenant: credentials, policies and roles.
+// Who may do what in the tenant: policies and roles.
 
-import type { CredentialInfo, Grouping, Policy } from "@felix/client/admin";
+import type { Grouping, Policy } from "@felix/client/admin";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { Action } from "../ui/action.tsx";
 import { CATALOG_REFRESH_MS } from "../ui/catalog.tsx";
-import { commandLine, time } from "../ui/format.ts";
+import { commandLine } from "../ui/format.ts";
 import { Card } from "../ui/layout.tsx";
 import { useQuery } from "../ui/query.ts";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/table.tsx";
 
-const TOKENS_LAST = "Tokens that were already issued work until they expire.";
-
-/** The tenant's credentials. Creating one needs the cluster's CA, so it is left to the command. */
-export function Credentials(): JSX.Element {
-  const { admin } = useScope();
-  const all = useQuery(() => Array.fromAsync(admin.credentials.list()), [], CATALOG_REFRESH_MS);
-  const revoke = ({ name }: CredentialInfo) => (
-    <Action
-      label="Revoke"
-      title={`Revoke ${name}?`}
-      tone="danger"
-      effect={`Its secret stops working. ${TOKENS_LAST}`}
-      command={() => commandLine(["credential", "delete", name, "--yes"])}
-      run={() => admin.credentials.delete(name).then(() => `Revoked ${name}`)}
-      onDone={all.reload}
-    />
-  );
-  const empty = (
-    <Empty
-      title="No credentials"
-      advice="A credential gives an application access without an identity provider."
-      command="felix credential create NAME --allow stream.subscribe:STREAM"
-    />
-  );
-  return (
-    <Card title="Credentials">
-      <Loaded query={all}>
-        {(rows) => (
-          <PagedTable
-            label="Credentials"
-            rows={rows}
-            rowKey={({ name }) => name}
-            empty={empty}
-            columns={[
-              ["Name", ({ name }) => name],
-              ["Permissions", ({ permissions }) => <pre>{permissions.join("\n")}</pre>, "wide"],
-              ["Created", ({ createdAtMillis }) => time(new Date(createdAtMillis))],
-              ["Actions", revoke, "actions"],
-            ]}
-          />
-        )}
-      </Loaded>
-    </Card>
-  );
-}
+/** What taking a permission away does not do. */
+export const TOKENS_LAST = "Tokens that were already issued work until they expire.";
 
 /** The tenant's policies, and who has which role. */
 export function Permissions(): JSX.Element {
@@ -81,7 +38,7 @@ function Policies(): JSX.Element {
         action: { label: "Action", hint: "For example stream.publish" },
         object: { label: "Object", initial: `stream:${tenant}/${namespace}/*` },
       }}
-      command={(policy) => command("add", policy)}
+      command={(policy) => command("create", policy)}
       run={(policy) => rbac.addPolicy(policy).then(() => "Added the policy")}
       onDone={all.reload}
     />
@@ -92,7 +49,7 @@ function Policies(): JSX.Element {
       title={`Remove ${action} from ${subject}?`}
       tone="danger"
       effect={TOKENS_LAST}
-      command={() => command("remove", { subject, action, object })}
+      command={() => command("delete", { subject, action, object })}
       run={() => rbac.removePolicy({ subject, action, object }).then(() => "Removed the policy")}
       onDone={all.reload}
     />
@@ -132,7 +89,7 @@ function Roles(): JSX.Element {
         user: { label: "Principal" },
         role: { label: "Role", hint: "For example role:app" },
       }}
-      command={(grouping) => command("add", grouping)}
+      command={(grouping) => command("create", grouping)}
       run={(grouping) => rbac.addGrouping(grouping).then(() => "Assigned the role")}
       onDone={all.reload}
     />
@@ -143,7 +100,7 @@ function Roles(): JSX.Element {
       title={`Remove ${role} from ${user}?`}
       tone="danger"
       effect={TOKENS_LAST}
-      command={() => command("remove", { user, role })}
+      command={() => command("delete", { user, role })}
       run={() => rbac.removeGrouping({ user, role }).then(() => "Removed the role")}
       onDone={all.reload}
     />
