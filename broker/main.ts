@@ -51,6 +51,7 @@ async function main(args: readonly string[]): Promise<number> {
     }
     return config.mode === "check" ? EXIT.clean : print(printConfig(config, VERSION));
   }
+  seedRandomness();
   const log = createProcessLog("broker", config.settings);
   exitOnInternalErrors(globalThis, log, () => Deno.exit(EXIT.internal));
   logConfiguration(config, log);
@@ -74,6 +75,12 @@ async function loadOrJoin(args: readonly string[]): Promise<LoadOutcome> {
     stderr(`felix-broker: joining the control plane in .felix as ${member.env["FELIX_NODE_ID"]}\n`);
     return loadConfig({ ...input, env: { ...input.env, ...Object.fromEntries(defaults) } });
   }
+}
+
+/** The TLS library seeds itself on first use, for 50 ms: better on another thread, and now. */
+function seedRandomness(): void {
+  crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign"])
+    .catch(() => {});
 }
 
 function print(text: string): number {
