@@ -4,7 +4,7 @@
 
 import { Deque } from "../deque.ts";
 import { ClosedError, StaleClaimError } from "../failure/classes.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
+import { afterWrites, monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../timeout.ts";
 import type { Claim, HeldClaim } from "./claim_types.ts";
 import { WorkerJob } from "./worker_job.ts";
@@ -25,6 +25,8 @@ import type { Settlement } from "./worker_verdict.ts";
 const TICK_MS = 100;
 /** Milliseconds that a stopping worker waits until what it gave back is settled. */
 const SETTLE_MS = 2000;
+/** From this many records on, handling them takes long enough to send the next poll first. */
+const MANY_RECORDS = 128;
 
 /** A `ClaimHandler` that may also return an `AckWith`. */
 export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
@@ -72,6 +74,8 @@ export class ClaimWorker implements GroupWorker {
   /** Records that are not settled. */
   #open = 0;
   #hurried = false;
+  /** No handler starts until the polls that were made have been sent. */
+  #isSendingPolls = false;
   #quiet: (() => void) | null = null;
   #stopping: Promise<void> | null = null;
   #resolve!: () => void;
@@ -151,7 +155,9 @@ export class ClaimWorker implements GroupWorker {
       if (this.#search.polls(nowMs).length > 0) void this.#findShards();
       return;
     }
-    while (plan.mayStart && this.#waiting.size > 0) void this.#run(plan, this.#waiting.shift()!);
+    while (plan.mayStart && this.#waiting.size > 0 && !this.#isSendingPolls) {
+      void this.#run(plan, this.#waiting.shift()!);
+    }
     for (const order of plan.polls(nowMs)) void this.#poll(plan, order);
   }
 
@@ -189,11 +195,22 @@ export class ClaimWorker implements GroupWorker {
       if (late) plan.arrivedLate(shard, fresh);
       else if (plan.answered(shard, fresh)) this.#reconnects++;
       if (this.#stopping !== null) this.#returnWaiting(plan);
+      else if (fresh >= MANY_RECORDS) this.#sendPollsFirst();
     } catch (error) {
       // Another poll took the place of a late one: what that one meets counts.
       if (!late) this.#failed(plan, shard, error);
     }
     this.#pump();
+  }
+
+  /** Handlers that never wait would hold back the next poll, and leave the broker idle. */
+  #sendPollsFirst(): void {
+    if (this.#isSendingPolls) return;
+    this.#isSendingPolls = true;
+    afterWrites(() => {
+      this.#isSendingPolls = false;
+      this.#pump();
+    });
   }
 
   /** Takes a record in; false when it is in hand already and goes on under the new claim. */

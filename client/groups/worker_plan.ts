@@ -10,6 +10,8 @@ import type { ResolvedPolicy } from "../retry_policy.ts";
 
 /** Most records that one poll asks for. */
 const MAX_POLL_RECORDS = 256;
+/** Two polls' worth: the broker prepares one while the handlers work through the other. */
+const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
 /** Records whose settling is under way, from which on no more are claimed. */
 const MAX_SETTLING = 1024;
 /** A worker holds what it finishes in this time, where it is not told how much. */
@@ -161,7 +163,7 @@ export class WorkerPlan {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
     if (this.isLimited) return 0;
     const pace = Math.max(this.#ended, this.#endedBefore);
-    return Math.max(this.#concurrency, Math.min(pace, MAX_POLL_RECORDS));
+    return Math.max(this.#concurrency, Math.min(pace, MAX_PREFETCH));
   }
 
   #room(wanting: ShardPlan): number {

@@ -36,7 +36,10 @@ export interface WorkerRetry {
 export interface GroupWorkerOptions {
   /** Handlers at once, over all shards; default 8. */
   readonly concurrency?: number;
-  /** Records held beyond those being handled; default as many as `concurrency`. */
+  /**
+   * Records held beyond those being handled. Default: as many as the handlers finish in 100 ms, up
+   * to 512, and at least `concurrency`.
+   */
   readonly prefetch?: number;
   /**
    * Milliseconds that the broker may hold a poll; default 1000. A connection that died without a

@@ -48,3 +48,8 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
   const id = setInterval(run, periodMs);
   return () => clearInterval(id);
 }
+
+/** Calls `run` soon. A browser has no turn of the event loop that is cheap enough to wait for. */
+export function afterWrites(run: () => void): void {
+  queueMicrotask(run);
+}

@@ -92,3 +92,11 @@ function unref(timer: number | { unref(): unknown }): void {
   if (typeof timer === "number") Deno.unrefTimer(timer);
   else timer.unref();
 }
+
+/** Calls `run` once transports have had their turn to send what was written in this one. */
+export function afterWrites(run: () => void): void {
+  // Test environments such as jsdom have no immediates.
+  const later: (task: () => void) => unknown = globalThis.setImmediate ?? queueMicrotask;
+  // The TCP engine sends in an immediate that may be queued after the first of these.
+  later(() => later(run));
+}
