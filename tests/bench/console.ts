@@ -1,7 +1,7 @@
 // Measures the web console against its targets, in real Chromium: the time to open 10,000 streams
 // and a million keys, and what five open tabs cost a broker. It prints figures and never fails on
 // one. Run it on a quiet machine: `deno run -A tests/bench/console.ts`.
-// deno-lint-ignore-file no-console
+// deno-lint-ignore-file no-console -- a command that prints its figures
 
 import type { Browser, Page } from "playwright-core";
 import { launchChromium, printedLink } from "../browser/console_tab.ts";
