@@ -26,9 +26,11 @@ testWithPermissions(
     await test.step("calls wait for the creation, in order", async () => {
       const orders = client.stream("orders", create);
       const sent = [0, 1, 2].map((at) => orders.publish(`${at}`));
+      // A flush waits for the creation and the transport; only the acks say that a read sees them.
       await client.flush();
-      assertEquals((await orders.read()).records.map((record) => record.text()), ["0", "1", "2"]);
+      assertEquals((await admin.streams.get("orders")).name, "orders");
       await Promise.all(sent);
+      assertEquals((await orders.read()).records.map((record) => record.text()), ["0", "1", "2"]);
       await client.cache("users", create).put("ada", "here");
       assertEquals(await client.namespace("shop").counters("hits", create).add("home", 2), 2n);
       const batcher = client.stream("batched", create).batcher();
