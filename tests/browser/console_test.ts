@@ -68,7 +68,7 @@ async function streams({ tab, client }: Setting): Promise<void> {
   await tab.sees(/^2 h$/);
   await tab.act("Delete", "felix stream delete orders --yes");
   await tab.row("events").waitFor();
-  assertEquals(await tab.row("orders").count(), 0);
+  await tab.row("orders").waitFor({ state: "detached" });
 }
 
 async function queues({ tab, client }: Setting): Promise<void> {

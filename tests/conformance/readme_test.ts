@@ -2,7 +2,9 @@
 // print what the pages say; and a standalone broker starts as its page says.
 
 import { assert, assertEquals, assertExists, assertMatch, assertStringIncludes } from "@std/assert";
+import { LocalControlPlane } from "../cluster/local_control_plane.ts";
 import { ensurePython } from "../interop/venv.ts";
+import { done, felixIn } from "../support/felix_command.ts";
 import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -18,10 +20,15 @@ function read(page: string): Promise<string> {
   return Deno.readTextFile(new URL(page, REPOSITORY_ROOT));
 }
 
-/** A page's code blocks in one language, joined, from the first one that contains `first`. */
-async function code(page: string, language: string, first = ""): Promise<string> {
+/** A page's code blocks in one language. */
+async function blocksOf(page: string, language: string): Promise<string[]> {
   const pattern = new RegExp("```" + language + "\n([^]*?)```", "g");
-  const blocks = [...(await read(page)).matchAll(pattern)].map(([, block]) => block!);
+  return [...(await read(page)).matchAll(pattern)].map(([, block]) => block!);
+}
+
+/** Those blocks, joined, from the first one that contains `first`. */
+async function code(page: string, language: string, first = ""): Promise<string> {
+  const blocks = await blocksOf(page, language);
   const start = blocks.findIndex((block) => block.includes(first));
   assert(start >= 0, `${page} has no ${language} block with "${first}"`);
   return blocks.slice(start).join("\n");
@@ -66,6 +73,30 @@ Deno.test({
         assertEquals(await run(`${deno} run -A`, `${guide}.ts`, program), expected);
       });
     }
+    await test.step("the fragments about jobs", async () => {
+      const blocks = await blocksOf("docs/queues.md", "ts");
+      const program = `import { connect } from "@felix/client";
+        await using client = await connect();
+        const send = ({ to }) => \`sent to \${to}\`;
+        ${blocks.filter((block) => !block.includes("import ")).join("")}
+        await worker.stop();
+        const { concurrency } = await mail.settings();
+        console.log(receipt, (await mail.schedules()).length, concurrency);`;
+      assertEquals(
+        await run(`NO_COLOR=1 ${deno} run -A`, "jobs.ts", program),
+        "sent to ada 2 50\n",
+      );
+    });
+    await test.step("the client's README", async () => {
+      await using plane = await LocalControlPlane.start();
+      await done(felixIn(plane.directory), "namespace create default");
+      const program = (await code("client/README.md", "ts"))
+        .replace("localhost:5000", broker.broker).replace("ca.pem", broker.caFile)
+        .replace("…", broker.token)
+        .replace("https://10.0.0.4:8443", plane.api).replace("…", await plane.token());
+      const shown = `console.log(\`\${(await admin.streams.get("orders")).shards} shards\`);`;
+      assertEquals(await run(`${deno} run -A`, "client.ts", program + shown), "4 shards\n");
+    });
     await test.step("permissions", async () => {
       const dev = `${deno} task --quiet --config '${REPOSITORY_ROOT.pathname}deno.json' dev token`;
       const script = (await code("docs/permissions.md", "sh"))

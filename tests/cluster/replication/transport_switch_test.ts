@@ -9,14 +9,13 @@ import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
 
 const stream = "orders";
+/** TCP's head start over QUIC follows from this, and must outlast a stall of a busy machine. */
+const LONG_HEAD_START = { FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "8000" };
 const tcpConnections = (broker: ClusterBroker) =>
   broker.metric("felix_broker_peer_tcp_connections");
 
 Deno.test("a cluster switches to TCP and back under load, and fails over while mixed", async () => {
-  await using cluster = await ReplicatedCluster.start({
-    // TCP's head start follows from it, and must outlast a stall of a busy machine.
-    settings: { brokers: { FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "8000" } },
-  });
+  await using cluster = await ReplicatedCluster.start({ settings: { brokers: LONG_HEAD_START } });
   await cluster.createStream(stream);
   await using load = await Load.start(cluster, stream);
   const usesTcp = new Set<ClusterBroker>();
@@ -55,7 +54,7 @@ Deno.test("a cluster switches to TCP and back under load, and fails over while m
 Deno.test("a mixed cluster forwards over TCP and over QUIC", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
-    settings: { brokers: { FELIX_INTERNAL_TRANSPORT: "tcp" } },
+    settings: { brokers: { ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" } },
   });
   const [entry, , last] = cluster.brokers as [ClusterBroker, ClusterBroker, ClusterBroker];
   await last.terminate();
