@@ -2,10 +2,11 @@
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
+import { PATIENT } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
 Deno.test("inspection shows who leads, who follows, and a copy that stays behind", async () => {
-  await using cluster = await ReplicatedCluster.start();
+  await using cluster = await ReplicatedCluster.start({ settings: PATIENT });
   await cluster.createStream("ledger");
   await using client = await cluster.connect();
   await client.stream("ledger").publish("a");

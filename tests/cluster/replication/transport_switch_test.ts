@@ -4,6 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../support/poll.ts";
 import type { ClusterBroker } from "./cluster_broker.ts";
+import { PATIENT } from "./default_timing.ts";
 import { Load } from "./load.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 import { isLedByAnother } from "./strike.ts";
@@ -54,7 +55,10 @@ Deno.test("a cluster switches to TCP and back under load, and fails over while m
 Deno.test("a mixed cluster forwards over TCP and over QUIC", async () => {
   await using cluster = await ReplicatedCluster.start({
     hasOneEntry: true,
-    settings: { brokers: { ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" } },
+    settings: {
+      ...PATIENT,
+      brokers: { ...PATIENT.brokers, ...LONG_HEAD_START, FELIX_INTERNAL_TRANSPORT: "tcp" },
+    },
   });
   const [entry, , last] = cluster.brokers as [ClusterBroker, ClusterBroker, ClusterBroker];
   await last.terminate();
