@@ -26,8 +26,13 @@ const PATIENT = {
 };
 
 /** Starts the cluster, which `resources` ends; who is asked there. */
-export async function startFelix(resources: AsyncDisposableStack): Promise<Contender[]> {
-  const cluster = resources.use(await ReplicatedCluster.start({ settings: PATIENT }));
+export async function startFelix(
+  transport: "quic" | "tcp",
+  resources: AsyncDisposableStack,
+): Promise<Contender[]> {
+  const brokers = { ...PATIENT.brokers, FELIX_INTERNAL_TRANSPORT: transport };
+  const settings = { ...PATIENT, brokers };
+  const cluster = resources.use(await ReplicatedCluster.start({ settings }));
   const streams = [
     { name: "felix", stream: "copied", copies: 3, kept: "synced by two brokers of three" },
     { name: "felix, one copy", stream: "alone", copies: 1, kept: "synced by the one broker" },

@@ -38,10 +38,11 @@ export async function startLoads(
   contenders: readonly Contender[],
   resources: AsyncDisposableStack,
 ): Promise<Loaded[]> {
-  const loaded = contenders.map((contender) => ({
-    contender,
-    load: resources.use(Child.module(contender.load)),
-  }));
+  const loaded = contenders.map((contender) => {
+    const { load } = contender;
+    const child = typeof load === "string" ? Child.module(load) : new Child(load);
+    return { contender, load: resources.use(child) };
+  });
   for (const { load } of loaded) await load.answer();
   return loaded;
 }

@@ -15,15 +15,18 @@ export interface CopiesOptions {
   readonly rows: readonly CopiesRow[];
   readonly rounds: number;
   readonly json: boolean;
+  readonly transport: "quic" | "tcp";
 }
 
 /** Shown with every usage error. */
 export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rounds N]
+                       [--transport quic|tcp]
 
   row         acked-256x64, acked-4096x64, acked-1-256, acked-pipelined-256, or how several start
   --smoke     everything for a moment, to see that it works; figures mean nothing
   --json      one JSON object a figure
-  --rounds N  seconds of each in each row, one in turn with the others (5)`;
+  --rounds N  seconds of each in each row, one in turn with the others (5)
+  --transport of Felix, for clients and between brokers (quic)`;
 
 const ROUND_MS = 1000;
 const SMOKE_ROUND_MS = 50;
@@ -44,9 +47,17 @@ export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
-      options: { smoke: flag, json: flag, rounds: { type: "string" } },
+      options: {
+        smoke: flag,
+        json: flag,
+        rounds: { type: "string" },
+        transport: { type: "string" },
+      },
     });
-    const { smoke, json } = values;
+    const { smoke, json, transport = "quic" } = values;
+    if (transport !== "quic" && transport !== "tcp") {
+      throw new UsageError(`--transport is quic or tcp, not ${transport}`);
+    }
     const rounds = Number(values.rounds ?? (smoke ? 1 : 5));
     if (!Number.isInteger(rounds) || rounds < 1) throw new UsageError(`no count: ${values.rounds}`);
     const unknown = positionals.find((name) => !ROWS.some((row) => row.name.startsWith(name)));
@@ -56,7 +67,7 @@ export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
     const durationMs = smoke ? SMOKE_ROUND_MS : ROUND_MS;
     const rows = ROWS.filter(isWanted)
       .map(({ name, cell }) => ({ name, cell: { ...cell, durationMs } }));
-    return { rows, rounds, json };
+    return { rows, rounds, json, transport };
   } catch (error) {
     throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
   }

@@ -14,7 +14,12 @@ Deno.test("rows are chosen by name or by how it starts", () => {
 });
 
 Deno.test("what is not understood is refused", () => {
-  for (const args of [["play"], ["--fast"], ["--rounds", "0"], ["--rounds", "x"]]) {
+  for (
+    const args of [["play"], ["--fast"], ["--rounds", "0"], ["--rounds", "x"], [
+      "--transport",
+      "udp",
+    ]]
+  ) {
     assertThrows(() => parseCopiesOptions(args), UsageError);
   }
 });

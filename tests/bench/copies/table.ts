@@ -5,13 +5,14 @@ import { formatMs, formatRate } from "../report.ts";
 import type { Contender } from "./contender.ts";
 import { type CopiesResult, middle, ratio, type Round } from "./measure.ts";
 
-const WIDTHS = [19, 18, 10, 11, 11, 9, 9, 11];
+const WIDTHS = [19, 18, 10, 11, 9, 8, 8, 8, 11];
 const HEADINGS = [
   "row",
   "",
   "records/s",
   "/ jetstream",
   "/ synced",
+  "/ kafka",
   "p50 ms",
   "p99 ms",
   "leader s/M",
@@ -35,6 +36,7 @@ export function copiesTableHead(contenders: readonly Contender[]): string {
   return [
     "on disk when a record is acknowledged:",
     ...contenders.map(({ name, kept }) => `  ${name.padEnd(width)}  ${kept}`),
+    "/ synced: JetStream with fsync; / kafka: Kafka with fsync and as many replicas",
     "leader s/M: CPU seconds of the leader's process for a million records",
     "",
     line(HEADINGS),
@@ -44,6 +46,11 @@ export function copiesTableHead(contenders: readonly Contender[]): string {
 
 function named(results: readonly CopiesResult[], name: string): CopiesResult | undefined {
   return results.find(({ contender }) => contender === name);
+}
+
+/** The Kafka topic with fsync and as many replicas as `contender` has. */
+function kafkaFor(contender: string): string {
+  return contender.endsWith("one copy") ? "kafka, one copy" : "kafka, synced";
 }
 
 /** What a copied record costs the leader, in records without copies. */
@@ -64,6 +71,7 @@ export function copiesTableRow(results: readonly CopiesResult[]): string {
       formatRate(middle(result, rateOf), "records"),
       against("jetstream"),
       against("jetstream, synced"),
+      against(kafkaFor(result.contender)),
       formatMs(middle(result, ({ p50Ms }) => p50Ms)),
       formatMs(middle(result, ({ p99Ms }) => p99Ms)),
       middle(result, leaderOf)?.toFixed(2) ?? "-",
@@ -82,6 +90,7 @@ export function copiesJsonLines(results: readonly CopiesResult[]): string {
       rate: middle(result, rateOf),
       to_jetstream: ratio(result, named(results, "jetstream"), rateOf),
       to_jetstream_synced: ratio(result, named(results, "jetstream, synced"), rateOf),
+      to_kafka_synced: ratio(result, named(results, kafkaFor(result.contender)), rateOf),
       p50_ms: middle(result, ({ p50Ms }) => p50Ms),
       p99_ms: middle(result, ({ p99Ms }) => p99Ms),
       leader_us_per_record: middle(result, leaderOf),
