@@ -2,6 +2,7 @@
 // for peers without a TCP listener, so a fleet can switch one broker at a time. At most one
 // connection comes out; every other attempt is aborted.
 
+import { TransportError } from "@felix/transport";
 import type { Connection, ConnectOptions, Transport } from "@felix/transport";
 import { ALPN, silence } from "./setup.ts";
 import type { PeerSetup, TcpSetup } from "./setup.ts";
@@ -16,9 +17,39 @@ export function dial(
   address: string,
   signal: AbortSignal,
 ): Promise<Connection | null> {
-  const { transport, tcp, ca, settings, localHostname } = setup;
+  const options = connectOptions(setup, node, address, signal);
+  if (setup.tcp === undefined) return new Attempt(setup.transport, options).done;
+  return dialTcpFirst(setup, setup.tcp, node, options, signal);
+}
+
+/**
+ * Whether the host of `node` refuses or resets a TCP connection. The host of a broker that is busy
+ * or suspended accepts it, and the handshake times out instead. Never rejects.
+ */
+export async function isRefusing(
+  setup: PeerSetup,
+  node: string,
+  address: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const options = connectOptions(setup, node, address, signal);
+  try {
+    const clientCertificate = setup.clientCertificate();
+    (await setup.tcp!.transport.connect({ ...options, clientCertificate })).close();
+    return false;
+  } catch (error) {
+    return !signal.aborted && error instanceof TransportError && error.code !== "timeout";
+  }
+}
+
+function connectOptions(
+  { ca, settings, localHostname }: PeerSetup,
+  node: string,
+  address: string,
+  signal: AbortSignal,
+): ConnectOptions {
   const colon = address.lastIndexOf(":");
-  const options: ConnectOptions = {
+  return {
     hostname: address.slice(0, colon).replace(/^\[|\]$/g, ""),
     port: Number(address.slice(colon + 1)),
     ...(localHostname === undefined ? {} : { localHostname }),
@@ -31,8 +62,6 @@ export function dial(
     handshakeTimeoutMs: settings.handshakeTimeoutMs,
     signal,
   };
-  if (tcp === undefined) return new Attempt(transport, options).done;
-  return dialTcpFirst(setup, tcp, node, options, signal);
 }
 
 async function dialTcpFirst(

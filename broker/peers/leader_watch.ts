@@ -1,5 +1,5 @@
 // Which leaders this broker cannot reach (spec/replication.md §20). Pure. Rule: a leader
-// is named only when it was silent for a whole window in which it was listened for.
+// is named only when it is gone, or was silent for a whole window in which it was listened for.
 
 /** Leaders, and when each gave its last sign of life. */
 export class LeaderWatch {
@@ -24,6 +24,11 @@ export class LeaderWatch {
   /** A leader gave a sign of life. */
   heard(node: string, nowMs: number): void {
     if (this.#heardMs.has(node)) this.#heardMs.set(node, nowMs);
+  }
+
+  /** A leader's process has ended: it is named until its next sign of life. */
+  gone(node: string): void {
+    this.heard(node, -Infinity);
   }
 
   /** Those that have been silent for too long, in the order of their names. */

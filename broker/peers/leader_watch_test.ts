@@ -23,3 +23,14 @@ Deno.test("leader watch: who was asleep itself blames nobody", () => {
   watch.watch(["a"], 60_000);
   assertEquals(watch.suspects(60_000), []);
 });
+
+Deno.test("leader watch: who is gone is named at once, until it is heard again", () => {
+  const watch = new LeaderWatch(2000);
+  watch.watch(["a", "b"], 0);
+  watch.gone("a");
+  watch.gone("unwatched");
+  watch.watch(["a", "b"], 500);
+  assertEquals(watch.suspects(500), ["a"]);
+  watch.heard("a", 600);
+  assertEquals(watch.suspects(600), []);
+});

@@ -34,6 +34,8 @@ export class Link {
   /** Whether both ends have proven themselves; then it can be asked anything. */
   readonly ready: Promise<boolean>;
   isReady = false;
+  /** Resolves once it has ended: whether it was a TCP connection that ended without a close. */
+  wasReset: Promise<boolean> = Promise.resolve(false);
   /** When something was asked last. */
   usedMs: number;
   readonly #setup: PeerSetup;
@@ -120,6 +122,7 @@ export class Link {
       void connection.closed.then(() => this.close());
       if (connection.isTcp) {
         counters.overTcp++;
+        this.wasReset = connection.closed.then(({ by }) => by === "lost");
         void connection.closed.then(() => counters.overTcp--);
         this.#reached.resolve(true);
       }

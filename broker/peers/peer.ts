@@ -4,6 +4,7 @@
 
 import { backoffMs } from "../replication/mod.ts";
 import type { PeerFailure } from "./counters.ts";
+import { isRefusing } from "./dial.ts";
 import { Link } from "./link.ts";
 import type { PeerOutcome } from "./link.ts";
 import { Kind } from "./protocol/mod.ts";
@@ -22,7 +23,9 @@ export class Peer {
   #failures = 0;
   #notBeforeMs = -Infinity;
   #callOffIdle: (() => void) | null = null;
-  #isClosed = false;
+  /** Its process has ended, and there has been no sign of another: nobody waits for a dial. */
+  #isGone = false;
+  readonly #closing = new AbortController();
 
   /** Dials nobody yet. */
   constructor(setup: PeerSetup, tickets: Tickets, node: string) {
@@ -72,12 +75,13 @@ export class Peer {
 
   /** The other broker gave a sign of life: the next attempt to reach it need not wait. */
   heard(): void {
+    this.#isGone = false;
     this.#notBeforeMs = -Infinity;
   }
 
   /** Ends the connection for good. */
   close(): void {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#link?.close();
   }
 
@@ -89,14 +93,14 @@ export class Peer {
     if (this.#setup.isCutOff(this.#node)) return "unreachable";
     const link = this.#link ?? this.#dial();
     if (link === null) return "unreachable";
-    if (!link.isReady && !await link.ready) return "unreachable";
+    if (!link.isReady && (this.#isGone || !await link.ready)) return "unreachable";
     return await link.ask(message, incarnation, timeoutMs);
   }
 
   #dial(): Link | null {
     const { addressOf, isCutOff, nowMs } = this.#setup;
     const address = addressOf(this.#node);
-    if (address === null || this.#isClosed || isCutOff(this.#node)) return null;
+    if (address === null || this.#closing.signal.aborted || isCutOff(this.#node)) return null;
     if (nowMs() < this.#notBeforeMs) return null;
     const link = new Link(this.#setup, this.#tickets, this.#node, address, (wasReady) => {
       this.#lost(wasReady);
@@ -106,9 +110,23 @@ export class Peer {
       if (!isReady || this.#link !== link) return;
       this.#setup.counters.dialled++;
       this.#failures = 0;
+      this.#isGone = false;
       this.#closeWhenIdle(link);
+      void this.#reportIfGone(link, address);
     });
     return link;
+  }
+
+  /** The host of a broker that dies resets its TCP connections: nobody need wait for silence. */
+  async #reportIfGone(link: Link, address: string): Promise<void> {
+    const { signal } = this.#closing;
+    if (!await link.wasReset || signal.aborted) return;
+    const isGone = await isRefusing(this.#setup, this.#node, address, signal);
+    if (!isGone || this.#link?.isReady) return;
+    this.#isGone = true;
+    // An attempt that has fallen back to QUIC would keep its requests until it times out.
+    this.#link?.close("gone");
+    this.#setup.tcp!.onGone?.(this.#node);
   }
 
   #lost(wasReady: boolean): void {

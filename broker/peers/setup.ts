@@ -54,6 +54,8 @@ export interface TcpSetup {
   readonly transport: Transport;
   /** Called when `node` was reached over QUIC instead; `reason` is why TCP failed. */
   readonly onFallback: (node: string, reason: string) => void;
+  /** Called when a connection to `node` broke and its host refuses a new one. */
+  readonly onGone?: (node: string) => void;
 }
 
 /** What all connections of a broker share. */

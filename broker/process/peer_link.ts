@@ -29,6 +29,8 @@ const PORTS_TRIED = 100;
 const HOLD_MS = 250;
 /** How often a leader is listened for until it is suspected. */
 const LOOKS = 4;
+/** Pings also open the connections whose reset shows that a broker has died. */
+const MAX_LOOK_MS = 1000;
 
 /** What a link needs. */
 export interface PeerLinkOptions {
@@ -58,6 +60,8 @@ export class PeerLink {
   readonly forwarding: Forwarding;
   /** `null` before it listens. */
   #peers: Peers | null = null;
+  /** Set while the leaders are watched. */
+  #onGone: ((node: string) => void) | null = null;
 
   private constructor(options: PeerLinkOptions) {
     const { settings, storage, map, controlPlane, log } = options;
@@ -121,7 +125,11 @@ export class PeerLink {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;
     const watch = new LeaderWatch(suspectAfterMs);
-    const lookMs = suspectAfterMs / LOOKS;
+    const lookMs = Math.min(suspectAfterMs / LOOKS, MAX_LOOK_MS);
+    this.#onGone = (node) => {
+      watch.gone(node);
+      tell(watch.suspects(performance.now()));
+    };
     while (!signal.aborted) {
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
@@ -134,6 +142,7 @@ export class PeerLink {
       await interruptibleSleep(lookMs, signal);
       tell(watch.suspects(performance.now()));
     }
+    this.#onGone = null;
   }
 
   /** Serves no shard that may be another broker's by now, until `signal` is aborted. */
@@ -179,7 +188,7 @@ export class PeerLink {
       log.info("broker reached over QUIC instead of TCP", { node, reason, hint });
     };
     const tcp = settings.internalTransport === "tcp" && tcpTransport !== undefined
-      ? { transport: tcpTransport, onFallback }
+      ? { transport: tcpTransport, onFallback, onGone: (node: string) => this.#onGone?.(node) }
       : undefined;
     const { internal: { bind, peers, partitionFile: cutOff, dialBind } } = settings;
     const open = (port: number) =>

@@ -1,12 +1,11 @@
-// `deno run -A tests/cluster/replication/fail_over.ts [--rounds N]`: the longest pause of a
-// publisher, a worker and a cache client when the broker that leads their shards is killed,
-// suspended or shut down. Clients, brokers and the control plane run with their defaults.
+// `deno run -A tests/cluster/replication/fail_over.ts [kill|suspend|terminate] [--rounds N]
+// [--transport tcp]`: the longest pause of a publisher, a worker and a cache client when the broker
+// that leads their shards fails. Clients, brokers and the control plane have their default timing.
 
 import { connect } from "@felix/client";
 import { parseArgs } from "node:util";
 import { print } from "../../support/print.ts";
 import { poll, sleep } from "../../support/poll.ts";
-import { TEST_TRANSPORT } from "../../support/test_transport.ts";
 import { DEFAULT_TIMING } from "./default_timing.ts";
 import { ReplicatedCluster } from "./replicated_cluster.ts";
 
@@ -38,8 +37,15 @@ class Caller {
   }
 }
 
-async function measure(how: "kill" | "suspend" | "terminate", rounds: number): Promise<void> {
-  await using cluster = await ReplicatedCluster.start({ settings: DEFAULT_TIMING });
+const FAULTS = ["kill", "suspend", "terminate"] as const;
+
+async function measure(
+  how: typeof FAULTS[number],
+  rounds: number,
+  transport: "quic" | "tcp",
+): Promise<void> {
+  const brokers = { ...DEFAULT_TIMING.brokers, FELIX_INTERNAL_TRANSPORT: transport };
+  await using cluster = await ReplicatedCluster.start({ settings: { ...DEFAULT_TIMING, brokers } });
   await cluster.createStream("events");
   await cluster.createCache("values");
   await cluster.ask("POST", "/v1/placement/pause");
@@ -50,7 +56,7 @@ async function measure(how: "kill" | "suspend" | "terminate", rounds: number): P
     token,
     serverName: "localhost",
     tls: { caFile },
-    transport: TEST_TRANSPORT,
+    transport,
   });
   const stream = client.stream("events");
   const group = stream.group("workers");
@@ -87,8 +93,12 @@ async function measure(how: "kill" | "suspend" | "terminate", rounds: number): P
 }
 
 if (import.meta.main) {
-  const { values } = parseArgs({ options: { rounds: { type: "string", default: "10" } } });
-  for (const how of ["kill", "suspend", "terminate"] as const) {
-    await measure(how, Number(values.rounds));
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { rounds: { type: "string", default: "10" }, transport: { type: "string" } },
+  });
+  for (const how of FAULTS) {
+    if (positionals.length > 0 && !positionals.includes(how)) continue;
+    await measure(how, Number(values.rounds), values.transport === "tcp" ? "tcp" : "quic");
   }
 }

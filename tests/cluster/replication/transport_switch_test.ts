@@ -77,3 +77,26 @@ Deno.test("a mixed cluster forwards over TCP and over QUIC", async () => {
   }
   assertEquals([await tcpConnections(entry) > 0, await tcpConnections(last)], [true, 0]);
 });
+
+Deno.test("over TCP, a killed leader is replaced without waiting for a timeout", async () => {
+  const never = "600000";
+  await using cluster = await ReplicatedCluster.start({
+    settings: {
+      controlPlane: { FELIX_NODE_EXPIRY_TIMEOUT_MS: never, FELIX_NODE_REGRANT_MARGIN_MS: "150000" },
+      brokers: {
+        ...LONG_HEAD_START,
+        FELIX_INTERNAL_TRANSPORT: "tcp",
+        FELIX_LEADER_SUSPECT_AFTER_MS: never,
+      },
+    },
+  });
+  await cluster.createStream(stream);
+  await using load = await Load.start(cluster, stream);
+  for (const broker of cluster.brokers) {
+    await poll(async () => await tcpConnections(broker) === 4, { what: "connections both ways" });
+  }
+  await load.flows();
+  const leader = await cluster.leaderOf(stream);
+  await leader.kill();
+  await isLedByAnother({ cluster, stream, load }, leader.id);
+});
