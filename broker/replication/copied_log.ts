@@ -4,7 +4,7 @@
 // request changes the log at a time.
 
 import { StorageError } from "@felix/storage";
-import type { Epoch, LogRecord, NewRecord, SegmentLog } from "@felix/storage";
+import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
 import { refusal } from "./messages.ts";
 import type { CopiedBatch, Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
 import type { LogEnd } from "./rules/best_log.ts";
@@ -100,9 +100,14 @@ export class CopiedLog {
     maxBytes: number,
     { until = Infinity, isWhole = false } = {},
   ): Promise<CopiedBatch> {
-    const { generations } = this.log;
-    const { records, next } = await readWholeBatches(this.log, from, maxBytes, until);
-    const { history, commit } = generations;
+    const { records } = await readWholeBatches(this.log, from, maxBytes, until);
+    return this.batchOf(from, records, isWhole);
+  }
+
+  /** The same for records of this log that are at hand. */
+  batchOf(from: number, records: RecordRun, isWhole: boolean): CopiedBatch {
+    const { history, commit } = this.log.generations;
+    const next = from + records.length;
     const covering = history.findLastIndex(({ start }) => start <= from);
     const epochs = isWhole
       ? history

@@ -2,6 +2,7 @@
 // §12.6): whoever serves clients goes first. Rule: a copy that a majority needs now is never slowed
 // down.
 
+import type { RecentTotal } from "./recent_records.ts";
 import { Turns } from "./turns.ts";
 
 /** Bounds of one broker. */
@@ -30,6 +31,8 @@ export class CopyPace {
   readonly opening: Turns = new Turns(AT_ONCE);
   /** For taking a lead, or following another. */
   readonly settling: Turns = new Turns(AT_ONCE);
+  /** Memory that leaders use for records that their followers still need. */
+  readonly recent: RecentTotal = { bytes: 0 };
   /** Copies that are made anew now. */
   rebuilding = 0;
   readonly #limits: CopyLimits;

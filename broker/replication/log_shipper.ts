@@ -2,12 +2,13 @@
 // one batch in flight and none waits for another; records are sent while the leader still fsyncs
 // them; the high watermark is counted from answers alone.
 
-import { StorageError } from "@felix/storage";
+import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "./backoff.ts";
 import type { CopiedLog } from "./copied_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";
 import type { CopyPace } from "./copy_pace.ts";
+import { RecentRecords } from "./recent_records.ts";
 import { afterBootstrap, afterRefusal, afterStored, freshCursor } from "./rules/cursor.ts";
 import type { Cursor } from "./rules/cursor.ts";
 import { quorumMark } from "./rules/quorum_mark.ts";
@@ -76,7 +77,7 @@ interface Reading {
   readonly from: number;
   readonly until: number;
   readonly isWhole: boolean;
-  readonly batch: Promise<CopiedBatch>;
+  readonly batch: CopiedBatch | Promise<CopiedBatch>;
 }
 
 /** How far a follower is. */
@@ -90,6 +91,7 @@ export class LogShipper {
   readonly inherited: number;
   readonly #setup: ShipperSetup;
   readonly #followers: readonly Follower[];
+  readonly #recent: RecentRecords;
   #mark = 0;
   /** Where the log ended at the last two ticks, the earlier first. */
   #tails: readonly [number, number];
@@ -117,6 +119,8 @@ export class LogShipper {
       failures: 0,
       cancel: null,
     }));
+    this.#recent = new RecentRecords(setup.pace.recent);
+    if (this.#followers.length > 0) setup.copy.log.onAppend = this.#onAppend;
   }
 
   /** One past the last record that a majority holds at this generation; 0: none. */
@@ -214,11 +218,29 @@ export class LogShipper {
 
   /** Sends nothing any more. */
   end(): void {
+    const { log } = this.#setup.copy;
     this.#ended = true;
+    if (log.onAppend === this.#onAppend) log.onAppend = null;
+    this.#recent.dropBelow(Infinity);
     for (const follower of this.#followers) {
       follower.cancel?.();
       follower.endRebuild?.();
     }
+  }
+
+  readonly #onAppend = (first: number, records: RecordRun): void => {
+    this.#recent.add(first, records);
+    this.#dropShipped();
+  };
+
+  /** Keeps in memory only what a follower that keeps up has yet to store. */
+  #dropShipped(): void {
+    const { first } = this.#recent;
+    let needed = Infinity;
+    for (const { cursor: { next, halted }, cancel } of this.#followers) {
+      if (next >= first && cancel === null && halted === null) needed = Math.min(needed, next);
+    }
+    this.#recent.dropBelow(needed);
   }
 
   async #ship(follower: Follower): Promise<void> {
@@ -233,6 +255,7 @@ export class LogShipper {
       const answer = await this.#setup.ask(follower.node, request);
       if (this.#ended) break;
       const goesOn = this.#take(follower, request, answer);
+      this.#dropShipped();
       this.#setup.onAnswer();
       if (!goesOn || this.#rest(follower, request)) break;
     }
@@ -288,7 +311,7 @@ export class LogShipper {
     const [until, isWhole] = [copy.log.tail, confirmed === 0];
     const known = this.#read;
     const isKnown = known?.from === next && known.until === until && known.isWhole === isWhole;
-    const batch = isKnown ? known.batch : copy.read(next, BATCH_BYTES, { until, isWhole });
+    const batch = isKnown ? known.batch : this.#batchAt(next, until, isWhole);
     this.#read = { from: next, until, isWhole, batch };
     try {
       return { kind: "records", batch: await batch };
@@ -298,6 +321,15 @@ export class LogShipper {
       if (error instanceof StorageError) return null;
       throw error;
     }
+  }
+
+  #batchAt(from: number, until: number, isWhole: boolean): Reading["batch"] {
+    const { copy } = this.#setup;
+    // A failed log withholds what it has not synced.
+    const records = copy.log.failure === null ? this.#recent.read(from, BATCH_BYTES) : null;
+    return records === null
+      ? copy.read(from, BATCH_BYTES, { until, isWhole })
+      : copy.batchOf(from, records, isWhole);
   }
 
   /** Goes by an answer; whether to go on at once. */

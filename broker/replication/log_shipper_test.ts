@@ -96,6 +96,8 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
   };
   await write();
   assertEquals(lead.isLevel("prompt"), true);
+  // The next record is not kept in memory.
+  log.onAppend = null;
   copy.fails = true;
   await write();
   assertEquals(lead.isLevel("prompt"), false);

@@ -5,7 +5,7 @@ import { RecordKind, RecordRun } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 
 /** What is sure to fit a frame between brokers (spec/replication.md §2). */
-const MOST_RECORDS = 65_536;
+export const MOST_RECORDS = 65_536;
 const MOST_BYTES = 32 * 1024 * 1024;
 
 /** About `maxBytes` from `from` on and before `until`, and the rest of a batch that they begin. */

@@ -34,17 +34,22 @@ export class RecordRun implements Iterable<NewRecord> {
     readonly extensions: readonly (Uint8Array | null)[] | null = null,
   ) {}
 
-  /** The run of these records. */
-  static of(records: readonly NewRecord[]): RecordRun {
+  /** The run of these records; with `nowMicros`, that is the time of those that have none. */
+  static of(records: readonly NewRecord[], nowMicros?: number): RecordRun {
     const body = bodyOf(records.map(({ payload }) => payload));
-    const isTimed = records.some(({ timestampMicros }) => timestampMicros !== undefined);
+    const isTimed = nowMicros !== undefined ||
+      records.some(({ timestampMicros }) => timestampMicros !== undefined);
+    const times = isTimed ? new Float64Array(records.length) : null;
+    for (let at = 0; times !== null && at < times.length; at++) {
+      times[at] = records[at]!.timestampMicros ?? nowMicros ?? 0;
+    }
     const kinds = records.map(({ kind, tag }) =>
       tag === undefined ? kind ?? RecordKind.plain : RecordKind.batchStart
     );
     return new RecordRun(
       records.length,
       body,
-      isTimed ? Float64Array.from(records, ({ timestampMicros }) => timestampMicros ?? 0) : null,
+      times,
       kinds.some((kind) => kind !== RecordKind.plain) ? kinds : null,
       records.flatMap(({ tag }) => tag ?? []),
       unlessNone(records.map(({ extension }) => extension ?? null)),
@@ -55,20 +60,26 @@ export class RecordRun implements Iterable<NewRecord> {
   static join(runs: readonly RecordRun[]): RecordRun {
     if (runs.length === 1) return runs[0]!;
     const body = new Uint8Array(runs.reduce((sum, { body }) => sum + body.length, 0));
+    const times = new Float64Array(runs.reduce((sum, { length }) => sum + length, 0));
     let at = 0;
+    let count = 0;
     for (const run of runs) {
       body.set(run.body, at);
+      if (run.times !== null) times.set(run.times, count);
       at += run.body.length;
+      count += run.length;
     }
+    const extensionsOf = ({ extensions, length }: RecordRun) =>
+      extensions ?? new Array<null>(length).fill(null);
     const kindsOf = ({ kinds, length }: RecordRun) =>
       kinds ?? new Array<RecordKind>(length).fill(RecordKind.plain);
     return new RecordRun(
-      runs.reduce((sum, { length }) => sum + length, 0),
+      count,
       body,
-      Float64Array.from(runs.flatMap(({ times }) => [...times ?? []])),
+      runs.every((run) => run.times === null) ? null : times,
       runs.every(({ kinds }) => kinds === null) ? null : runs.flatMap(kindsOf),
       runs.flatMap(({ tags }) => tags),
-      unlessNone(runs.flatMap(({ extensions, length }) => extensions ?? Array(length).fill(null))),
+      runs.every(({ extensions }) => extensions === null) ? null : runs.flatMap(extensionsOf),
     );
   }
 

@@ -45,6 +45,8 @@ export interface AppendBatch {
   addTo(index: SparseIndex, first: number, position: number): void;
   /** Tells of those that are not plain. */
   observeBy(observers: Observers, first: number): void;
+  /** The records as `encode` wrote them at that time. */
+  asRun(nowMicros: number): RecordRun;
 }
 
 /** Checks `records`; `label` names their log. Errors: `too_large`, `invalid_range`. */
@@ -139,6 +141,10 @@ class RecordsBatch implements AppendBatch {
   observeBy(observers: Observers, first: number): void {
     if (this.version >= MARKS_VERSION) observe(observers, this.records, first);
   }
+
+  asRun(nowMicros: number): RecordRun {
+    return RecordRun.of(this.records, nowMicros);
+  }
 }
 
 class RunBatch implements AppendBatch {
@@ -174,6 +180,12 @@ class RunBatch implements AppendBatch {
 
   observeBy(observers: Observers, first: number): void {
     if (this.version >= MARKS_VERSION) observe(observers, this.run, first);
+  }
+
+  asRun(nowMicros: number): RecordRun {
+    const { length, body, times, kinds, tags } = this.run;
+    if (times !== null) return this.run;
+    return new RecordRun(length, body, new Float64Array(length).fill(nowMicros), kinds, tags);
   }
 }
 

@@ -58,6 +58,8 @@ export class SegmentLog {
   segmentBytes: number;
   /** Another log leads: nothing is staged but runs of that one (`stale_generation`). */
   isFollowing = false;
+  /** Told of every append, with its times. A body that is staged meanwhile must never change. */
+  onAppend: ((first: number, records: RecordRun) => void) | null = null;
   /** Time of the first record of the active segment, as far as it is known; 0: it is not. */
   #sinceMicros: number;
 
@@ -405,6 +407,7 @@ export class SegmentLog {
     counters.appendedRecords += count;
     counters.appendedBytes += size;
     batch.observeBy(state, first);
+    this.onAppend?.(first, batch.asRun(now));
     this.#changed();
     return { first, next: active.next };
   }
