@@ -30,9 +30,11 @@ export interface FanoutCell {
 export interface AckedCell {
   readonly kind: "acked";
   readonly payloadBytes: number;
-  /** Records of one publish; absent: one. Felix and JetStream only. */
+  /** Records of one publish; absent: one. Only in `bench-copies`. */
   readonly batch?: number;
   readonly inFlight: number;
+  /** Publishes at this rate instead, however many are unanswered; a late one counts as slow. */
+  readonly ratePerSecond?: number;
   readonly durationMs: number;
 }
 
@@ -103,6 +105,7 @@ export interface LoadResult {
   /** Median and 99th percentile of the run's samples; `null` without samples. */
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
+  readonly p999Ms?: number | null;
 }
 
 /** Where a load finds its server. */

@@ -89,7 +89,7 @@ measured in one run beside the limit of the machine and beside other systems.
 - **nats**: NATS with TLS and its JavaScript client; a batch is that many messages in a row.
 - **jetstream**: the same with file storage. Its JavaScript client is the bottleneck of the
   \`durable-*\` rows, so their ratios overstate the difference between the servers.
-- **redis**: Redis without TLS, through ioredis with automatic pipelining. Like JetStream it gets
+- **redis**: Redis with TLS, through ioredis with automatic pipelining. Like JetStream it gets
   single records, with as many in flight as Felix has.
 - **disk**: the same bytes written to one file in order, or read from it. **log**: the segment log
   without a broker.

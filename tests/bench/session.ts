@@ -137,12 +137,12 @@ export class Session implements AsyncDisposable {
         return await this.#peer(await startJetStream(certFile, keyFile, directory, always), caFile);
       }
       case "redis":
-        return await this.#peer(await startRedis(null));
+        return await this.#peer(await startRedis(certFile, keyFile, null), caFile);
       case "redis (fsync)":
       case "redis (fsync 1 s)": {
         const fsync = contender === "redis (fsync)" ? "always" : "everysec";
         const { directory = "" } = (await this.#folder()).target;
-        return await this.#peer(await startRedis({ directory, fsync }));
+        return await this.#peer(await startRedis(certFile, keyFile, { directory, fsync }), caFile);
       }
     }
   }
@@ -179,11 +179,11 @@ export class Session implements AsyncDisposable {
     };
   }
 
-  async #peer(peer: PeerServer | null, caFile?: string): Promise<MeasuredServer> {
+  async #peer(peer: PeerServer | null, caFile: string): Promise<MeasuredServer> {
     if (peer === null) throw new NotInstalled("not found in .peers or on PATH");
     const { port, pid } = await this.#own(peer);
     return {
-      target: { hostname: "127.0.0.1", port, ...(caFile === undefined ? {} : { caFile }) },
+      target: { hostname: "127.0.0.1", port, caFile },
       cpuMicroseconds: () => cpuMicroseconds(pid),
       residentBytes: () => residentBytes(pid),
     };

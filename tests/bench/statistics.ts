@@ -48,10 +48,14 @@ export class Samples {
     this.#values[this.#count++] = ms;
   }
 
-  /** Median and 99th percentile of what was kept. */
-  summary(): { p50Ms: number | null; p99Ms: number | null } {
+  /** Median, 99th and 99.9th percentile of what was kept. */
+  summary(): { p50Ms: number | null; p99Ms: number | null; p999Ms: number | null } {
     const sorted = this.#values.slice(0, this.#count).sort();
-    return { p50Ms: percentile(sorted, 0.5), p99Ms: percentile(sorted, 0.99) };
+    return {
+      p50Ms: percentile(sorted, 0.5),
+      p99Ms: percentile(sorted, 0.99),
+      p999Ms: percentile(sorted, 0.999),
+    };
   }
 
   /** Forgets everything. */

@@ -27,5 +27,5 @@ Deno.test("samples stay bounded and evenly spread when they overflow", () => {
   assertEquals(Math.abs((p50Ms ?? 0) - 5000) < 500, true);
   assertEquals((p99Ms ?? 0) > 9000, true);
   samples.clear();
-  assertEquals(samples.summary(), { p50Ms: null, p99Ms: null });
+  assertEquals(samples.summary(), { p50Ms: null, p99Ms: null, p999Ms: null });
 });

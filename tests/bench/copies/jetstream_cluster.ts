@@ -8,18 +8,35 @@ import { provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
-import { Child } from "../child.ts";
+import { Child, ChildFailed } from "../child.ts";
 import { makeStream } from "../load/jetstream_load.ts";
+import { findProgram } from "../load/peer_servers.ts";
 import type { Contender } from "./contender.ts";
 
 const SERVERS = ["n0", "n1", "n2"];
 
-/** Starts the servers from `program`, which `resources` ends; `always`: they sync every write. */
+/** Builds the load with the Go client into a folder of `resources`; `null` without Go. */
+export async function buildGoLoad(resources: AsyncDisposableStack): Promise<string | null> {
+  const go = findProgram("go");
+  if (go === null) return null;
+  const program = `${resources.use(await temporaryFolder("felix-copies-")).path}/load`;
+  const cwd = new URL("../load/jetstream_go", import.meta.url);
+  const { success, stderr } = await new Deno.Command(go, { args: ["build", "-o", program], cwd })
+    .output();
+  if (!success) throw new ChildFailed(`go build: ${new TextDecoder().decode(stderr)}`);
+  return program;
+}
+
+/**
+ * Starts the servers from `program`, which `resources` ends; `always`: they sync every write. They
+ * are measured with the JavaScript client, and with `goLoad` if there is one.
+ */
 export async function startJetStream(
   program: string,
   always: boolean,
+  goLoad: string | null,
   resources: AsyncDisposableStack,
-): Promise<Contender> {
+): Promise<Contender[]> {
   const { path } = resources.use(await temporaryFolder("felix-copies-"));
   const files = await provideCertificates(path);
   const ports = await freePorts(2 * SERVERS.length);
@@ -55,7 +72,7 @@ export async function startJetStream(
   const stream = await poll(make, { what: "a stream of JetStream" });
   const leader = () => poll(() => leaderOf(manager, stream), { what: "a leader with followers" });
   await leader();
-  return {
+  const contender: Contender = {
     name: always ? "jetstream, synced" : "jetstream",
     kept: always
       ? "synced by two servers of three (sync_interval: always)"
@@ -66,6 +83,10 @@ export async function startJetStream(
     },
     leader: async () => servers[await leader()]!.pid,
   };
+  if (goLoad === null) return [contender];
+  // An atomic batch shares one fsync; without fsync, single publishes are faster.
+  const load = { command: goLoad, args: always ? ["atomic"] : [] };
+  return [contender, { ...contender, name: `${contender.name}, Go`, load }];
 }
 
 /** Which server leads the stream; `null` until it does and the others have what it has. */

@@ -6,7 +6,7 @@ import type { LoadResult } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
 import { median } from "../statistics.ts";
 import type { Contender } from "./contender.ts";
-import type { CopiesRow } from "./rows.ts";
+import type { CopiesOptions, CopiesRow } from "./rows.ts";
 
 /** What came out of one round. */
 export interface Round {
@@ -16,6 +16,7 @@ export interface Round {
   readonly leaderMicros: number | null;
   readonly p50Ms: number | null;
   readonly p99Ms: number | null;
+  readonly p999Ms: number | null;
 }
 
 /** A contender and the process that loads it. */
@@ -50,7 +51,9 @@ export async function startLoads(
 async function measureOnce({ contender, load }: Loaded): Promise<Round> {
   const leader = await contender.leader();
   const before = cpuMicroseconds(leader);
-  const { completed, expected, elapsedMs, p50Ms, p99Ms } = await load.ask<LoadResult>({
+  const { completed, expected, elapsedMs, p50Ms, p99Ms, p999Ms = null } = await load.ask<
+    LoadResult
+  >({
     op: "run",
   });
   const used = cpuMicroseconds(leader) - before;
@@ -61,6 +64,7 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
     leaderMicros: isSame ? used / completed : null,
     p50Ms,
     p99Ms,
+    p999Ms,
   };
 }
 
@@ -68,7 +72,7 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
 export async function measureRow(
   { name, cell }: CopiesRow,
   loaded: readonly Loaded[],
-  rounds: number,
+  { rounds, warmUps }: Pick<CopiesOptions, "rounds" | "warmUps">,
   stop: AbortSignal,
 ): Promise<CopiesResult[]> {
   const runs = loaded.map((): Round[] => []);
@@ -86,6 +90,9 @@ export async function measureRow(
   };
   await attempt(async ({ contender, load }) => {
     await load.ask({ op: "prepare", cell, target: await contender.target() });
+    // Go needs no warm-up, and the Kafka load does its own.
+    const isJavaScript = typeof contender.load === "string";
+    for (let round = 0; isJavaScript && round < warmUps; round++) await load.ask({ op: "run" });
   });
   for (let round = 0; round < rounds; round++) {
     await attempt(async (each, index) => runs[index]!.push(await measureOnce(each)));

@@ -14,6 +14,8 @@ export interface CopiesRow {
 export interface CopiesOptions {
   readonly rows: readonly CopiesRow[];
   readonly rounds: number;
+  /** Unmeasured rounds before each row, in which JavaScript is compiled. */
+  readonly warmUps: number;
   readonly json: boolean;
   readonly transport: "quic" | "tcp";
 }
@@ -22,13 +24,15 @@ export interface CopiesOptions {
 export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rounds N]
                        [--transport quic|tcp]
 
-  row         acked-256x64, acked-4096x64, acked-1-256, acked-pipelined-256, or how several start
+  row         acked-256x64, acked-4096x64, acked-1-256, acked-pipelined-256, paced-256,
+              or how several start
   --smoke     everything for a moment, to see that it works; figures mean nothing
   --json      one JSON object a figure
   --rounds N  seconds of each in each row, one in turn with the others (5)
   --transport of Felix, for clients and between brokers (quic)`;
 
 const ROUND_MS = 1000;
+const WARM_UPS = 5;
 const SMOKE_ROUND_MS = 50;
 
 const ROWS: readonly (CopiesRow & { readonly cell: { readonly kind: "acked" } })[] = [
@@ -38,6 +42,7 @@ const ROWS: readonly (CopiesRow & { readonly cell: { readonly kind: "acked" } })
   })),
   { name: "acked-1-256", cell: { payloadBytes: 256, inFlight: 1 } },
   { name: "acked-pipelined-256", cell: { payloadBytes: 256, inFlight: 256 } },
+  { name: "paced-256", cell: { payloadBytes: 256, inFlight: 0, ratePerSecond: 2000 } },
 ].map(({ name, cell }) => ({ name, cell: { kind: "acked", durationMs: ROUND_MS, ...cell } }));
 
 /** Reads the command line. @throws {UsageError} */
@@ -67,7 +72,7 @@ export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
     const durationMs = smoke ? SMOKE_ROUND_MS : ROUND_MS;
     const rows = ROWS.filter(isWanted)
       .map(({ name, cell }) => ({ name, cell: { ...cell, durationMs } }));
-    return { rows, rounds, json, transport };
+    return { rows, rounds, warmUps: smoke ? 0 : WARM_UPS, json, transport };
   } catch (error) {
     throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
   }

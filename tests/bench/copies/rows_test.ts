@@ -9,7 +9,13 @@ const names = (...args: string[]): string[] =>
   parseCopiesOptions(args).rows.map(({ name }) => name);
 
 Deno.test("rows are chosen by name or by how it starts", () => {
-  assertEquals(names(), ["acked-256x64", "acked-4096x64", "acked-1-256", "acked-pipelined-256"]);
+  assertEquals(names(), [
+    "acked-256x64",
+    "acked-4096x64",
+    "acked-1-256",
+    "acked-pipelined-256",
+    "paced-256",
+  ]);
   assertEquals(names("acked-1", "acked-4096"), ["acked-4096x64", "acked-1-256"]);
 });
 
@@ -25,7 +31,13 @@ Deno.test("what is not understood is refused", () => {
 });
 
 function resultOf(...rates: number[]): CopiesResult {
-  const rounds = rates.map((rate) => ({ rate, leaderMicros: null, p50Ms: null, p99Ms: null }));
+  const rounds = rates.map((rate) => ({
+    rate,
+    leaderMicros: null,
+    p50Ms: null,
+    p99Ms: null,
+    p999Ms: null,
+  }));
   return { row: "", contender: "", rounds };
 }
 

@@ -5,7 +5,7 @@ import { formatMs, formatRate } from "../report.ts";
 import type { Contender } from "./contender.ts";
 import { type CopiesResult, middle, ratio, type Round } from "./measure.ts";
 
-const WIDTHS = [19, 18, 10, 11, 9, 8, 8, 8, 11];
+const WIDTHS = [19, 21, 10, 11, 9, 8, 7, 8, 8, 8, 11];
 const HEADINGS = [
   "row",
   "",
@@ -13,8 +13,10 @@ const HEADINGS = [
   "/ jetstream",
   "/ synced",
   "/ kafka",
+  "/ bare",
   "p50 ms",
   "p99 ms",
+  "p99.9 ms",
   "leader s/M",
 ];
 
@@ -36,7 +38,8 @@ export function copiesTableHead(contenders: readonly Contender[]): string {
   return [
     "on disk when a record is acknowledged:",
     ...contenders.map(({ name, kept }) => `  ${name.padEnd(width)}  ${kept}`),
-    "/ synced: JetStream with fsync; / kafka: Kafka with fsync and as many replicas",
+    "JetStream has its JavaScript client, except where the name says Go",
+    "/ synced: JetStream with fsync; / kafka (with fsync) and / bare: with as many replicas",
     "leader s/M: CPU seconds of the leader's process for a million records",
     "",
     line(HEADINGS),
@@ -53,10 +56,14 @@ function kafkaFor(contender: string): string {
   return contender.endsWith("one copy") ? "kafka, one copy" : "kafka, synced";
 }
 
+function bareFor(contender: string): string {
+  return contender.endsWith("one copy") ? "bare, one copy" : "bare";
+}
+
 /** What a copied record costs the leader, in records without copies. */
-function copying(results: readonly CopiesResult[]): number | null {
-  const copied = named(results, "felix");
-  return copied === undefined ? null : ratio(copied, named(results, "felix, one copy"), leaderOf);
+function copying(results: readonly CopiesResult[], name: string): string {
+  const copied = named(results, name);
+  return times(copied ? ratio(copied, named(results, `${name}, one copy`), leaderOf) : null);
 }
 
 /** The lines of one row. */
@@ -72,12 +79,15 @@ export function copiesTableRow(results: readonly CopiesResult[]): string {
       against("jetstream"),
       against("jetstream, synced"),
       against(kafkaFor(result.contender)),
+      against(bareFor(result.contender)),
       formatMs(middle(result, ({ p50Ms }) => p50Ms)),
       formatMs(middle(result, ({ p99Ms }) => p99Ms)),
+      formatMs(middle(result, ({ p999Ms }) => p999Ms)),
       middle(result, leaderOf)?.toFixed(2) ?? "-",
     ]);
   });
-  const text = `leader's CPU for a record with copies / without: ${times(copying(results))}`;
+  const text = `leader's CPU for a record with copies / without: ${copying(results, "felix")}` +
+    ` (bare: ${copying(results, "bare")})`;
   return [...lines, `${" ".repeat(WIDTHS[0]! + 1)}${text}`].join("\n");
 }
 
@@ -91,8 +101,11 @@ export function copiesJsonLines(results: readonly CopiesResult[]): string {
       to_jetstream: ratio(result, named(results, "jetstream"), rateOf),
       to_jetstream_synced: ratio(result, named(results, "jetstream, synced"), rateOf),
       to_kafka_synced: ratio(result, named(results, kafkaFor(result.contender)), rateOf),
+      to_jetstream_synced_go: ratio(result, named(results, "jetstream, synced, Go"), rateOf),
+      to_bare: ratio(result, named(results, bareFor(result.contender)), rateOf),
       p50_ms: middle(result, ({ p50Ms }) => p50Ms),
       p99_ms: middle(result, ({ p99Ms }) => p99Ms),
+      p999_ms: middle(result, ({ p999Ms }) => p999Ms),
       leader_us_per_record: middle(result, leaderOf),
       ...(result.void === undefined ? {} : { void: result.void }),
     })

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -30,6 +31,8 @@ public class KafkaLoad {
   final int batch;
   final int inFlight;
   final long durationNanos;
+  /** Time between two records at a fixed rate; 0 when records wait for acknowledgements. */
+  final long intervalNanos;
   /** Written by the producer's one sender thread, and read once it has returned all permits. */
   long[] latencies = new long[1 << 20];
   int completed;
@@ -37,13 +40,16 @@ public class KafkaLoad {
   KafkaLoad(Map<String, Object> connection, String topic, JsonNode cell) {
     record = new ProducerRecord<>(topic, 0, null, new byte[cell.get("payloadBytes").asInt()]);
     batch = cell.path("batch").asInt(1);
-    inFlight = cell.get("inFlight").asInt() * batch;
+    int rate = cell.path("ratePerSecond").asInt(0);
+    intervalNanos = rate == 0 ? 0 : 1_000_000_000 / rate;
+    inFlight = rate == 0 ? cell.get("inFlight").asInt() * batch : 1 << 20;
     durationNanos = cell.get("durationMs").asLong() * 1_000_000;
     var settings = new HashMap<>(connection);
     settings.put("acks", "all");
     // A partition is fastest with few, large batches: one is full when everything is in flight.
-    settings.put("batch.size", Math.min(inFlight * record.value().length, MAX_BATCH_BYTES));
-    settings.put("linger.ms", inFlight == 1 ? 0 : 5);
+    int bytes = inFlight * record.value().length;
+    settings.put("batch.size", rate > 0 ? 16_384 : Math.min(bytes, MAX_BATCH_BYTES));
+    settings.put("linger.ms", inFlight == 1 || rate > 0 ? 0 : 5);
     producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
@@ -55,7 +61,8 @@ public class KafkaLoad {
     long started = System.nanoTime();
     for (; expected % batch != 0 || System.nanoTime() - started < durationNanos; expected++) {
       if (expected % batch == 0) permits.acquireUninterruptibly(batch);
-      long sent = System.nanoTime();
+      long sent = intervalNanos == 0 ? System.nanoTime() : started + expected * intervalNanos;
+      while (System.nanoTime() < sent) LockSupport.parkNanos(sent - System.nanoTime());
       producer.send(record, (metadata, error) -> {
         if (completed == latencies.length) latencies = Arrays.copyOf(latencies, 2 * completed);
         if (error == null) latencies[completed++] = System.nanoTime() - sent;
@@ -70,7 +77,8 @@ public class KafkaLoad {
         "expected", expected,
         "elapsedMs", elapsedMs,
         "p50Ms", latencies[completed / 2] / 1e6,
-        "p99Ms", latencies[(int) (completed * 0.99)] / 1e6);
+        "p99Ms", latencies[(int) (completed * 0.99)] / 1e6,
+        "p999Ms", latencies[(int) (completed * 0.999)] / 1e6);
   }
 
   static void createTopic(Map<String, Object> connection, String name, String ids, boolean fsync)

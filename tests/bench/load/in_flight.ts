@@ -37,11 +37,13 @@ export function runPeer(
 
 /** Runs an acked cell for `durationMs`: calls of `publish`, each for the records of one batch. */
 export async function runAcked(
-  { inFlight, batch = 1 }: AckedCell,
+  { inFlight, batch = 1, ratePerSecond }: AckedCell,
   durationMs: number,
   publish: () => Promise<unknown>,
 ): Promise<LoadResult> {
-  const result = await keepInFlight(inFlight, forDuration(durationMs), publish);
+  const result = ratePerSecond === undefined
+    ? await keepInFlight(inFlight, forDuration(durationMs), publish)
+    : await keepRate(ratePerSecond, durationMs, publish);
   const { completed, expected } = result;
   return { ...result, completed: completed * batch, expected: expected * batch };
 }
@@ -69,6 +71,32 @@ export async function keepInFlight(
   await Promise.all(Array.from({ length: inFlight }, worker));
   const elapsedMs = performance.now() - started;
   return { completed, expected: next, elapsedMs, ...samples.summary() };
+}
+
+/** Starts calls on a fixed schedule (open loop); samples the time from when each was due. */
+export async function keepRate(
+  perSecond: number,
+  durationMs: number,
+  call: () => Promise<unknown>,
+): Promise<LoadResult> {
+  const samples = new Samples();
+  const expected = Math.ceil(perSecond * durationMs / 1000);
+  const started = performance.now();
+  const calls: Promise<void>[] = [];
+  let completed = 0;
+  while (calls.length < expected) {
+    const due = started + calls.length * 1000 / perSecond;
+    while (performance.now() < due) await new Promise((resolve) => setTimeout(resolve, 0));
+    // A failed call is missing from `completed`, which voids the run.
+    calls.push(
+      call().then(() => {
+        completed++;
+        samples.add(performance.now() - due);
+      }, () => {}),
+    );
+  }
+  await Promise.all(calls);
+  return { completed, expected, elapsedMs: performance.now() - started, ...samples.summary() };
 }
 
 /** True for `durationMs` milliseconds from now. */

@@ -70,6 +70,7 @@ async function prepare(cell: Cell, target: Target): Promise<PreparedLoad> {
     const publishAll = () => publishBatch(client, payload, batch);
     return { run: () => runAcked(cell, cell.durationMs, publishAll), finish };
   }
+  if (cell.kind === "acked") return { run: () => runAcked(cell, cell.durationMs, publish), finish };
   return { run: () => runPeer(cell, publish), finish };
 }
 

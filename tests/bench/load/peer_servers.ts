@@ -1,6 +1,6 @@
-// Starts the servers that a user might pick instead, as far as they are installed: NATS with TLS,
-// with and without JetStream, and Redis (no TLS: its clients' usual set-up on one machine). Rule:
-// looked for in `.peers/` of the repository and on PATH, never downloaded.
+// Starts the servers that a user might pick instead, as far as they are installed: NATS, with and
+// without JetStream, and Redis, all with TLS. Rule: looked for in `.peers/` of the repository and
+// on PATH, never downloaded.
 
 import { Child } from "../child.ts";
 
@@ -68,11 +68,18 @@ export interface RedisPersistence {
 }
 
 /** Starts Redis, in memory with `null`; `null` where it is not installed. */
-export async function startRedis(kept: RedisPersistence | null): Promise<PeerServer | null> {
+export async function startRedis(
+  certFile: string,
+  keyFile: string,
+  kept: RedisPersistence | null,
+): Promise<PeerServer | null> {
   const path = findProgram("redis-server");
   if (path === null) return null;
   const port = freeTcpPort();
-  const args = ["--bind", "127.0.0.1", "--port", String(port), "--save", ""];
+  const args = [
+    ...["--bind", "127.0.0.1", "--port", "0", "--tls-port", String(port), "--save", ""],
+    ...["--tls-cert-file", certFile, "--tls-key-file", keyFile, "--tls-auth-clients", "no"],
+  ];
   const keeping = kept === null
     ? ["--appendonly", "no"]
     : ["--appendonly", "yes", "--appendfsync", kept.fsync, "--dir", kept.directory];

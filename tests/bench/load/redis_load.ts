@@ -1,11 +1,12 @@
 // The Redis load: cache cells as SET and GET of the same keys and values through ioredis on one
-// connection, with its automatic pipelining, which is its fastest way to keep many in flight.
+// connection.
 
-import { Redis } from "ioredis";
+import type { Redis } from "ioredis";
 import type { CacheCell, Cell, LoadResult, Target } from "../cell.ts";
 import { cacheKey, KEY_COUNT } from "../frame_sizes.ts";
 import { Samples } from "../statistics.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
+import { connectRedis } from "./redis_connection.ts";
 
 async function inFlight(redis: Redis, cell: CacheCell, durationMs: number): Promise<LoadResult> {
   const value = Buffer.alloc(cell.payloadBytes, "a");
@@ -32,9 +33,7 @@ async function inFlight(redis: Redis, cell: CacheCell, durationMs: number): Prom
 
 async function prepare(cell: Cell, target: Target): Promise<PreparedLoad> {
   if (cell.kind !== "cache") throw new TypeError(`no Redis load for ${cell.kind}`);
-  const { hostname: host, port } = target;
-  const redis = new Redis({ host, port, enableAutoPipelining: true, lazyConnect: true });
-  await redis.connect();
+  const redis = await connectRedis(target);
   const value = Buffer.alloc(cell.payloadBytes, "a");
   await Promise.all(
     Array.from({ length: KEY_COUNT }, (_, index) => redis.set(cacheKey(index), value)),

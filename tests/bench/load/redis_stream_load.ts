@@ -2,10 +2,10 @@
 // connection with its automatic pipelining. A batch is that many commands; all of a run's bytes in
 // flight are bounded as our client bounds them.
 
-import { Redis } from "ioredis";
 import type { AckedCell, Cell, IngestCell, LoadResult, Target } from "../cell.ts";
 import { runPeer } from "./in_flight.ts";
 import { type PreparedLoad, serveLoad } from "../worker.ts";
+import { connectRedis } from "./redis_connection.ts";
 
 const KEY = "bench";
 
@@ -13,9 +13,7 @@ async function prepareStream(
   cell: IngestCell | AckedCell,
   target: Target,
 ): Promise<PreparedLoad> {
-  const { hostname: host, port } = target;
-  const redis = new Redis({ host, port, enableAutoPipelining: true, lazyConnect: true });
-  await redis.connect();
+  const redis = await connectRedis(target);
   const payload = Buffer.alloc(cell.payloadBytes, "a");
   const add = (): Promise<unknown> => redis.xadd(KEY, "*", "p", payload);
   const run = (): Promise<LoadResult> => runPeer(cell, add);

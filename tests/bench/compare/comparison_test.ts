@@ -1,0 +1,27 @@
+// The comparison names real rows, and shows a loss as plainly as a win.
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { parseCopiesOptions } from "../copies/rows.ts";
+import { rows, SMOKE } from "../rows.ts";
+import { markdownTable, PAIRINGS, plot } from "./comparison.ts";
+
+Deno.test("every pairing names a row of its benchmark", () => {
+  const unknown = PAIRINGS.filter(({ row, ours }) =>
+    !(ours === undefined ? rows(SMOKE) : parseCopiesOptions([]).rows).some(({ name }) =>
+      name === row
+    )
+  );
+  assertEquals(unknown, []);
+});
+
+Deno.test("wins and losses get bars of the same scale; a missing peer gets none", () => {
+  const comparisons = [2, 0.5, null].map((ratio) => {
+    return { ...PAIRINGS[0]!, tcp: 12_345, quic: 999, theirs: ratio && 12_345 / ratio, ratio };
+  });
+  const bars = [...plot(comparisons).matchAll(/M(\d+) \d+H(\d+)/g)];
+  assertEquals(bars.map(([, from, to]) => Number(to) - Number(from)), [80, -80]);
+  assertStringIncludes(
+    markdownTable(comparisons),
+    "| 999 | 12,300 | NATS, JavaScript client | 24,700 | 0.50 |",
+  );
+});
