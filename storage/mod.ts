@@ -43,7 +43,9 @@ export { StorageCounters } from "./log/storage_counters.ts";
 export { decodeUtf8 } from "./format/utf8.ts";
 export { decodeChange } from "./projections/cache_change.ts";
 export { CacheEntry } from "./projections/cache_entry.ts";
-export { keyHash } from "./projections/packed_entries.ts";
+export { HeldValues, MAX_SLAB_VALUE_BYTES } from "./projections/held_values.ts";
+export { keyHash } from "./projections/key_bytes.ts";
+export { KeyTable } from "./projections/key_table.ts";
 export { CacheLog } from "./projections/cache_log.ts";
 export type { CacheEnvironment, VersionedValue } from "./projections/cache_log.ts";
 export type {

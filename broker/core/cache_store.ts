@@ -3,66 +3,31 @@
 // is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
 // one.
 
-import { type CacheCondition, UseOrder } from "@felix/storage";
+import { type CacheCondition, HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
 import { CacheLimitError, invariant } from "./core_error.ts";
 
-/** What an entry costs besides its key and value: map slot, links and views. */
+/** What an entry is charged besides its key and value: its row, slots and unused capacity. */
 export const ENTRY_OVERHEAD_BYTES = 160;
 
-/** One entry, linked into the order of use of its memory. */
-export class CacheEntry {
-  /** The entry used next after this one. */
-  newer: CacheEntry | null = null;
-  /** The entry used last before this one. */
-  older: CacheEntry | null = null;
-  /** Milliseconds since the Unix epoch; 0 = never. */
-  expiresAtMs = 0;
-  /** Of the put that wrote it. */
-  version = 0;
-
-  /** An entry of `store`; `value` is its own. */
-  constructor(
-    readonly store: CacheStore,
-    readonly key: string,
-    readonly value: Uint8Array,
-  ) {}
-
-  /** What it costs. */
-  get bytes(): number {
-    return costOf(this.key, this.value);
-  }
-}
+/** The columns of an entry. `EXPIRY`: milliseconds since the Unix epoch; 0 = never. */
+const [EXPIRY, VERSION, COST] = [0, 1, 2];
+const COLUMNS = 3;
 
 /** The memory of all caches of one broker. */
 export class CacheMemory {
-  /** Bytes of all entries. */
-  bytes = 0;
   /** Entries that made room for others. */
   evicted = 0;
   /** Entries removed because their time had passed. */
   expired = 0;
-  readonly #order = new UseOrder<CacheEntry>();
+  /** The values of all entries, in their order of use; for `CacheStore`. */
+  readonly held: HeldValues = new HeldValues();
 
   /** `budgetBytes`: 0 or more. */
   constructor(readonly budgetBytes: number) {}
 
-  /** Counts `entry` in as the one used last; for `CacheStore`. */
-  add(entry: CacheEntry): void {
-    this.bytes += entry.bytes;
-    invariant(this.bytes <= this.budgetBytes, "B11: the caches stay within their memory");
-    this.#order.add(entry);
-  }
-
-  /** Counts `entry` out; for `CacheStore`. */
-  remove(entry: CacheEntry): void {
-    this.bytes -= entry.bytes;
-    invariant(this.bytes >= 0, "B11: an entry is counted out once");
-    this.#order.remove(entry);
-  }
-
-  /** Marks `entry` as the one used last; for `CacheStore`. */
-  use(entry: CacheEntry): void {
-    this.#order.use(entry);
+  /** Bytes of all entries. */
+  get bytes(): number {
+    return this.held.costBytes;
   }
 
   /** Evicts the entries used least recently until `bytes` more fit; for `CacheStore`. */
@@ -72,10 +37,10 @@ export class CacheMemory {
       throw new CacheLimitError(message);
     }
     while (this.bytes + bytes > this.budgetBytes) {
-      const oldest = this.#order.oldest;
-      invariant(oldest !== null, "B11: what is counted is held by an entry");
+      const before = this.bytes;
       this.evicted++;
-      oldest.store.forget(oldest);
+      this.held.evictOldest();
+      invariant(this.bytes < before, "B11: what is counted is held by an entry");
     }
   }
 }
@@ -83,8 +48,9 @@ export class CacheMemory {
 /** One shard of one cache. */
 export class CacheStore {
   readonly #memory: CacheMemory;
-  readonly #entries = new Map<string, CacheEntry>();
-  #sweep: MapIterator<CacheEntry> | null = null;
+  readonly #table: KeyTable;
+  /** The row at which the next sweep goes on. */
+  #sweepRow = 0;
   /** Entries that expire; without any a sweep has nothing to do. */
   #mortal = 0;
   #bytes = 0;
@@ -94,16 +60,21 @@ export class CacheStore {
   /** `memory` is shared by every store of the broker. */
   constructor(memory: CacheMemory) {
     this.#memory = memory;
+    this.#table = new KeyTable(COLUMNS, memory.held, (row) => this.#forget(row));
   }
 
   /** Entries held, expired ones that nobody has met yet included. */
   get size(): number {
-    return this.#entries.size;
+    return this.#table.size;
   }
 
-  /** Every entry, expired or not. */
-  entries(): IterableIterator<CacheEntry> {
-    return this.#entries.values();
+  /** The entries whose keys begin with `prefix`, expired or not. Nothing may change meanwhile. */
+  *entries(prefix = ""): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
+    const table = this.#table;
+    for (let row = 0; row < table.size; row++) {
+      if (!table.hasPrefix(row, prefix)) continue;
+      yield { key: table.keyAt(row), expiresAtMs: table.get(row, EXPIRY) };
+    }
   }
 
   /** Bytes that they cost. */
@@ -120,43 +91,29 @@ export class CacheStore {
   put(key: string, value: Uint8Array, ttlMs: number | null, wallMs: number): void {
     const expiresAtMs = ttlMs === null ? 0 : Math.max(1, wallMs + ttlMs);
     const version = this.#version = Math.max(this.#version + 1, Math.floor(wallMs * 1000));
-    const known = this.#entries.get(key);
-    if (known !== undefined && known.value.length === value.length) {
-      known.value.set(value);
-      known.version = version;
-      this.#setExpiry(known, expiresAtMs);
-      this.#memory.use(known);
-      return;
-    }
-    const bytes = costOf(key, value);
-    // The key's own old entry makes room first, but only once it is sure that the new one fits.
-    if (bytes > this.#memory.budgetBytes) this.#memory.makeRoom(bytes);
-    if (known !== undefined) this.forget(known);
-    this.#memory.makeRoom(bytes);
-    const entry = new CacheEntry(this, key, value.slice());
-    entry.version = version;
-    this.#setExpiry(entry, expiresAtMs);
-    this.#entries.set(key, entry);
-    this.#bytes += bytes;
-    this.#memory.add(entry);
+    const table = this.#table;
+    let row = table.find(key);
+    const known = row === -1 ? null : table.valueAt(row);
+    if (known?.length === value.length) {
+      known.set(value);
+      table.use(row);
+    } else row = this.#store(key, value, row);
+    table.set(row, VERSION, version);
+    this.#setExpiry(row, expiresAtMs);
   }
 
   /** The value; `null` if missing or expired. The view holds until this store's next change. */
   get(key: string, wallMs: number): Uint8Array | null {
-    const entry = this.#entries.get(key);
-    if (entry === undefined) return null;
-    if (isExpired(entry, wallMs)) {
-      this.#expire(entry);
-      return null;
-    }
-    this.#memory.use(entry);
-    return entry.value;
+    const row = this.#findLive(key, wallMs);
+    if (row === -1) return null;
+    this.#table.use(row);
+    return this.#table.valueAt(row);
   }
 
   /** The version of the value; `null` if missing or expired. */
   versionOf(key: string, wallMs: number): number | null {
-    const entry = this.#entries.get(key);
-    return entry === undefined || isExpired(entry, wallMs) ? null : entry.version;
+    const row = this.#table.find(key);
+    return row === -1 || this.#isExpired(row, wallMs) ? null : this.#table.get(row, VERSION);
   }
 
   /** Whether a write under `condition` may be done now. */
@@ -166,64 +123,87 @@ export class CacheStore {
 
   /** Removes the key. Answers the value it had; `null` if it was missing or expired. */
   delete(key: string, wallMs: number): Uint8Array | null {
-    const entry = this.#entries.get(key);
-    if (entry === undefined) return null;
-    if (isExpired(entry, wallMs)) {
-      this.#expire(entry);
-      return null;
-    }
-    this.forget(entry);
-    return entry.value;
+    const row = this.#findLive(key, wallMs);
+    if (row === -1) return null;
+    const value = this.#table.valueAt(row);
+    this.#forget(row);
+    return value;
   }
 
   /** Looks at up to `maxEntries` entries, going round. Answers how many expired ones it removed. */
   sweep(wallMs: number, maxEntries: number): number {
     let removed = 0;
     for (let looked = 0; looked < maxEntries && this.#mortal > 0; looked++) {
-      this.#sweep ??= this.#entries.values();
-      const { value: entry, done } = this.#sweep.next();
-      if (done) {
-        this.#sweep = null;
+      if (this.#sweepRow >= this.#table.size) {
+        this.#sweepRow = 0;
         break;
       }
-      if (!isExpired(entry, wallMs)) continue;
-      this.#expire(entry);
-      removed++;
+      // After a removal, another entry has this row.
+      if (this.#isExpired(this.#sweepRow, wallMs)) {
+        this.#expire(this.#sweepRow);
+        removed++;
+      } else this.#sweepRow++;
     }
     return removed;
   }
 
   /** Removes everything: the cache is gone. */
   clear(): void {
-    for (const entry of [...this.#entries.values()]) this.forget(entry);
-    this.#sweep = null;
+    this.#table.clear();
+    this.#sweepRow = this.#mortal = this.#bytes = 0;
   }
 
-  /** Removes one entry; for `CacheMemory`. */
-  forget(entry: CacheEntry): void {
-    this.#setExpiry(entry, 0);
-    this.#entries.delete(entry.key);
-    this.#bytes -= entry.bytes;
-    this.#memory.remove(entry);
+  /** Stores a value in new memory, and returns its row. `known`: the key's row, or -1. */
+  #store(key: string, value: Uint8Array, known: number): number {
+    const table = this.#table;
+    const memory = this.#memory;
+    const bytes = costOf(key, value);
+    // The key's own old value makes room first, but only once it is sure that the new one fits.
+    if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
+    if (known !== -1) table.drop(known);
+    memory.makeRoom(bytes);
+    // An eviction may have moved the key's row.
+    const row = table.add(key);
+    this.#bytes += bytes - table.get(row, COST);
+    table.set(row, COST, bytes);
+    table.hold(row, value.length > MAX_SLAB_VALUE_BYTES ? value.slice() : value, bytes);
+    invariant(memory.bytes <= memory.budgetBytes, "B11: the caches stay within their memory");
+    return row;
   }
 
-  #expire(entry: CacheEntry): void {
+  /** The row of a key; -1 if it is missing, or expired and hereby removed. */
+  #findLive(key: string, wallMs: number): number {
+    const row = this.#table.find(key);
+    if (row === -1 || !this.#isExpired(row, wallMs)) return row;
+    this.#expire(row);
+    return -1;
+  }
+
+  #isExpired(row: number, wallMs: number): boolean {
+    const expiresAtMs = this.#table.get(row, EXPIRY);
+    return expiresAtMs !== 0 && expiresAtMs <= wallMs;
+  }
+
+  #expire(row: number): void {
     this.#memory.expired++;
-    this.forget(entry);
+    this.#forget(row);
   }
 
-  #setExpiry(entry: CacheEntry, expiresAtMs: number): void {
-    if (entry.expiresAtMs !== 0) this.#mortal--;
+  #forget(row: number): void {
+    this.#setExpiry(row, 0);
+    this.#bytes -= this.#table.get(row, COST);
+    invariant(this.#bytes >= 0, "B11: an entry is counted out once");
+    this.#table.remove(row);
+  }
+
+  #setExpiry(row: number, expiresAtMs: number): void {
+    if (this.#table.get(row, EXPIRY) !== 0) this.#mortal--;
     if (expiresAtMs !== 0) this.#mortal++;
-    entry.expiresAtMs = expiresAtMs;
+    this.#table.set(row, EXPIRY, expiresAtMs);
   }
 }
 
 function costOf(key: string, value: Uint8Array): number {
   // A string may take two bytes per unit.
   return ENTRY_OVERHEAD_BYTES + 2 * key.length + value.length;
-}
-
-function isExpired(entry: CacheEntry, wallMs: number): boolean {
-  return entry.expiresAtMs !== 0 && entry.expiresAtMs <= wallMs;
 }

@@ -42,6 +42,12 @@ export interface SnapshotRow {
   readonly bytes: number;
 }
 
+/** The rows of a snapshot: an array, or a source that makes each when it is read. */
+export interface SnapshotRows {
+  readonly length: number;
+  at(row: number): SnapshotRow | undefined;
+}
+
 /**
  * Encodes rows with distinct keys in steps, yielding the bytes that each produced. `logBytes`:
  * payload bytes of the range. Returns `null` if the rows cannot be stored.
@@ -49,14 +55,14 @@ export interface SnapshotRow {
 export function* encodeKeySnapshot(
   range: SnapshotRange,
   logBytes: number,
-  rows: readonly SnapshotRow[],
+  rows: SnapshotRows,
 ): Generator<number, Uint8Array | null> {
   const slots = slotsFor(rows.length);
   const slotsAt = HEADER_BYTES + ROW_BYTES * rows.length;
   const keysAt = slotsAt + 4 * slots;
   let keyBytes = 0;
   for (let row = 0; row < rows.length; row++) {
-    const { key } = rows[row]!;
+    const { key } = rows.at(row)!;
     // The log stores such a key under another name.
     if (!key.isWellFormed()) return null;
     keyBytes += utf8Length(key);
@@ -67,7 +73,7 @@ export function* encodeKeySnapshot(
   const view = new DataView(file.buffer);
   let [end, reported, liveBytes] = [keysAt, keysAt, 0];
   for (let row = 0; row < rows.length; row++) {
-    const { key, offset, version, expiresAtMs, bytes } = rows[row]!;
+    const { key, offset, version, expiresAtMs, bytes } = rows.at(row)!;
     const at = HEADER_BYTES + ROW_BYTES * row;
     end = writeKey(file, end, key);
     liveBytes += bytes;

@@ -4,10 +4,11 @@
 
 /** The live put of a key. */
 export class CacheEntry {
-  /** The value while memory holds it; never changed in place. */
+  /** The value, if memory held it when the entry was looked up; never changed in place. */
   value: Uint8Array | null = null;
-  /** Neighbours in the order of use, for `ValueMemory`. */
+  /** @deprecated A cache log does not link its entries. */
   newer: CacheEntry | null = null;
+  /** @deprecated A cache log does not link its entries. */
   older: CacheEntry | null = null;
 
   /** An entry whose record lies at `offset`. */

@@ -60,9 +60,10 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly #environment: CacheEnvironment;
   readonly #entries: CacheEntries | PackedEntries;
   /** `#entries`, unless they are packed. */
-  readonly #objects: CacheEntries | null;
+  readonly #table: CacheEntries | null;
   /** `null` where the opener is told every change, which takes the whole log. */
   readonly snapshots: IndexSnapshots | null;
+  /** Of a packed log every entry that expires; otherwise only those whose time has passed. */
   readonly #expiry: ExpiryQueue;
   /** How it stands to its log. */
   readonly projection: Projection;
@@ -75,12 +76,12 @@ export class CacheLog implements CacheIndex, Compactable {
   private constructor(log: SegmentLog, environment: CacheEnvironment, replayed?: Replayed) {
     this.#log = log;
     this.#environment = environment;
-    this.#objects = environment.packed ? null : new CacheEntries((each) => this.#watchExpiry(each));
-    this.#entries = this.#objects ?? new PackedEntries();
+    this.#table = environment.packed ? null : new CacheEntries(environment.values);
+    this.#entries = this.#table ?? new PackedEntries();
     this.#expiry = new ExpiryQueue((entry) => this.isCurrent(entry));
     this.#watchers = new CacheWatchers(this);
-    this.snapshots = replayed === undefined && this.#objects !== null
-      ? new IndexSnapshots(log, this.#objects, environment.snapshotFloorRecords)
+    this.snapshots = replayed === undefined && this.#table !== null
+      ? new IndexSnapshots(log, this.#table, environment.snapshotFloorRecords)
       : null;
     this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
       replay: (record) => this.#take(record, replayed),
@@ -171,17 +172,17 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries instanceof PackedEntries ? this.#entries : null;
   }
 
-  /** Every entry, in no particular order. */
-  entries(): IterableIterator<CacheEntry> {
-    return this.#entries.all();
+  /**
+   * The entries whose keys begin with `prefix`, in no particular order. Iterate without awaiting:
+   * a write may reorder them.
+   */
+  entries(prefix = ""): IterableIterator<CacheEntry> {
+    return this.#entries.all(prefix);
   }
 
   /** The value of an entry, at once when memory holds it. Not to be changed. */
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array> {
-    const { value } = entry;
-    if (value === null) return this.#reading(this.#readNow(entry));
-    this.#environment.values.use(entry);
-    return value;
+    return this.#table?.use(entry) ?? this.#reading(this.#readNow(entry));
   }
 
   /**
@@ -270,7 +271,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** Writes the deletes of up to `max` entries whose time has passed; answers how many. */
   sweep(nowMs: number, max: number): number {
-    this.#objects?.loadExpired(nowMs, max);
+    for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
     let found = 0;
     for (; found < max; found++) {
       const entry = this.#expiry.takeExpired(nowMs);
@@ -326,15 +327,14 @@ export class CacheLog implements CacheIndex, Compactable {
   async close(): Promise<void> {
     this.#watchers.close();
     await this.projection.compactor.stop();
-    for (const entry of this.#objects?.loaded() ?? []) this.#environment.values.drop(entry);
+    this.#table?.dropValues();
   }
 
   /** Lets `entry`, whose put is kept, take its key's place; for the writes. */
   replace(entry: CacheEntry, value: Uint8Array): void {
-    this.#forget(entry.key);
     this.projection.compactor.logBytes += entry.bytes;
     this.#index(entry);
-    if (this.#objects !== null) this.#environment.values.hold(entry, value);
+    this.#table?.hold(entry, value);
   }
 
   /** Takes a key out; its delete, of `bytes`, is kept; for the writes. */
@@ -366,6 +366,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /** For compactions. */
   holdsBelow(cut: number): boolean {
+    if (this.#table !== null) return this.#table.holdsBelow(cut);
     for (const { offset } of this.#entries.all()) if (offset < cut) return true;
     return false;
   }
@@ -407,7 +408,6 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   #clear(): void {
-    for (const entry of this.#objects?.loaded() ?? []) this.#environment.values.drop(entry);
     this.#entries.reset();
     this.projection.compactor.logBytes = 0;
     this.projection.compactor.liveBytes = 0;
@@ -434,28 +434,25 @@ export class CacheLog implements CacheIndex, Compactable {
     else if (this.#entries.get(change.key)?.version !== change.version) {
       replayed?.(change.key, change.value, change.version);
     }
-    this.#forget(change.key);
-    if (change.op === "delete") return;
+    if (change.op === "delete") return this.#forget(change.key);
     const { key, version, expiresAtMs } = change;
     const { offset, payload } = record;
     this.#index(new CacheEntry(key, offset, version ?? offset, expiresAtMs, payload.length));
   }
 
   #index(entry: CacheEntry): void {
-    this.#entries.add(entry);
-    this.projection.compactor.liveBytes += entry.bytes;
-    this.#watchExpiry(entry);
-  }
-
-  #watchExpiry(entry: CacheEntry): void {
-    if (entry.expiresAtMs !== 0) this.#expiry.add(entry);
+    const entries = this.#entries;
+    const { compactor } = this.projection;
+    compactor.liveBytes += entry.bytes;
+    if (entries instanceof PackedEntries) {
+      this.#forget(entry.key);
+      entries.add(entry);
+      if (entry.expiresAtMs !== 0) this.#expiry.add(entry);
+    } else compactor.liveBytes -= entries.set(entry);
   }
 
   #forget(key: string): void {
-    const entry = this.#entries.take(key);
-    if (entry === undefined) return;
-    this.projection.compactor.liveBytes -= entry.bytes;
-    this.#environment.values.drop(entry);
+    this.projection.compactor.liveBytes -= this.#entries.take(key)?.bytes ?? 0;
   }
 
   async #readRuns(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
@@ -489,8 +486,7 @@ export class CacheLog implements CacheIndex, Compactable {
     const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: bytes });
     // A copy: the view would keep the whole page that was read.
     const value = this.#valueIn(records[0], entry).slice();
-    const isCurrent = this.#objects?.get(entry.key) === entry && entry.value === null;
-    if (isCurrent) this.#environment.values.hold(entry, value);
+    this.#table?.hold(entry, value);
     return value;
   }
 

@@ -30,7 +30,7 @@ export interface WatchedCache {
   find(key: string, nowMs: number): CacheEntry | null;
   /** The same, expired or not. */
   entryOf(key: string): CacheEntry | undefined;
-  entries(): IterableIterator<CacheEntry>;
+  entries(prefix: string): IterableIterator<CacheEntry>;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
   /** Changes from one offset to another, and where to go on. */
   changes(
@@ -127,8 +127,8 @@ export class CacheWatchers {
     const entry = "key" in filter ? this.#cache.find(filter.key, nowMs) : null;
     if ("key" in filter) return entry === null ? [] : [entry];
     const found: CacheEntry[] = [];
-    for (const entry of this.#cache.entries()) {
-      if (entry.key.startsWith(filter.prefix) && !entry.expired(nowMs)) found.push(entry);
+    for (const entry of this.#cache.entries(filter.prefix)) {
+      if (!entry.expired(nowMs)) found.push(entry);
     }
     return found.sort((one, other) => one.offset - other.offset);
   }
@@ -309,7 +309,9 @@ export class CacheWatch {
       } catch (error) {
         // A compaction may have moved it; a newer value comes with the live changes.
         const moved = this.#cache.entryOf(key);
-        if (moved === undefined || moved === held || moved.version !== version) throw error;
+        if (moved === undefined || moved.offset === held.offset || moved.version !== version) {
+          throw error;
+        }
         held = moved;
       }
     }

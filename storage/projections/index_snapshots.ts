@@ -1,10 +1,9 @@
 // When and how a cache log's index is saved and restored (spec/storage.md §13.8). Rule: a snapshot
 // holds what replaying the log up to a sealed segment's end would produce, and nothing else.
 
-import { encodeKeySnapshot, type KeySnapshot } from "../format/key_snapshot.ts";
+import { encodeKeySnapshot, type KeySnapshot, type SnapshotRows } from "../format/key_snapshot.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import type { CacheEntries } from "./cache_entries.ts";
-import type { CacheEntry } from "./cache_entry.ts";
 import type { Snapshots } from "./compactor.ts";
 import type { OrderedWrites } from "./ordered_writes.ts";
 
@@ -56,11 +55,11 @@ export class IndexSnapshots implements Snapshots {
     this.#latest = { base: this.#log.base, next: writes.applied };
     const { cuts } = this.#log.snapshotFile;
     while (this.#entries.loadRows(ROWS_PER_STEP)) await step(0);
-    const captured = Promise.withResolvers<{ rows: CacheEntry[]; bytes: number } | null>();
+    const captured = Promise.withResolvers<{ rows: SnapshotRows; bytes: number } | null>();
     // Sealing makes the records durable, and spares the next start a scan of them.
     const next = await writes.seal((failure) => {
       const isExact = failure === null && this.#isExact(writes);
-      captured.resolve(isExact ? { rows: [...this.#entries.all()], bytes: logBytes() } : null);
+      captured.resolve(isExact ? { rows: this.#entries.capture(), bytes: logBytes() } : null);
     });
     const index = await captured.promise;
     if (index === null) return;

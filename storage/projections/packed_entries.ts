@@ -4,6 +4,7 @@
 // time, so entries are compared by their offsets.
 
 import { CacheEntry } from "./cache_entry.ts";
+import { keyHash, matchKey, MAX_UNIT_BYTES, readKey, writeKey } from "./key_bytes.ts";
 
 /** A slot is four 32-bit words and two doubles. It is empty while its `bytes` is 0. */
 const WORDS = 8;
@@ -11,25 +12,12 @@ const [HASH, BYTES, KEY_AT, KEY_BYTES] = [0, 1, 2, 3];
 const [OFFSET, VERSION] = [2, 3];
 const MIN_SLOTS = 8;
 const MIN_KEY_BYTES = 256;
-/** Clients choose keys, and must not be able to choose collisions. */
-const SEED = Math.random() * 2 ** 32 | 0;
-
-/** With its version, this finds an entry without its key. It is valid within one process. */
-export function keyHash(key: string): number {
-  let hash = SEED;
-  for (let at = 0; at < key.length; at++) {
-    hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e37_79b1);
-    hash ^= hash >>> 15;
-  }
-  return hash;
-}
 
 /** A map of entries. */
 export class PackedEntries {
   size = 0;
   #words = new Int32Array(MIN_SLOTS * WORDS);
   #doubles = new Float64Array(this.#words.buffer);
-  /** A UTF-16 unit below 0x80 is one byte here; any other is 0x80 and two more. */
   #keys = new Uint8Array(MIN_KEY_BYTES);
   #keysEnd = 0;
   /** Those before `#keysEnd` that belong to an entry. */
@@ -56,22 +44,14 @@ export class PackedEntries {
   /** Adds an entry whose key has none. */
   add({ key, offset, version, expiresAtMs, bytes }: CacheEntry): void {
     const isCrowded = 4 * ++this.size > 3 * this.#mask;
-    const keysEnd = this.#keysEnd + 3 * key.length;
+    const maxBytes = MAX_UNIT_BYTES * key.length;
+    const keysEnd = this.#keysEnd + maxBytes;
     const isFull = keysEnd > this.#keys.length;
-    if (isCrowded || isFull && 2 * this.#keyBytes < this.#keysEnd) this.#rebuild(3 * key.length);
+    if (isCrowded || isFull && 2 * this.#keyBytes < this.#keysEnd) this.#rebuild(maxBytes);
     else if (isFull) this.#keys = new Uint8Array(this.#keys.buffer.transfer(2 * keysEnd));
     const hash = keyHash(key);
     const slot = this.#find(key, hash);
-    const keys = this.#keys;
-    let end = this.#keysEnd;
-    for (let at = 0; at < key.length; at++) {
-      const unit = key.charCodeAt(at);
-      if (unit >= 0x80) {
-        keys[end++] = 0x80;
-        keys[end++] = unit >> 8;
-      }
-      keys[end++] = unit;
-    }
+    const end = writeKey(this.#keys, this.#keysEnd, key);
     const words = this.#words;
     words[slot * WORDS + HASH] = hash;
     words[slot * WORDS + BYTES] = bytes;
@@ -104,10 +84,11 @@ export class PackedEntries {
     return entry;
   }
 
-  /** Every entry, in no particular order. Nothing may change meanwhile. */
-  *all(): Generator<CacheEntry> {
+  /** The entries whose keys begin with `prefix`. Nothing may change meanwhile. */
+  *all(prefix = ""): Generator<CacheEntry> {
     for (let slot = 0; slot <= this.#mask; slot++) {
-      if (this.#isUsed(slot)) yield this.#entryAt(slot, this.#keyAt(slot));
+      const key = this.#isUsed(slot) ? this.#keyAt(slot) : null;
+      if (key?.startsWith(prefix)) yield this.#entryAt(slot, key);
     }
   }
 
@@ -147,29 +128,14 @@ export class PackedEntries {
   }
 
   #holds(slot: number, key: string): boolean {
-    const keys = this.#keys;
-    let at = this.#words[slot * WORDS + KEY_AT]!;
-    const end = at + this.#words[slot * WORDS + KEY_BYTES]!;
-    for (let index = 0; index < key.length; index++) {
-      const unit = keys[at] === 0x80 ? keys[++at]! << 8 | keys[++at]! : keys[at];
-      if (at++ >= end || unit !== key.charCodeAt(index)) return false;
-    }
-    return at === end;
+    const start = this.#words[slot * WORDS + KEY_AT]!;
+    const end = start + this.#words[slot * WORDS + KEY_BYTES]!;
+    return matchKey(this.#keys, start, end, key) === end;
   }
 
   #keyAt(slot: number): string {
-    const keys = this.#keys;
-    let text = "";
-    let units: number[] = [];
     const start = this.#words[slot * WORDS + KEY_AT]!;
-    for (let at = start; at < start + this.#words[slot * WORDS + KEY_BYTES]!; at++) {
-      const count = units.push(keys[at] === 0x80 ? keys[++at]! << 8 | keys[++at]! : keys[at]!);
-      // A call takes only so many arguments.
-      if (count < 4096) continue;
-      text += String.fromCharCode.apply(null, units);
-      units = [];
-    }
-    return text + String.fromCharCode.apply(null, units);
+    return readKey(this.#keys, start, start + this.#words[slot * WORDS + KEY_BYTES]!);
   }
 
   #entryAt(slot: number, key: string): CacheEntry {

@@ -3,7 +3,8 @@
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { CacheEntry } from "./cache_entry.ts";
-import { keyHash, PackedEntries } from "./packed_entries.ts";
+import { keyHash } from "./key_bytes.ts";
+import { PackedEntries } from "./packed_entries.ts";
 
 Deno.test("packed entries behave like a map while they grow and shrink", () => {
   const key = fc.oneof(fc.nat(300).map(String), fc.string({ unit: "binary", maxLength: 3 }));

@@ -3,44 +3,67 @@
 // costs a read when it is wanted again.
 
 import type { CacheEntry } from "./cache_entry.ts";
-import { UseOrder } from "./use_order.ts";
+import { HeldValues } from "./held_values.ts";
 
-/** What a held value costs besides its key and bytes. */
+/** What a held value is charged besides its key and bytes. */
 const OVERHEAD_BYTES = 160;
 
 /** The memory for values that all cache logs of a broker share. */
 export class ValueMemory {
-  /** Bytes of the values held. */
-  bytes = 0;
-  readonly #order = new UseOrder<CacheEntry>();
+  /** The values; for the indexes of cache logs. */
+  readonly held: HeldValues = new HeldValues();
+  /** Of the entries that were given to `hold`. */
+  readonly #handles = new Map<CacheEntry, number>();
 
   /** `budgetBytes`: 0 or more. */
   constructor(readonly budgetBytes: number) {}
 
-  /** Holds `value` for `entry`, which has none, unless it alone is too large. */
+  /** Bytes of the values held. */
+  get bytes(): number {
+    return this.held.costBytes;
+  }
+
+  /** Evicts values until this one fits, and returns its cost; `null` if it alone is too large. */
+  makeRoom(key: string, value: Uint8Array): number | null {
+    const cost = OVERHEAD_BYTES + 2 * key.length + value.length;
+    if (cost > this.budgetBytes) return null;
+    while (this.bytes + cost > this.budgetBytes) this.held.evictOldest();
+    return cost;
+  }
+
+  /**
+   * Holds `value` for `entry`, which has none, unless it alone is too large.
+   *
+   * @deprecated A cache log holds its values without entries.
+   */
   hold(entry: CacheEntry, value: Uint8Array): void {
-    const cost = costOf(entry, value);
-    if (cost > this.budgetBytes) return;
-    while (this.bytes + cost > this.budgetBytes) this.drop(this.#order.oldest!);
+    const cost = this.makeRoom(entry.key, value);
+    if (cost === null) return;
+    const handle = this.held.add(new Uint8Array(0), cost, () => this.drop(entry), 0);
+    this.#handles.set(entry, handle);
     entry.value = value;
-    this.bytes += cost;
-    this.#order.add(entry);
   }
 
-  /** `entry` has just been used. */
+  /**
+   * Marks the value that `hold` gave to `entry` as the one used last.
+   *
+   * @deprecated A cache log holds its values without entries.
+   */
   use(entry: CacheEntry): void {
-    if (entry.value !== null) this.#order.use(entry);
+    const handle = this.#handles.get(entry);
+    if (handle !== undefined) this.held.use(handle);
   }
 
-  /** Lets go of the value of `entry`, if it is held. */
+  /**
+   * Frees the value that `hold` gave to `entry`.
+   *
+   * @deprecated A cache log holds its values without entries.
+   */
   drop(entry: CacheEntry): void {
-    if (entry.value === null) return;
-    this.bytes -= costOf(entry, entry.value);
+    const handle = this.#handles.get(entry);
+    if (handle === undefined) return;
+    this.#handles.delete(entry);
+    this.held.remove(handle);
     entry.value = null;
-    this.#order.remove(entry);
   }
-}
-
-function costOf(entry: CacheEntry, value: Uint8Array): number {
-  return OVERHEAD_BYTES + 2 * entry.key.length + value.length;
 }

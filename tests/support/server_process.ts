@@ -45,6 +45,9 @@ const SERVER_PERMISSIONS: readonly string[] = [
   "--allow-run",
 ];
 
+/** Flags that make a server report its memory. */
+const MEMORY_PROBE: readonly string[] = ["--preload", import.meta.resolve("./memory_probe.ts")];
+
 /** The environment of the caller without its `FELIX_*`, and `env` on top. */
 export function cleanEnvironment(env: Readonly<Record<string, string>>): Record<string, string> {
   const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
@@ -68,8 +71,10 @@ export class ServerProcess implements AsyncDisposable {
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
+    const command = [...(plan?.args ?? ["run", ...flags, module, ...args])];
+    if ("TEST_MEMORY_PROBE" in env) command.splice(1, 0, ...MEMORY_PROBE);
     this.#child = new Deno.Command(Deno.execPath(), {
-      args: [...(plan?.args ?? ["run", ...flags, module, ...args])],
+      args: command,
       cwd: root ?? REPOSITORY_ROOT,
       clearEnv: true,
       env: { ...(plan?.env ?? cleanEnvironment(env)) },

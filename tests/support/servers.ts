@@ -135,7 +135,7 @@ export class DevBroker implements AsyncDisposable {
     const state = await prepareState(this.state, catalog, memory, provideCertificates);
     const options = { state: this.state, port, metricsPort: null, memory, catalog, cluster: false };
     const plan = planChild(options, state, cleanEnvironment({ ...FREE_PORTS, ...env }));
-    return new ServerProcess({ module: BROKER }, plan);
+    return new ServerProcess({ module: BROKER, env: env ?? {} }, plan);
   }
 
   async #serving(): Promise<void> {

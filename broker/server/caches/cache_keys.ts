@@ -28,8 +28,8 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   const first = new Smallest<string>(limit + 1, (one, other) => one < other ? -1 : 1);
   const nowMs = context.wallMs();
   const isReplicated = served instanceof CopiedCache;
-  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries()) {
-    if (!key.startsWith(prefix) || (after !== undefined && key <= after)) continue;
+  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries(prefix)) {
+    if (after !== undefined && key <= after) continue;
     if (expiresAtMs === 0 || expiresAtMs > nowMs) first.offer(key);
   }
   const found = first.sorted();

@@ -1,0 +1,32 @@
+// How the index of a cache log finds expired entries, and shares its memory for values.
+
+import { assertEquals } from "@std/assert";
+import { CacheEntries } from "./cache_entries.ts";
+import { CacheEntry } from "./cache_entry.ts";
+import { ValueMemory } from "./value_memory.ts";
+
+Deno.test("each expired entry is reported once, also after its row has moved", () => {
+  const entries = new CacheEntries(new ValueMemory(0));
+  for (let at = 0; at < 1000; at++) {
+    entries.set(new CacheEntry(`${at}`, at, at, at < 500 ? 0 : at, 20));
+  }
+  for (let at = 0; at < 300; at++) entries.take(`${at}`);
+  assertEquals(entries.findExpired(499, 1000), []);
+  const found = [900, 900, 900, 999, 999].map((nowMs) => entries.findExpired(nowMs, 250));
+  assertEquals(found.map(({ length }) => length), [250, 151, 0, 99, 0]);
+  assertEquals(new Set(found.flat().map(({ key }) => key)).size, 500);
+  assertEquals(entries.get("700")!.expiresAtMs, 700);
+});
+
+Deno.test("an index and the entries given to ValueMemory.hold evict each other's values", () => {
+  const values = new ValueMemory(200);
+  const entries = new CacheEntries(values);
+  const [indexed, loose] = [new CacheEntry("a", 0, 0, 0, 20), new CacheEntry("b", 1, 1, 0, 20)];
+  const value = Uint8Array.of(1);
+  entries.set(indexed);
+  entries.hold(indexed, value);
+  values.hold(loose, value);
+  assertEquals([entries.use(indexed), loose.value, values.bytes], [null, value, 163]);
+  entries.hold(indexed, value);
+  assertEquals([entries.use(indexed), loose.value, values.bytes], [value, null, 163]);
+});

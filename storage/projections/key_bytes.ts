@@ -1,0 +1,60 @@
+// Keys as the indexes of caches hold them outside the JavaScript heap: a UTF-16 unit below 0x80 is
+// one byte, any other is 0x80 and two more. Rule: every string comes back as it was, also one that
+// is not well formed. Neither these bytes nor the hash are ever stored.
+
+/** Clients choose keys, and must not be able to choose collisions. */
+const SEED = Math.random() * 2 ** 32 | 0;
+/** Bounds the arguments of one call. */
+const UNITS_PER_CALL = 4096;
+
+/** The most bytes that one UTF-16 unit takes. */
+export const MAX_UNIT_BYTES = 3;
+
+/** With its version, this finds an entry without its key. It is valid within one process. */
+export function keyHash(key: string): number {
+  let hash = SEED;
+  for (let at = 0; at < key.length; at++) {
+    hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e37_79b1);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}
+
+/** Writes a key at `start` and returns its end. */
+export function writeKey(bytes: Uint8Array, start: number, key: string): number {
+  let end = start;
+  for (let at = 0; at < key.length; at++) {
+    const unit = key.charCodeAt(at);
+    if (unit >= 0x80) {
+      bytes[end++] = 0x80;
+      bytes[end++] = unit >> 8;
+    }
+    bytes[end++] = unit;
+  }
+  return end;
+}
+
+/** Where `prefix` ends in the key from `start` to `end`; -1 if the key does not begin with it. */
+export function matchKey(bytes: Uint8Array, start: number, end: number, prefix: string): number {
+  let at = start;
+  for (let index = 0; index < prefix.length; index++) {
+    const unit = bytes[at] === 0x80 ? bytes[++at]! << 8 | bytes[++at]! : bytes[at];
+    if (at++ >= end || unit !== prefix.charCodeAt(index)) return -1;
+  }
+  return at;
+}
+
+/** The key from `start` to `end`. */
+export function readKey(bytes: Uint8Array, start: number, end: number): string {
+  let text = "";
+  for (let at = start; at < end;) {
+    const units = new Array<number>(Math.min(end - at, UNITS_PER_CALL));
+    let count = 0;
+    for (; at < end && count < units.length; at++) {
+      units[count++] = bytes[at] === 0x80 ? bytes[++at]! << 8 | bytes[++at]! : bytes[at]!;
+    }
+    if (count < units.length) units.length = count;
+    text += String.fromCharCode.apply(null, units);
+  }
+  return text;
+}
