@@ -45,6 +45,7 @@ export { decodeChange } from "./projections/cache_change.ts";
 export { CacheEntry } from "./projections/cache_entry.ts";
 export { HeldValues, MAX_SLAB_VALUE_BYTES } from "./projections/held_values.ts";
 export { keyHash } from "./projections/key_bytes.ts";
+export type { KeyRange } from "./projections/key_bytes.ts";
 export { KeyTable } from "./projections/key_table.ts";
 export { CacheLog } from "./projections/cache_log.ts";
 export type { CacheEnvironment, VersionedValue } from "./projections/cache_log.ts";

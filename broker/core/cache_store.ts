@@ -3,7 +3,8 @@
 // is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
 // one.
 
-import { type CacheCondition, HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
+import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
+import type { CacheCondition, KeyRange } from "@felix/storage";
 import { CacheLimitError, invariant } from "./core_error.ts";
 
 /** What an entry is charged besides its key and value: its row, slots and unused capacity. */
@@ -68,11 +69,11 @@ export class CacheStore {
     return this.#table.size;
   }
 
-  /** The entries whose keys begin with `prefix`, expired or not. Nothing may change meanwhile. */
-  *entries(prefix = ""): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
+  /** The entries whose keys are in `range`, expired or not. Nothing may change meanwhile. */
+  *entries(range?: KeyRange): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
     const table = this.#table;
     for (let row = 0; row < table.size; row++) {
-      if (!table.hasPrefix(row, prefix)) continue;
+      if (range !== undefined && !table.isIn(row, range)) continue;
       yield { key: table.keyAt(row), expiresAtMs: table.get(row, EXPIRY) };
     }
   }

@@ -12,6 +12,11 @@ export class Smallest<Item> {
     this.#compare = compare;
   }
 
+  /** No item from this one on is among them; `undefined` while any may be. */
+  get bound(): Item | undefined {
+    return this.#bound;
+  }
+
   /** Whether `item` may be among them; lets a caller skip an expensive filter. */
   wants(item: Item): boolean {
     return this.#bound === undefined || this.#compare(item, this.#bound) < 0;

@@ -5,6 +5,7 @@
 
 import type { KeySnapshot, SnapshotRow, SnapshotRows } from "../format/key_snapshot.ts";
 import { CacheEntry } from "./cache_entry.ts";
+import { ALL_KEYS, type KeyRange } from "./key_bytes.ts";
 import { type KeyRows, KeyTable } from "./key_table.ts";
 import type { ValueMemory } from "./value_memory.ts";
 
@@ -105,12 +106,12 @@ export class CacheEntries {
     this.#table.dropAll();
   }
 
-  /** The entries whose keys begin with `prefix`, without values. Nothing may change meanwhile. */
-  *all(prefix = ""): Generator<CacheEntry> {
+  /** The entries whose keys are in `range`, without values. Nothing may change meanwhile. */
+  *all(range: KeyRange = ALL_KEYS): Generator<CacheEntry> {
     this.loadRows(Infinity);
     const table = this.#table;
     for (let row = 0; row < table.size; row++) {
-      if (table.hasPrefix(row, prefix)) yield entryAt(table, row);
+      if (table.isIn(row, range)) yield entryAt(table, row);
     }
   }
 

@@ -19,6 +19,7 @@ import type { Compactable, CompactionEnvironment } from "./compactor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
 import type { LogKeeper } from "./ordered_writes.ts";
+import type { KeyRange } from "./key_bytes.ts";
 import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "./projection.ts";
 import type { ValueMemory } from "./value_memory.ts";
@@ -173,11 +174,11 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * The entries whose keys begin with `prefix`, in no particular order. Iterate without awaiting:
+   * The entries whose keys are in `range`, in no particular order. Iterate without awaiting:
    * a write may reorder them.
    */
-  entries(prefix = ""): IterableIterator<CacheEntry> {
-    return this.#entries.all(prefix);
+  entries(range?: KeyRange): IterableIterator<CacheEntry> {
+    return this.#entries.all(range);
   }
 
   /** The value of an entry, at once when memory holds it. Not to be changed. */

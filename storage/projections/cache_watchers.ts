@@ -30,7 +30,7 @@ export interface WatchedCache {
   find(key: string, nowMs: number): CacheEntry | null;
   /** The same, expired or not. */
   entryOf(key: string): CacheEntry | undefined;
-  entries(prefix: string): IterableIterator<CacheEntry>;
+  entries(range: { readonly prefix: string }): IterableIterator<CacheEntry>;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
   /** Changes from one offset to another, and where to go on. */
   changes(
@@ -127,7 +127,7 @@ export class CacheWatchers {
     const entry = "key" in filter ? this.#cache.find(filter.key, nowMs) : null;
     if ("key" in filter) return entry === null ? [] : [entry];
     const found: CacheEntry[] = [];
-    for (const entry of this.#cache.entries(filter.prefix)) {
+    for (const entry of this.#cache.entries(filter)) {
       if (!entry.expired(nowMs)) found.push(entry);
     }
     return found.sort((one, other) => one.offset - other.offset);

@@ -44,6 +44,37 @@ export function matchKey(bytes: Uint8Array, start: number, end: number, prefix: 
   return at;
 }
 
+/** Keys with a prefix, between two optional bounds that are themselves outside. */
+export interface KeyRange {
+  readonly prefix: string;
+  readonly after?: string | undefined;
+  /** May be lowered during an iteration. */
+  before?: string | undefined;
+}
+
+/** The range of all keys. */
+export const ALL_KEYS: Readonly<KeyRange> = { prefix: "" };
+
+/** Whether the key from `start` to `end` is in `range`, without making a string of it. */
+export function isKeyIn(bytes: Uint8Array, start: number, end: number, range: KeyRange): boolean {
+  const { prefix, after, before } = range;
+  return matchKey(bytes, start, end, prefix) !== -1 &&
+    (before === undefined || compareKey(bytes, start, end, before) < 0) &&
+    (after === undefined || compareKey(bytes, start, end, after) > 0);
+}
+
+/** Orders as `<` does for strings. */
+function compareKey(bytes: Uint8Array, start: number, end: number, other: string): number {
+  let index = 0;
+  for (let at = start; at < end; at++) {
+    if (index === other.length) return 1;
+    const unit = bytes[at] === 0x80 ? bytes[++at]! << 8 | bytes[++at]! : bytes[at]!;
+    const difference = unit - other.charCodeAt(index++);
+    if (difference !== 0) return difference;
+  }
+  return index - other.length;
+}
+
 /** The key from `start` to `end`. */
 export function readKey(bytes: Uint8Array, start: number, end: number): string {
   let text = "";

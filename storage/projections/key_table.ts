@@ -4,7 +4,15 @@
 
 import { StorageError } from "../storage_error.ts";
 import { type Evict, type HeldValues, NO_HANDLE } from "./held_values.ts";
-import { keyHash, matchKey, MAX_UNIT_BYTES, readKey, writeKey } from "./key_bytes.ts";
+import {
+  isKeyIn,
+  keyHash,
+  type KeyRange,
+  matchKey,
+  MAX_UNIT_BYTES,
+  readKey,
+  writeKey,
+} from "./key_bytes.ts";
 
 /** A row is these 32-bit words, then one double for each column. */
 const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
@@ -123,11 +131,11 @@ export class KeyTable {
     return readKey(this.#keys, this.#words[at + KEY_START]!, this.#words[at + KEY_END]!);
   }
 
-  /** Whether the key of a row begins with `prefix`. */
-  hasPrefix(row: number, prefix: string): boolean {
+  /** Whether the key of a row is in `range`. */
+  isIn(row: number, range: KeyRange): boolean {
     const words = this.#words;
     const at = this.#wordsAt(row);
-    return matchKey(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, prefix) !== -1;
+    return isKeyIn(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, range);
   }
 
   /** One number of a row. */

@@ -4,7 +4,16 @@
 // time, so entries are compared by their offsets.
 
 import { CacheEntry } from "./cache_entry.ts";
-import { keyHash, matchKey, MAX_UNIT_BYTES, readKey, writeKey } from "./key_bytes.ts";
+import {
+  ALL_KEYS,
+  isKeyIn,
+  keyHash,
+  type KeyRange,
+  matchKey,
+  MAX_UNIT_BYTES,
+  readKey,
+  writeKey,
+} from "./key_bytes.ts";
 
 /** A slot is four 32-bit words and two doubles. It is empty while its `bytes` is 0. */
 const WORDS = 8;
@@ -84,11 +93,13 @@ export class PackedEntries {
     return entry;
   }
 
-  /** The entries whose keys begin with `prefix`. Nothing may change meanwhile. */
-  *all(prefix = ""): Generator<CacheEntry> {
+  /** The entries whose keys are in `range`. Nothing may change meanwhile. */
+  *all(range: KeyRange = ALL_KEYS): Generator<CacheEntry> {
     for (let slot = 0; slot <= this.#mask; slot++) {
-      const key = this.#isUsed(slot) ? this.#keyAt(slot) : null;
-      if (key?.startsWith(prefix)) yield this.#entryAt(slot, key);
+      if (!this.#isUsed(slot)) continue;
+      const start = this.#words[slot * WORDS + KEY_AT]!;
+      const end = start + this.#words[slot * WORDS + KEY_BYTES]!;
+      if (isKeyIn(this.#keys, start, end, range)) yield this.#entryAt(slot, this.#keyAt(slot));
     }
   }
 

@@ -1,6 +1,7 @@
 // One sorted page of the keys of a cache's shard. The index is unordered, so a page costs one pass
 // over the shard's keys, and no state between pages.
 
+import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
 import { CopiedCache, Smallest } from "../../core/mod.ts";
 import { notServed } from "../elsewhere.ts";
@@ -28,9 +29,10 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   const first = new Smallest<string>(limit + 1, (one, other) => one < other ? -1 : 1);
   const nowMs = context.wallMs();
   const isReplicated = served instanceof CopiedCache;
-  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries(prefix)) {
-    if (after !== undefined && key <= after) continue;
+  const range: KeyRange = { prefix, after, before: undefined };
+  for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries(range)) {
     if (expiresAtMs === 0 || expiresAtMs > nowMs) first.offer(key);
+    range.before = first.bound;
   }
   const found = first.sorted();
   let count = 0;

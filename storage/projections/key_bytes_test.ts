@@ -1,0 +1,22 @@
+// A key as bytes is in a range exactly when it is as a string.
+
+import { assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { isKeyIn, writeKey } from "./key_bytes.ts";
+
+const text = fc.array(fc.constantFrom("\0", "a", "\x7f", "\x80", "é", "\u8080", "\ud83d"), {
+  maxLength: 3,
+}).map((units) => units.join(""));
+const bound = fc.option(text, { nil: undefined });
+
+Deno.test("key bytes: prefixes and bounds compare as strings do", () => {
+  fc.assert(
+    fc.property(text, text, bound, bound, (key, start, after, before) => {
+      const bytes = new Uint8Array(16).fill(0x61);
+      const prefix = start.slice(0, 1);
+      const isIn = key.startsWith(prefix) && !(key <= after!) && !(key >= before!);
+      assertEquals(isKeyIn(bytes, 2, writeKey(bytes, 2, key), { prefix, after, before }), isIn);
+    }),
+    { numRuns: 5000 },
+  );
+});
