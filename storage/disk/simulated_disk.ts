@@ -93,7 +93,7 @@ export class SimulatedDisk implements Disk, FileHost {
   afterCrash(shape: CrashShape): SimulatedDisk {
     const after = new SimulatedDisk();
     const names = shape.names === "kept" ? this.#names : this.#durableNames;
-    for (const [path, content] of names) after.setBytes(path, surviving(content, shape.data));
+    for (const [path, content] of names) after.#put(path, surviving(content, shape.data));
     after.#directories = new Set(this.#directories);
     return after;
   }
@@ -105,7 +105,11 @@ export class SimulatedDisk implements Disk, FileHost {
 
   /** Puts a file there, durably. */
   setBytes(path: string, bytes: Uint8Array): void {
-    const content: Content = { bytes, durable: bytes.slice(), pending: [] };
+    this.#put(path, bytes.slice());
+  }
+
+  #put(path: string, bytes: Uint8Array): void {
+    const content: Content = { bytes, durable: bytes, pending: [] };
     this.#names.set(path, content);
     this.#durableNames.set(path, content);
   }
@@ -131,9 +135,14 @@ export class SimulatedDisk implements Disk, FileHost {
 
   list(path: string): string[] | null {
     if (!this.#directories.has(path)) return null;
-    const all = [...this.#names.keys(), ...this.#directories];
-    return all.filter((other) => other !== "/" && parentOf(other) === path)
-      .map((other) => other.slice(other.lastIndexOf("/") + 1)).sort();
+    const names: string[] = [];
+    for (const paths of [this.#names.keys(), this.#directories]) {
+      for (const other of paths) {
+        if (other === "/" || !isIn(path, other)) continue;
+        names.push(other.slice(other.lastIndexOf("/") + 1));
+      }
+    }
+    return names.sort();
   }
 
   fileSize(path: string): number | null {
@@ -184,12 +193,11 @@ export class SimulatedDisk implements Disk, FileHost {
   async syncDirectory(path: string): Promise<void> {
     this.step("syncDirectory");
     await null;
-    const inside = (file: string) => parentOf(file) === path;
-    for (const file of [...this.#durableNames.keys()].filter(inside)) {
-      this.#durableNames.delete(file);
+    for (const file of this.#durableNames.keys()) {
+      if (isIn(path, file)) this.#durableNames.delete(file);
     }
     for (const [file, content] of this.#names) {
-      if (inside(file)) this.#durableNames.set(file, content);
+      if (isIn(path, file)) this.#durableNames.set(file, content);
     }
   }
 
@@ -242,6 +250,13 @@ export class SimulatedDisk implements Disk, FileHost {
     if (content === undefined) throw new StorageError("io", `${path}: ENOENT`);
     return content;
   }
+}
+
+/** Whether `directory` is the parent of `path`; it allocates nothing, as simulations ask often. */
+function isIn(directory: string, path: string): boolean {
+  if (directory === "/") return path.lastIndexOf("/") === 0;
+  const { length } = directory;
+  return path[length] === "/" && !path.includes("/", length + 1) && path.startsWith(directory);
 }
 
 function parentOf(path: string): string {

@@ -9,7 +9,7 @@ export type PendingChange =
   | { readonly kind: "write"; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: "truncate"; readonly length: number };
 
-/** What a file holds. */
+/** What a file holds. The arrays are replaced, never changed, so disks may share them. */
 export interface Content {
   bytes: Uint8Array;
   /** What is on the device for certain. */
@@ -28,13 +28,13 @@ const SECTOR_BYTES = 512;
 
 /** The bytes that a power loss leaves of a file. */
 export function surviving({ durable, pending }: Content, shape: DataShape): Uint8Array {
-  if (shape === "lost") return durable.slice();
+  if (shape === "lost") return durable;
   let bytes = durable;
   for (const [at, change] of pending.entries()) {
     const last = at === pending.length - 1;
     bytes = apply(bytes, change.kind === "write" ? damaged(change, shape, last) : change);
   }
-  return bytes.slice();
+  return bytes;
 }
 
 function damaged(
