@@ -29,7 +29,7 @@ export async function isLedByAnother(
   former: string,
 ): Promise<void> {
   const isOther = async () => (await cluster.leaderOf(stream)).id !== former;
-  await poll(isOther, { deadlineMs: 60_000, what: `a leader other than ${former}` });
+  await poll(isOther, { deadlineMs: 60_000, everyMs: 100, what: `a leader other than ${former}` });
   await load.flows();
 }
 

@@ -4,6 +4,9 @@
 
 import { currentProcess } from "./scheduler.ts";
 
+/** Every seed has keys of its own, and a worker may run seeds for hours. */
+const MAX_REMEMBERED_KEYS = 100;
+
 /** Virtualizes time and randomness, and disables the real `fetch`. */
 export function virtualizeGlobals(): void {
   virtualizeTimers();
@@ -76,6 +79,7 @@ function virtualizeCrypto(): void {
     const hex = (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes)).toHex();
     return `${hex(4)}-${hex(2)}-${hex(2)}-${hex(2)}-${hex(6)}`;
   };
+  rememberSignatures();
   // These finish on another thread. Virtual time stands still until they have.
   for (const name of ["importKey", "sign", "verify", "digest"] as const) {
     const real = crypto.subtle[name];
@@ -92,4 +96,26 @@ function virtualizeCrypto(): void {
     };
     Object.assign(crypto.subtle, { [name]: ordered });
   }
+}
+
+/** Checks each signature once: the same few tokens come with every request of a run. */
+function rememberSignatures(): void {
+  const { subtle } = crypto;
+  const [importKey, verify] = [subtle.importKey, subtle.verify];
+  const keys = new Map<string, Promise<CryptoKey>>();
+  const verdicts = new WeakMap<CryptoKey, Map<string, Promise<boolean>>>();
+  Object.assign(subtle, {
+    importKey(...args: unknown[]): Promise<CryptoKey> {
+      if (keys.size >= MAX_REMEMBERED_KEYS) keys.clear();
+      const real = () => Reflect.apply(importKey, subtle, args);
+      return args[0] === "jwk" ? keys.getOrInsertComputed(JSON.stringify(args), real) : real();
+    },
+    verify(...args: [AlgorithmIdentifier, CryptoKey, unknown, unknown]): Promise<boolean> {
+      const [algorithm, key, signature, data] = args;
+      const real = () => Reflect.apply(verify, subtle, args);
+      if (!(signature instanceof Uint8Array && data instanceof Uint8Array)) return real();
+      const question = `${JSON.stringify(algorithm)} ${signature.toBase64()} ${data.toBase64()}`;
+      return verdicts.getOrInsert(key, new Map()).getOrInsertComputed(question, real);
+    },
+  });
 }

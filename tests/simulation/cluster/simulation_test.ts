@@ -5,7 +5,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { History } from "../../history/entry.ts";
 import { type FaultName, FAULTS } from "./faults.ts";
 import { type Profile, profileOf } from "./profile.ts";
-import type { Task } from "./simulation.ts";
+import type { Outcome, Task } from "./simulation.ts";
 import { Simulator } from "./simulator.ts";
 import { judgeHistory, lossPeriods } from "./verdict.ts";
 
@@ -14,21 +14,19 @@ function task(seed: number): Task {
   return { seed, seconds: 10, faults, profile: {}, output: "none" };
 }
 
-Deno.test("a seed replays exactly, whatever ran before it", async () => {
-  using fresh = new Simulator();
-  using used = new Simulator();
-  const [first, other] = [await fresh.run(task(3)), await used.run(task(7))];
-  assert(first.timeline.length > 0 && first.digest !== other.digest);
-  assertEquals(await used.run(task(3)), first);
-});
-
-Deno.test("a cluster keeps its promises under faults", async () => {
+Deno.test("a cluster keeps its promises under faults, and a seed replays exactly", async () => {
   using simulator = new Simulator();
+  const outcomes: Outcome[] = [];
   for (const seed of [8, 9, 11]) {
-    const { violations, operations } = await simulator.run(task(seed));
-    assertEquals(violations, [], `deno task sim cluster --seed ${seed} --seconds 10`);
-    assert(operations > 100);
+    const outcome = await simulator.run(task(seed));
+    assertEquals(outcome.violations, [], `deno task sim cluster --seed ${seed} --seconds 10`);
+    assert(outcome.operations > 100);
+    outcomes.push(outcome);
   }
+  const [first, other] = outcomes as [Outcome, Outcome];
+  assert(first.timeline.length > 0 && first.digest !== other.digest);
+  // The first run had a fresh worker, and this one follows other seeds.
+  assertEquals(await simulator.run(task(8)), first);
 });
 
 Deno.test("a lost write is excused only near a fault that its configuration does not cover", () => {
