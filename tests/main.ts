@@ -1,10 +1,17 @@
 // `deno task test [PATH...] [--filter TEXT] [FLAG...]`: as many test files at once as there are
 // cores. Rule: what loads the native quiche binding runs by itself, one file after the other, since
-// the binding does not stand several threads of one process.
+// the binding does not stand several threads of one process. `--skip-repeats` leaves out files
+// that other steps of `.ci/run` run in the same way.
 
 import process from "node:process";
+import { repositoryFiles } from "./support/repository.ts";
+import { sameOverEveryTransport, sameWithoutPermissions } from "./support/selection.ts";
+import { TEST_TRANSPORT } from "./support/test_transport.ts";
 
 const ALONE = "transport";
+const SKIP_REPEATS = "--skip-repeats";
+/** `deno task check` runs the tests in this folder. */
+const CHECKED = "tests/support";
 /** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"];
 
@@ -25,15 +32,32 @@ function parted(args: readonly string[]): { flags: string[]; paths: string[] } {
   };
 }
 
-const { flags, paths } = parted(Deno.args);
+/** What `deno task check` and plain `deno test` cover; over another transport, what QUIC covers. */
+async function repeats(): Promise<string[]> {
+  const files = await repositoryFiles();
+  if (TEST_TRANSPORT !== "quic") return sameOverEveryTransport(files);
+  return [CHECKED, ...sameWithoutPermissions(files)];
+}
+
+const ignore = (paths: readonly string[]) => paths.length > 0 ? [`--ignore=${paths.join()}`] : [];
+
+const { flags, paths } = parted(Deno.args.filter((arg) => arg !== SKIP_REPEATS));
+const skipped = Deno.args.includes(SKIP_REPEATS) ? await repeats() : [];
 const isAlone = (path: string): boolean => path.replace(/^\.\//, "").split("/")[0] === ALONE;
 const [alone, others] = [paths.filter(isAlone), paths.filter((path) => !isAlone(path))];
 const isAll = paths.length === 0;
 // Without a path Deno would run only what `deno.json` lists as needing no permission.
 const results = [
   isAll || others.length > 0
-    ? await test(["--parallel", `--ignore=${ALONE}`, ...flags, ...isAll ? ["."] : others])
+    ? await test([
+      "--parallel",
+      ...ignore([ALONE, ...skipped]),
+      ...flags,
+      ...isAll ? ["."] : others,
+    ])
     : true,
-  isAll || alone.length > 0 ? await test([...flags, ...isAll ? [ALONE] : alone]) : true,
+  isAll || alone.length > 0
+    ? await test([...ignore(skipped), ...flags, ...isAll ? [ALONE] : alone])
+    : true,
 ];
 process.exitCode = results.includes(false) ? 1 : 0;

@@ -20,15 +20,14 @@ import {
   WireError,
 } from "@felix/wire";
 import type { Frame } from "@felix/wire";
+import { testVariable } from "../support/permissions.ts";
 import { vectors } from "./vectors.ts";
 
 const ROUNDS = 200_000;
 const HEADER_BYTES = 12;
 
 function seedOf(): number {
-  const variable = "FELIX_FUZZ_SEED";
-  const { state } = Deno.permissions.querySync({ name: "env", variable });
-  const given = state === "granted" ? Number(Deno.env.get(variable) ?? NaN) : NaN;
+  const given = Number(testVariable("FELIX_FUZZ_SEED") ?? NaN);
   return Number.isInteger(given) ? given >>> 0 : crypto.getRandomValues(new Uint32Array(1))[0]!;
 }
 
