@@ -16,9 +16,12 @@ const WRITE_BYTES = 64 * 1024;
 export class FrameStream {
   readonly reader: FrameReader;
   readonly #stream: Promise<ByteStream>;
-  readonly #out = new ByteWriter(1024);
+  /** What is being filled. */
+  #out: ByteWriter | null = null;
   /** What comes before `#out`. */
-  #ready: Uint8Array[] = [];
+  #ready: ByteWriter[] = [];
+  /** One that has been written. A busy stream reuses it; the collector frees an idle stream's. */
+  #spare: WeakRef<ByteWriter> | null = null;
   #waitingBytes = 0;
   #isWriting = false;
   #hasEnded = false;
@@ -36,9 +39,10 @@ export class FrameStream {
    * @throws {ProtocolError} `not_sendable`
    */
   send(correlation: number, message: PeerMessage, incarnation: number | null = null): boolean {
-    if (this.#waitingBytes + this.#out.length >= MAX_WAITING_BYTES) return false;
-    encodeFrame(this.#out, correlation, message, incarnation);
-    if (this.#out.length >= WRITE_BYTES) this.#cut();
+    const out = this.#out ??= this.#takeSpare();
+    if (this.#waitingBytes + out.length >= MAX_WAITING_BYTES) return false;
+    encodeFrame(out, correlation, message, incarnation);
+    if (out.length >= WRITE_BYTES) this.#cut();
     if (!this.#isWriting) void this.#write();
     return true;
   }
@@ -82,10 +86,17 @@ export class FrameStream {
     }
   }
 
+  #takeSpare(): ByteWriter {
+    const spare = this.#spare?.deref();
+    this.#spare = null;
+    return spare ?? new ByteWriter(1024);
+  }
+
   #cut(): void {
-    const bytes = this.#out.take();
-    this.#ready.push(bytes);
-    this.#waitingBytes += bytes.length;
+    if (this.#out === null || this.#out.length === 0) return;
+    this.#ready.push(this.#out);
+    this.#waitingBytes += this.#out.length;
+    this.#out = null;
   }
 
   async #write(): Promise<void> {
@@ -94,13 +105,15 @@ export class FrameStream {
       // What is sent in this turn leaves together.
       const stream = await this.#stream;
       for (;;) {
-        if (this.#out.length > 0) this.#cut();
+        this.#cut();
         const ready = this.#ready;
         if (ready.length === 0) break;
         this.#ready = [];
-        for (const bytes of ready) {
-          await stream.write(bytes);
-          this.#waitingBytes -= bytes.length;
+        for (const out of ready) {
+          await stream.write(out.written());
+          this.#waitingBytes -= out.length;
+          out.clear();
+          this.#spare = new WeakRef(out);
           this.#wake();
         }
       }

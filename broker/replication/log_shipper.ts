@@ -277,8 +277,8 @@ export class LogShipper {
     const { pace, isUrgent } = this.#setup;
     const isRebuilt = follower.endRebuild !== null;
     if (request.kind !== "records" || isUrgent || !isRebuilt && follower.isVoter) return false;
-    const { body, extensionBytes } = request.batch.records;
-    const restMs = pace.restMs(body.length + extensionBytes, isRebuilt);
+    const { bodyBytes, extensionBytes } = request.batch.records;
+    const restMs = pace.restMs(bodyBytes + extensionBytes, isRebuilt);
     if (restMs === 0) return false;
     this.#pause(follower, restMs);
     return true;

@@ -56,7 +56,7 @@ export class RecentRecords {
       const { first, records } = appends[at]!;
       if (first + records.length - from > MOST_RECORDS) break;
       runs.push(records);
-      bytes += records.body.length + records.extensionBytes;
+      bytes += records.bodyBytes + records.extensionBytes;
     }
     return runs.length === 0 ? null : RecordRun.join(runs);
   }

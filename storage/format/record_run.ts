@@ -19,11 +19,16 @@ import type { BatchTag, NewRecord } from "./record.ts";
 
 /** Records without their offsets. */
 export class RecordRun implements Iterable<NewRecord> {
+  /** The body in parts, each of whole records: a joined run is not copied unless it has to be. */
+  readonly pieces: readonly Uint8Array[];
+  /** Length of the body. */
+  readonly bodyBytes: number;
+  #body: Uint8Array | null;
+
   constructor(
     /** Records. */
     readonly length: number,
-    /** Each one's big-endian u32 length and payload, back to back. */
-    readonly body: Uint8Array,
+    body: Uint8Array | readonly Uint8Array[],
     /** When each was appended, in microseconds since 1970; `null`: nobody says. */
     readonly times: Float64Array | null = null,
     /** What each is; `null`: all are plain. */
@@ -32,7 +37,23 @@ export class RecordRun implements Iterable<NewRecord> {
     readonly tags: readonly BatchTag[] = [],
     /** Each one's extension, or `null`; `null`: none has one. */
     readonly extensions: readonly (Uint8Array | null)[] | null = null,
-  ) {}
+  ) {
+    this.pieces = body instanceof Uint8Array ? [body] : body;
+    this.bodyBytes = this.pieces.reduce((sum, { length }) => sum + length, 0);
+    this.#body = this.pieces.length === 1 ? this.pieces[0]! : null;
+  }
+
+  /** Each one's big-endian u32 length and payload, back to back. */
+  get body(): Uint8Array {
+    if (this.#body !== null) return this.#body;
+    const body = new Uint8Array(this.bodyBytes);
+    let at = 0;
+    for (const piece of this.pieces) {
+      body.set(piece, at);
+      at += piece.length;
+    }
+    return this.#body = body;
+  }
 
   /** The run of these records; with `nowMicros`, that is the time of those that have none. */
   static of(records: readonly NewRecord[], nowMicros?: number): RecordRun {
@@ -59,14 +80,12 @@ export class RecordRun implements Iterable<NewRecord> {
   /** One run of several, which all have times or none. */
   static join(runs: readonly RecordRun[]): RecordRun {
     if (runs.length === 1) return runs[0]!;
-    const body = new Uint8Array(runs.reduce((sum, { body }) => sum + body.length, 0));
     const times = new Float64Array(runs.reduce((sum, { length }) => sum + length, 0));
-    let at = 0;
+    const pieces: Uint8Array[] = [];
     let count = 0;
     for (const run of runs) {
-      body.set(run.body, at);
+      pieces.push(...run.pieces);
       if (run.times !== null) times.set(run.times, count);
-      at += run.body.length;
       count += run.length;
     }
     const extensionsOf = ({ extensions, length }: RecordRun) =>
@@ -75,7 +94,7 @@ export class RecordRun implements Iterable<NewRecord> {
       kinds ?? new Array<RecordKind>(length).fill(RecordKind.plain);
     return new RecordRun(
       count,
-      body,
+      pieces,
       runs.every((run) => run.times === null) ? null : times,
       runs.every(({ kinds }) => kinds === null) ? null : runs.flatMap(kindsOf),
       runs.flatMap(({ tags }) => tags),
@@ -85,7 +104,7 @@ export class RecordRun implements Iterable<NewRecord> {
 
   /** Bytes that they take in a segment. */
   get size(): number {
-    return bodySize(this.body.length, this.length) + TAG_BYTES * this.tags.length +
+    return bodySize(this.bodyBytes, this.length) + TAG_BYTES * this.tags.length +
       this.extensionBytes;
   }
 

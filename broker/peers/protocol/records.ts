@@ -104,15 +104,15 @@ const records: BodyCodec<ReplicateRecords> = {
   },
   write(out, { kind, shard, log, first, records, publishers = new Map(), commit, epochs }) {
     const layout: Layout = LAYOUTS[kind];
-    const { length: count, body, kinds, tags, times } = records;
+    const { length: count, bodyBytes, pieces, kinds, tags, times } = records;
     writeShard(out, shard);
     out.u64n(first);
     out.u32(0);
     const checksumAt = out.length;
     out.u32(0);
-    beginPayloads(out, count, body.length + (layout.hasTimes ? 9 : 1) * count);
+    beginPayloads(out, count, bodyBytes + (layout.hasTimes ? 9 : 1) * count);
     const start = out.length;
-    out.bytes(body);
+    for (const piece of pieces) out.bytes(piece);
     let sum = crc32(out.buffer, start, out.length);
     const marksAt = out.length;
     const isMarked = layout.hasMarks && writeMarks(out, count, { kinds, tags, publishers });
@@ -123,7 +123,7 @@ const records: BodyCodec<ReplicateRecords> = {
       out.u64n(commit ?? 0);
     }
     if (layout.hasLabels) writeLabels(out, epochs);
-    if (layout.hasTimes) { for (let at = 0; at < count; at++) out.u64n(times?.[at] ?? 0); }
+    if (layout.hasTimes) writeTimes(out, count, times);
     if (layout.hasExtensions) {
       const extensionsAt = out.length;
       for (let at = 0; at < count; at++) writeBlob(out, records.extensions?.[at] ?? NOTHING);
@@ -143,6 +143,17 @@ function readTimes(body: BodyReader, count: number): Float64Array {
   const times = new Float64Array(count);
   for (let at = 0; at < count; at++) times[at] = body.u64();
   return times;
+}
+
+function writeTimes(out: ByteWriter, count: number, times: Float64Array | null): void {
+  out.ensure(8 * count);
+  const view = new DataView(out.buffer.buffer, out.length, 8 * count);
+  for (let at = 0; at < count; at++) {
+    const time = times === null ? 0 : times[at]!;
+    view.setUint32(8 * at, time / 2 ** 32);
+    view.setUint32(8 * at + 4, time);
+  }
+  out.length += 8 * count;
 }
 
 function readCommit(body: BodyReader, { hasLabels }: Layout): number | null {
