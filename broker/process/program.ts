@@ -14,6 +14,13 @@ const SOURCES: Readonly<Record<Program, string>> = {
   worker: "./worker.ts",
 };
 
+/**
+ * V8 counts buffers towards the limit at which it collects the whole heap, and derives that limit
+ * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
+ * It cannot be set once the process runs. The task `broker` repeats it.
+ */
+export const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64";
+
 /** The module of a program. */
 export function programUrl(program: Program): URL {
   return new URL(isBundle ? `./${program}.js` : SOURCES[program], import.meta.url);
@@ -29,5 +36,6 @@ export function programArguments(program: Program): string[] {
   const configuration = isBundle
     ? ["--no-config", "--unstable-no-legacy-abort"]
     : [`--config=${codeDirectory()}deno.json`];
-  return [...configuration, fileURLToPath(programUrl(program))];
+  const tuning = program === "broker" ? [BROKER_V8_FLAGS] : [];
+  return [...tuning, ...configuration, fileURLToPath(programUrl(program))];
 }
