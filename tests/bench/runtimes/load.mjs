@@ -1,14 +1,16 @@
-// The load of `main.ts`, as each runtime runs it: `load.mjs CLIENT DEV_FILE TRANSPORT`. Prints one
-// line of JSON.
+// The load of `main.ts`, as each runtime runs it: `load.mjs CLIENT DEV_FILE TRANSPORT`. For each
+// line of JSON that names a work, it prints one with the rate of a round.
 // deno-lint-ignore-file no-console -- what it prints is its answer
 
 import { readFileSync } from "node:fs";
 import process from "node:process";
+import { createInterface } from "node:readline";
 
 const BATCH = 64;
 const SUBSCRIBERS = 10;
-const WARM_UP_MS = 500;
-const MEASURED_MS = 1000;
+const ROUND_MS = 600;
+/** As in `deno task bench`. */
+const IN_FLIGHT_BYTES = 4 * 2 ** 20;
 
 const [module, file, transport] = process.argv.slice(2);
 const { connect } = await import(module);
@@ -24,21 +26,17 @@ const options = {
 const [publisher, reader] = [await connect(options), await connect(options)];
 const stream = publisher.stream("events");
 
-/** Repeats `step`, which returns a count, in `loops` loops; the count per second when warm. */
+/** Repeats `step`, which returns a count, in `loops` loops; the count per second. */
 async function rateOf(loops, step) {
-  let rate = 0;
-  for (const forMs of [WARM_UP_MS, MEASURED_MS]) {
-    const startMs = performance.now();
-    let count = 0;
-    await Promise.all(Array.from({ length: loops }, async () => {
-      while (performance.now() - startMs < forMs) {
-        const done = await step();
-        count += done;
-      }
-    }));
-    rate = count / (performance.now() - startMs) * 1000;
-  }
-  return rate;
+  const startMs = performance.now();
+  let count = 0;
+  await Promise.all(Array.from({ length: loops }, async () => {
+    while (performance.now() - startMs < ROUND_MS) {
+      const done = await step();
+      count += done;
+    }
+  }));
+  return count / (performance.now() - startMs) * 1000;
 }
 
 function batchOf(bytes) {
@@ -47,7 +45,10 @@ function batchOf(bytes) {
 
 function ingest(bytes) {
   const batch = batchOf(bytes);
-  return rateOf(16, () => stream.publishBatch(batch).then(() => BATCH));
+  return rateOf(
+    IN_FLIGHT_BYTES / (BATCH * bytes),
+    () => stream.publishBatch(batch).then(() => BATCH),
+  );
 }
 
 async function fanOut(bytes) {
@@ -71,11 +72,14 @@ async function fanOut(bytes) {
 }
 
 const record = new Uint8Array(256);
-console.log(JSON.stringify({
-  "ingest 256 B": await ingest(256),
-  "ingest 4 KiB": await ingest(4096),
-  "fan-out 256 B": await fanOut(256),
-  "fan-out 4 KiB": await fanOut(4096),
-  "one in flight": await rateOf(1, () => stream.publish(record).then(() => 1)),
-}));
+const works = {
+  "ingest 256 B": () => ingest(256),
+  "ingest 4 KiB": () => ingest(4096),
+  "fan-out 256 B": () => fanOut(256),
+  "fan-out 4 KiB": () => fanOut(4096),
+  "one in flight": () => rateOf(1, () => stream.publish(record).then(() => 1)),
+};
+for await (const line of createInterface({ input: process.stdin })) {
+  console.log(JSON.stringify({ rate: await works[JSON.parse(line).work]() }));
+}
 await Promise.all([publisher.close(), reader.close()]);

@@ -1,51 +1,77 @@
 // `deno task bench-runtimes`: ingest and fan-out over QUIC and TCP, from Deno, Node and Bun, in one
-// run. The client is the one that npm installs; needs `deno task package` and npm.
-// deno-lint-ignore-file no-console -- a command that prints its figures
+// run. The client is the one that npm installs; needs `deno task package` and npm. The runtimes
+// take turns, and ratios are medians of those within a round, since the machine's speed varies.
 
 import { run } from "../../../deploy/npm/run.ts";
+import { print } from "../../support/print.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
+import { Child } from "../child.ts";
 import { LOSSLESS } from "../session.ts";
 import { median } from "../statistics.ts";
 
-const TRIALS = 3;
+const WARM_UPS = 2;
+const ROUNDS = 9;
+const WORKS = ["ingest 256 B", "ingest 4 KiB", "fan-out 256 B", "fan-out 4 KiB", "one in flight"];
 const ROOT = new URL("../../../", import.meta.url);
 const LOAD = new URL("load.mjs", import.meta.url).pathname;
 
-/** Records or deliveries a second, by the name of the work. */
-type Rates = Readonly<Record<string, number>>;
+await using resources = new AsyncDisposableStack();
+const { path } = resources.use(await temporaryFolder());
 
-await using folder = await temporaryFolder();
+/** Installs a package into a folder of its own; returns its `node_modules`. */
+async function install(specifier: string): Promise<string> {
+  const folder = await Deno.makeTempDir({ dir: path });
+  await run("npm", ["install", "--silent", "--prefix", folder, specifier], folder);
+  return `${folder}/node_modules`;
+}
+
 const { version } = JSON.parse(await Deno.readTextFile(new URL("package.json", ROOT)));
-const packages = [`${ROOT.pathname}dist/felix-${version}.tgz`, "bun@1"];
-await run("npm", ["install", "--silent", ...packages], folder.path);
-const modules = `${folder.path}/node_modules`;
+const modules = await install(`${ROOT.pathname}dist/felix-${version}.tgz`);
 const client = `file://${modules}/@felix/felix/dist/felix/lib/client/mod.js`;
 const deno = [Deno.execPath(), "run", "--no-config", "--unstable-net", "-A"];
-const contenders = [
-  { name: "Deno, QUIC", runtime: deno, transport: "quic" },
-  { name: "Deno, TCP", runtime: deno, transport: "tcp" },
-  { name: "Node, TCP", runtime: ["node"], transport: "tcp" },
-  { name: "Bun, TCP", runtime: [`${modules}/.bin/bun`], transport: "tcp" },
-].map((contender) => ({ ...contender, trials: [] as Rates[] }));
 
-// Taking turns spreads the machine's noise over all of them.
-for (let trial = 0; trial < TRIALS; trial++) {
-  for (const { runtime: [command = "", ...args], transport, trials } of contenders) {
-    await using broker = await DevBroker.start({ env: LOSSLESS });
-    const load = [...args, LOAD, client, `${broker.state}/dev.json`, transport];
-    trials.push(JSON.parse(await run(command, load, folder.path)));
+async function start(name: string, transport: string, [command = "", ...flags]: string[]) {
+  const broker = resources.use(await DevBroker.start({ env: LOSSLESS }));
+  const args = [...flags, LOAD, client, `${broker.state}/dev.json`, transport];
+  const load = resources.use(new Child({ command, args, cwd: path }));
+  /** By work, the rate of each round. */
+  const rates = WORKS.map((): number[] => []);
+  return { name, load, rates };
+}
+
+const quic = await start("Deno, QUIC", "quic", deno);
+const tcp = await start("Deno, TCP", "tcp", deno);
+const others = [
+  await start("Node 24, TCP", "tcp", [`${await install("node@24")}/.bin/node`]),
+  await start("Node 20, TCP", "tcp", [`${await install("node@20")}/.bin/node`]),
+  await start("Bun, TCP", "tcp", [`${await install("bun@1")}/.bin/bun`]),
+];
+const contenders = [quic, tcp, ...others];
+
+for (const [at, work] of WORKS.entries()) {
+  for (let round = -WARM_UPS; round < ROUNDS; round++) {
+    for (const { load, rates } of contenders) {
+      const { rate } = await load.ask<{ rate: number }>({ work });
+      if (round >= 0) rates[at]!.push(rate);
+    }
   }
 }
 
-const works = Object.keys(contenders[0]!.trials[0]!);
-const printRow = (name: string, cells: readonly string[]): void =>
-  console.log(name.padEnd(16) + cells.map((cell) => cell.padStart(15)).join(""));
-const [quic = [], tcp = [], node = []] = contenders.map(({ name, trials }, index) => {
-  if (index === 0) printRow("a second", works);
-  const rates = works.map((work) => median(trials.map((rates) => rates[work]!)) ?? 0);
-  printRow(name, rates.map((rate) => Math.round(rate).toLocaleString("en")));
-  return rates;
-});
-printRow("TCP / QUIC", tcp.map((rate, index) => (rate / quic[index]!).toFixed(2)));
-printRow("Node / Deno", node.map((rate, index) => (rate / tcp[index]!).toFixed(2)));
+function printRow(name: string, cells: readonly string[]): void {
+  print(name.padEnd(20) + cells.map((cell) => cell.padStart(15)).join(""));
+}
+
+function printRatios(name: string, above: typeof tcp, below: typeof tcp): void {
+  const ratios = above.rates.map((rates, at) =>
+    rates.map((rate, round) => rate / below.rates[at]![round]!)
+  );
+  printRow(name, ratios.map((each) => median(each)!.toFixed(2)));
+}
+
+printRow("a second", WORKS);
+for (const { name, rates } of contenders) {
+  printRow(name, rates.map((each) => Math.round(median(each)!).toLocaleString("en")));
+}
+printRatios("TCP / QUIC", tcp, quic);
+for (const other of others) printRatios(other.name.replace(", TCP", " / Deno"), other, tcp);
