@@ -2,7 +2,7 @@
 // counts as established when the server's parameters arrive, because TLS 1.3 reports success to a
 // client before the server has checked its certificate (T7).
 
-import { connect as connectTcp, type OnReadOpts, type Socket } from "node:net";
+import { connect as connectTcp, type Socket } from "node:net";
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -22,11 +22,12 @@ import type {
   TransportErrorCode,
 } from "../transport.ts";
 import type { WebSocketFraming } from "../websocket/framing.ts";
+import { gatheringBuffer, plainBuffer } from "./read_buffer.ts";
 import { TcpConnection } from "./tcp_connection.ts";
 import { TcpListener } from "./tcp_listener.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
-const READ_BYTES = 65_536;
+const IS_NODE = !("Deno" in globalThis || "Bun" in globalThis);
 
 /** QUIC's streams over TLS and TCP (QMux). Needs no add-on, and in Deno only `--allow-net`. */
 export const tcpTransport: RenewableTransport = {
@@ -121,7 +122,8 @@ function openSocket(
   };
   try {
     if (carrier.alpn === null) return connectTcp(target);
-    return connectTls({
+    const reads = carrier.isBare ? (IS_NODE ? gatheringBuffer : plainBuffer)(receive) : null;
+    const socket = connectTls({
       ...target,
       // SNI cannot carry an address (RFC 6066 §3).
       ...(isIpLiteral(serverName) ? {} : { servername: serverName }),
@@ -129,22 +131,14 @@ function openSocket(
       rejectUnauthorized: true,
       ALPNProtocols: carrier.alpn,
       secureContext: contextOf(options),
-      ...carrier.isBare && { onread: reusingBuffer(receive) },
+      ...reads && { onread: reads.onread },
     });
+    // Before the connection hears of the end: the bytes that are held back may say why.
+    for (const event of ["end", "error", "close"]) socket.on(event, () => reads?.flush());
+    return socket;
   } catch (cause) {
     throw failure(carrier, options, "dial_failed", messageOf(cause), cause);
   }
-}
-
-/** Replaces the socket's `data` events, each of which allocates a buffer. */
-function reusingBuffer(receive: (bytes: Uint8Array) => void): OnReadOpts {
-  return {
-    buffer: new Uint8Array(READ_BYTES),
-    callback(length, buffer) {
-      receive(buffer.subarray(0, length));
-      return true;
-    },
-  };
 }
 
 /** Parsing the built-in roots takes tens of milliseconds, so a client's dials share the result. */

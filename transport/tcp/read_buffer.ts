@@ -1,0 +1,60 @@
+// Where a client's socket reads into, instead of a new buffer for each `data` event. Rule: every
+// byte is passed on in order, at the latest before the event loop's next turn.
+
+import type { OnReadOpts } from "node:net";
+import { setImmediate } from "node:timers";
+
+/** The most that one TLS record holds. */
+const RECORD_BYTES = 16_384;
+const GATHERED_BYTES = 16 * RECORD_BYTES;
+const READ_BYTES = 65_536;
+
+/** The socket option, and what passes on the bytes that are held back. */
+export interface ReadBuffer {
+  readonly onread: OnReadOpts;
+  flush(): void;
+}
+
+/** Passes on each read. `receive` must keep no reference to its argument. */
+export function plainBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
+  const callback = (length: number, buffer: Uint8Array): boolean => {
+    receive(buffer.subarray(0, length));
+    return true;
+  };
+  return { onread: { buffer: new Uint8Array(READ_BYTES), callback }, flush() {} };
+}
+
+/**
+ * The same for Node, which reads one TLS record at a time and runs all promises after each. More
+ * usually follow a full record, so those are passed on together.
+ */
+export function gatheringBuffer(receive: (bytes: Uint8Array) => void): ReadBuffer {
+  const bytes = new Uint8Array(GATHERED_BYTES);
+  let [start, end, isScheduled] = [0, 0, false];
+  const flush = (): void => {
+    const held = bytes.subarray(start, end);
+    start = end;
+    if (held.length > 0) receive(held);
+  };
+  const flushLater = (): void => {
+    isScheduled = false;
+    flush();
+  };
+  const onread: OnReadOpts = {
+    // Called after each read. The socket keeps the answer, so `end` may move back only here.
+    buffer() {
+      if (start === end) start = end = 0;
+      return bytes.subarray(end);
+    },
+    callback(length) {
+      end += length;
+      if (length < RECORD_BYTES || end + RECORD_BYTES > bytes.length) flush();
+      else if (!isScheduled) {
+        isScheduled = true;
+        setImmediate(flushLater);
+      }
+      return true;
+    },
+  };
+  return { onread, flush };
+}
