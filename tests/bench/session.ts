@@ -137,12 +137,12 @@ export class Session implements AsyncDisposable {
         return await this.#peer(await startJetStream(certFile, keyFile, directory, always), caFile);
       }
       case "redis":
-        return await this.#peer(await startRedis(certFile, keyFile, null), caFile);
+        return await this.#peer(await startRedis(null, this.#certificates), caFile);
       case "redis (fsync)":
       case "redis (fsync 1 s)": {
         const fsync = contender === "redis (fsync)" ? "always" : "everysec";
         const { directory = "" } = (await this.#folder()).target;
-        return await this.#peer(await startRedis(certFile, keyFile, { directory, fsync }), caFile);
+        return await this.#peer(await startRedis({ directory, fsync }, this.#certificates), caFile);
       }
     }
   }

@@ -1,6 +1,6 @@
 // Starts the servers that a user might pick instead, as far as they are installed: NATS, with and
-// without JetStream, and Redis, all with TLS. Rule: looked for in `.peers/` of the repository and
-// on PATH, never downloaded.
+// without JetStream, and Redis. Rule: looked for in `.peers/` of the repository and on PATH, never
+// downloaded.
 
 import { Child } from "../child.ts";
 
@@ -67,19 +67,19 @@ export interface RedisPersistence {
   readonly fsync: "always" | "everysec";
 }
 
-/** Starts Redis, in memory with `null`; `null` where it is not installed. */
+/** Starts Redis, in memory if `kept` is `null`; `null` where it is not installed. */
 export async function startRedis(
-  certFile: string,
-  keyFile: string,
   kept: RedisPersistence | null,
+  tls?: { readonly certFile: string; readonly keyFile: string },
 ): Promise<PeerServer | null> {
   const path = findProgram("redis-server");
   if (path === null) return null;
   const port = freeTcpPort();
-  const args = [
-    ...["--bind", "127.0.0.1", "--port", "0", "--tls-port", String(port), "--save", ""],
-    ...["--tls-cert-file", certFile, "--tls-key-file", keyFile, "--tls-auth-clients", "no"],
+  const listening = tls === undefined ? ["--port", String(port)] : [
+    ...["--port", "0", "--tls-port", String(port), "--tls-auth-clients", "no"],
+    ...["--tls-cert-file", tls.certFile, "--tls-key-file", tls.keyFile],
   ];
+  const args = ["--bind", "127.0.0.1", "--save", "", ...listening];
   const keeping = kept === null
     ? ["--appendonly", "no"]
     : ["--appendonly", "yes", "--appendfsync", kept.fsync, "--dir", kept.directory];

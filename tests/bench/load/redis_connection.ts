@@ -1,19 +1,12 @@
-// How the loads reach Redis: with TLS, like every other system that is measured.
+// How the cache and stream loads reach Redis: with TLS, like the other systems in their rows.
 
 import { Redis } from "ioredis";
 import type { Target } from "../cell.ts";
 
-/** The options of ioredis for `target`. */
-export function redisOptions(
-  { hostname: host, port, caFile }: Target,
-): { host: string; port: number; tls: { ca: string } } {
-  return { host, port, tls: { ca: Deno.readTextFileSync(caFile!) } };
-}
-
 /** A connection with automatic pipelining, the fastest way to keep many commands in flight. */
-export async function connectRedis(target: Target): Promise<Redis> {
-  const options = { enableAutoPipelining: true, lazyConnect: true };
-  const redis = new Redis({ ...redisOptions(target), ...options });
+export async function connectRedis({ hostname: host, port, caFile }: Target): Promise<Redis> {
+  const tls = { ca: await Deno.readTextFile(caFile!) };
+  const redis = new Redis({ host, port, tls, enableAutoPipelining: true, lazyConnect: true });
   await redis.connect();
   return redis;
 }

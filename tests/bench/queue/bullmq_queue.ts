@@ -3,7 +3,6 @@
 
 import { Queue, Worker } from "bullmq";
 import type { Target } from "../cell.ts";
-import { redisOptions } from "../load/redis_connection.ts";
 import type { Samples } from "../statistics.ts";
 import { bulks, type Job, type Tally } from "./job.ts";
 import { Arrivals, type QueueLoad } from "./queue_load.ts";
@@ -13,8 +12,8 @@ const NAME = "jobs";
 const DROP = { removeOnComplete: { count: 0 } };
 
 /** Connects to the Redis of `target`. */
-export async function connectBullmq(target: Target): Promise<QueueLoad> {
-  const connection = { ...redisOptions(target), maxRetriesPerRequest: null };
+export async function connectBullmq({ hostname, port }: Target): Promise<QueueLoad> {
+  const connection = { host: hostname, port, maxRetriesPerRequest: null };
   const queue = new Queue<Job>(NAME, { connection });
   await queue.waitUntilReady();
 

@@ -2,7 +2,6 @@
 // ended after it. Rule: the name says when what was acknowledged is on the device, and every queue
 // is beside one of ours that promises the same.
 
-import { provideCertificates } from "../../support/certificates.ts";
 import { DevBroker } from "../../support/servers.ts";
 import { temporaryFolder } from "../../support/temporary_folder.ts";
 import type { Target } from "../cell.ts";
@@ -49,11 +48,10 @@ async function startFelix(env: Readonly<Record<string, string>>): Promise<QueueS
 async function startBullmq(fsync: "always" | "everysec"): Promise<QueueServer> {
   await using resources = new AsyncDisposableStack();
   const { path: directory } = resources.use(await temporaryFolder("felix-bench-"));
-  const { caFile, certFile, keyFile } = await provideCertificates(directory);
-  const redis = resources.use((await startRedis(certFile, keyFile, { directory, fsync }))!);
+  const redis = resources.use((await startRedis({ directory, fsync }))!);
   const owned = resources.move();
   return {
-    target: { hostname: "127.0.0.1", port: redis.port, caFile },
+    target: { hostname: "127.0.0.1", port: redis.port },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
 }
