@@ -1,7 +1,7 @@
 // A server process of a test: started under the running Deno, its output collected with a bound,
 // ended by its own process id. A process that is still there when the test ends is killed.
 
-import { BROKER_V8_FLAGS } from "../../broker/process/program.ts";
+import manifest from "../../deno.json" with { type: "json" };
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { within } from "./poll.ts";
 
@@ -30,6 +30,10 @@ export interface ServerPlan {
   /** All variables it gets. */
   readonly env: Readonly<Record<string, string>>;
 }
+
+/** How `deno task broker` tunes V8. */
+export const BROKER_V8_FLAGS: readonly string[] = manifest.tasks.broker.command.split(" ")
+  .filter((word) => word.startsWith("--v8-flags"));
 
 /** Most characters of output kept per pipe; the oldest go first. */
 const MAX_OUTPUT = 256 * 1024;
@@ -72,7 +76,7 @@ export class ServerProcess implements AsyncDisposable {
   constructor({ module, root, args = [], env = {} }: ServerProcessOptions, plan?: ServerPlan) {
     this.#name = module;
     const flags = ["--quiet", ...SERVER_PERMISSIONS];
-    if (module === "broker/main.ts") flags.push(BROKER_V8_FLAGS);
+    if (module === "broker/main.ts") flags.push(...BROKER_V8_FLAGS);
     const command = [...(plan?.args ?? ["run", ...flags, module, ...args])];
     if ("TEST_MEMORY_PROBE" in env) command.splice(1, 0, ...MEMORY_PROBE);
     this.#child = new Deno.Command(Deno.execPath(), {
