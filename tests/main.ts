@@ -1,6 +1,6 @@
 // `deno task test [PATH...] [--filter TEXT] [FLAG...]`: as many test files at once as there are
-// cores. Rule: what loads the native quiche binding runs by itself, one file after the other, since
-// the binding does not stand several threads of one process. `--skip-repeats` leaves out files
+// cores. Rule: what loads the native quiche binding has a process of its own, one file after the
+// other, since the binding does not stand several threads. `--skip-repeats` leaves out files
 // that other steps of `.ci/run` run in the same way.
 
 import process from "node:process";
@@ -15,12 +15,14 @@ const CHECKED = "tests/support";
 /** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"];
 
-async function test(args: readonly string[]): Promise<boolean> {
+/** Runs `deno test`. With "piped", its output is returned instead of shown. */
+function test(args: readonly string[], output: "inherit" | "piped"): Promise<Deno.CommandOutput> {
   const flags = PERMISSIONS.map((what) => `--allow-${what}`);
-  const { success } = await new Deno.Command(Deno.execPath(), {
+  return new Deno.Command(Deno.execPath(), {
     args: ["test", "--no-check", "--permit-no-files", ...flags, ...args],
-  }).spawn().status;
-  return success;
+    stdout: output,
+    stderr: "inherit",
+  }).spawn().output();
 }
 
 /** Flags, with the text behind `--filter`, and paths. */
@@ -47,17 +49,16 @@ const isAlone = (path: string): boolean => path.replace(/^\.\//, "").split("/")[
 const [alone, others] = [paths.filter(isAlone), paths.filter((path) => !isAlone(path))];
 const isAll = paths.length === 0;
 // Without a path Deno would run only what `deno.json` lists as needing no permission.
-const results = [
-  isAll || others.length > 0
-    ? await test([
-      "--parallel",
-      ...ignore([ALONE, ...skipped]),
-      ...flags,
-      ...isAll ? ["."] : others,
-    ])
-    : true,
+const parallel = ["--parallel", ...ignore([ALONE, ...skipped]), ...flags];
+const hasOthers = isAll || others.length > 0;
+const [first, second] = await Promise.all([
+  hasOthers ? test([...parallel, ...isAll ? ["."] : others], "inherit") : null,
   isAll || alone.length > 0
-    ? await test([...ignore(skipped), ...flags, ...isAll ? [ALONE] : alone])
-    : true,
-];
-process.exitCode = results.includes(false) ? 1 : 0;
+    ? test(
+      [...ignore(skipped), ...flags, ...isAll ? [ALONE] : alone],
+      hasOthers ? "piped" : "inherit",
+    )
+    : null,
+]);
+if (hasOthers && second !== null) process.stdout.write(second.stdout);
+process.exitCode = [first, second].some((run) => run?.success === false) ? 1 : 0;
