@@ -104,7 +104,7 @@ export class CopiedLog {
     return this.batchOf(from, records, isWhole);
   }
 
-  /** The same for records of this log that are at hand. */
+  /** Like `read`, for records of this log that are already in memory. */
   batchOf(from: number, records: RecordRun, isWhole: boolean): CopiedBatch {
     const { history, commit } = this.log.generations;
     const next = from + records.length;

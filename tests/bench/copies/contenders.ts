@@ -1,5 +1,5 @@
 // The systems that Felix's replicated streams are compared with.
-// deno-lint-ignore-file no-console -- says what is left out, apart from the figures
+// deno-lint-ignore-file no-console -- notices go to stderr, so that --json output stays clean
 
 import { findProgram } from "../load/peer_servers.ts";
 import { startBare } from "./bare_cluster.ts";
