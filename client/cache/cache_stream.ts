@@ -1,7 +1,7 @@
 // One stream that carries cache requests, many at a time. The usual answers are read in place;
 // what is unanswered, and how answers find their request, is in `link/unanswered.ts`.
 
-import { ValueSlab } from "./value_slab.ts";
+import { ValueSlab } from "../value_slab.ts";
 import { decodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
 import { ProtocolError } from "../failure/classes.ts";

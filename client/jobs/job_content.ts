@@ -5,7 +5,11 @@ import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
 import { fromUtf8, requireText, toBytes } from "../bytes.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
 import { checkNumber } from "../groups/worker_options.ts";
+import { ValueSlab } from "../value_slab.ts";
 import type { JobCodec, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
+
+const encoder = new TextEncoder();
+const slab = new ValueSlab();
 
 /** The default codec; `undefined` is the empty payload. */
 export const JSON_CODEC: JobCodec = {
@@ -38,7 +42,13 @@ export function milliseconds(value: number, name: string, operation: string): bi
 /** @throws {InvalidArgumentError} */
 export function encode(codec: JobCodec, value: unknown, operation: string): Uint8Array {
   try {
-    return toBytes(codec.encode(value), operation);
+    const encoded = codec.encode(value);
+    if (typeof encoded === "string") {
+      // Enough for ASCII, which most JSON is.
+      const bytes = slab.take(encoded.length);
+      if (encoder.encodeInto(encoded, bytes).read === encoded.length) return bytes;
+    }
+    return toBytes(encoded, operation);
   } catch (cause) {
     throw new InvalidArgumentError({ message: `cannot be encoded: ${cause}`, operation, cause });
   }

@@ -2,7 +2,6 @@
 // little-endian. Rule: a payload that is not exactly understood is refused by name, never guessed
 // at; the shard that holds it does not serve.
 
-import { setU64Le } from "./little_endian.ts";
 import { decodeUtf8, encodeUtf8, isAscii } from "./utf8.ts";
 
 const HEADER_BYTES = 14;
@@ -57,12 +56,11 @@ export function encodeCacheRecord(record: CacheRecord, allocate = ownBytes): Uin
   const version = put?.version ?? null;
   const keyAt = version === null ? HEADER_BYTES : CARRIED_HEADER_BYTES;
   const bytes = allocate(keyAt + key.length + (put?.value.length ?? 0));
-  const view = new DataView(bytes.buffer, bytes.byteOffset);
   bytes[0] = version === null ? PLAIN : CARRIED;
   bytes[1] = put === null ? DELETE : PUT;
-  setU64Le(view, 2, record.expiresAtMs ?? 0);
-  view.setUint32(10, key.length, true);
-  if (version !== null) setU64Le(view, HEADER_BYTES, version);
+  setU64(bytes, 2, record.expiresAtMs ?? 0);
+  setU32(bytes, 10, key.length);
+  if (version !== null) setU64(bytes, HEADER_BYTES, version);
   if (typeof key !== "string") bytes.set(key, keyAt);
   else for (let at = 0; at < key.length; at++) bytes[keyAt + at] = key.charCodeAt(at);
   if (put !== null) bytes.set(put.value, keyAt + key.length);
@@ -88,6 +86,18 @@ export function decodeCacheRecord(bytes: Uint8Array): CacheRecord | CacheRecordF
   const carried = version === CARRIED ? u64At(bytes, HEADER_BYTES) : null;
   if (expiresAtMs < 0 || (carried !== null && carried < 0)) return "number_too_large";
   return { op: "put", key, value: bytes.subarray(keyEnd), expiresAtMs, version: carried };
+}
+
+function setU32(bytes: Uint8Array, at: number, value: number): void {
+  bytes[at] = value;
+  bytes[at + 1] = value >>> 8;
+  bytes[at + 2] = value >>> 16;
+  bytes[at + 3] = value >>> 24;
+}
+
+function setU64(bytes: Uint8Array, at: number, value: number): void {
+  setU32(bytes, at, value >>> 0);
+  setU32(bytes, at + 4, Math.floor(value / 2 ** 32));
 }
 
 /** A `DataView` for each record would cost a tenth of a replay. */

@@ -169,7 +169,7 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /** Finds the entries of a packed log by version; `null` if it is not packed. */
-  get versions(): Pick<PackedEntries, "keyOf" | "hasVersion"> | null {
+  get versions(): Pick<PackedEntries, "withVersion" | "hasVersion"> | null {
     return this.#entries instanceof PackedEntries ? this.#entries : null;
   }
 
@@ -207,10 +207,14 @@ export class CacheLog implements CacheIndex, Compactable {
    * The values of many keys, expired or not, with one read for those that lie close together in the
    * log. Not to be changed. @throws {StorageError}
    */
-  async valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
-    const entries = keys.flatMap((key) => this.#entries.get(key) ?? []);
-    entries.sort((one, other) => one.offset - other.offset);
-    return await this.#reading(this.#readRuns(entries));
+  valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
+    return this.valuesAt(keys.flatMap((key) => this.#entries.get(key) ?? []));
+  }
+
+  /** Like `valuesOf`, for entries that were looked up in this turn. @throws {StorageError} */
+  valuesAt(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
+    const sorted = entries.toSorted((one, other) => one.offset - other.offset);
+    return this.#reading(this.#readRuns(sorted));
   }
 
   /**
@@ -442,14 +446,8 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   #index(entry: CacheEntry): void {
-    const entries = this.#entries;
-    const { compactor } = this.projection;
-    compactor.liveBytes += entry.bytes;
-    if (entries instanceof PackedEntries) {
-      this.#forget(entry.key);
-      entries.add(entry);
-      if (entry.expiresAtMs !== 0) this.#expiry.add(entry);
-    } else compactor.liveBytes -= entries.set(entry);
+    this.projection.compactor.liveBytes += entry.bytes - this.#entries.set(entry);
+    if (this.#table === null && entry.expiresAtMs !== 0) this.#expiry.add(entry);
   }
 
   #forget(key: string): void {

@@ -107,7 +107,8 @@ export class CacheWrite implements Write {
   prepare(offset: number): Uint8Array | null {
     const request = this.#request;
     const { key } = this;
-    const live = "nowMs" in request ? this.#live(request.nowMs) : null;
+    const isBlind = request.op === "put" && request.condition === null;
+    const live = !isBlind && "nowMs" in request ? this.#live(request.nowMs) : null;
     const version = live?.version ?? null;
     switch (request.op) {
       case "put": {

@@ -39,38 +39,48 @@ export class PackedEntries {
     return this.#isUsed(slot) ? this.#entryAt(slot, key) : undefined;
   }
 
-  /** The key whose entry has this `keyHash` and version. */
-  keyOf(hash: number, version: number): string | undefined {
+  /** The entry that has this `keyHash` and version. */
+  withVersion(hash: number, version: number): CacheEntry | undefined {
     const slot = this.#findVersion(hash, version);
-    return this.#isUsed(slot) ? this.#keyAt(slot) : undefined;
+    return this.#isUsed(slot) ? this.#entryAt(slot, this.#keyAt(slot)) : undefined;
   }
 
-  /** Whether `keyOf` would find a key. */
+  /** Whether `withVersion` would find an entry. */
   hasVersion(hash: number, version: number): boolean {
     return this.#isUsed(this.#findVersion(hash, version));
   }
 
-  /** Adds an entry whose key has none. */
-  add({ key, offset, version, expiresAtMs, bytes }: CacheEntry): void {
+  /** Adds or replaces an entry; returns the bytes of the one that it replaced, or 0. */
+  set({ key, offset, version, expiresAtMs, bytes }: CacheEntry): number {
+    const hash = keyHash(key);
+    let slot = this.#find(key, hash);
+    const replacedBytes = this.#words[slot * WORDS + BYTES]!;
+    if (replacedBytes === 0) slot = this.#addKey(key, hash);
+    this.#words[slot * WORDS + BYTES] = bytes;
+    this.#doubles[slot * WORDS / 2 + OFFSET] = offset;
+    this.#doubles[slot * WORDS / 2 + VERSION] = version;
+    if (expiresAtMs !== 0) this.#expiries.set(key, expiresAtMs);
+    else if (this.#expiries.size > 0) this.#expiries.delete(key);
+    return replacedBytes;
+  }
+
+  /** Writes a new key into an empty slot, and returns that. */
+  #addKey(key: string, hash: number): number {
     const isCrowded = 4 * ++this.size > 3 * this.#mask;
     const maxBytes = MAX_UNIT_BYTES * key.length;
     const keysEnd = this.#keysEnd + maxBytes;
     const isFull = keysEnd > this.#keys.length;
     if (isCrowded || isFull && 2 * this.#keyBytes < this.#keysEnd) this.#rebuild(maxBytes);
     else if (isFull) this.#keys = new Uint8Array(this.#keys.buffer.transfer(2 * keysEnd));
-    const hash = keyHash(key);
     const slot = this.#find(key, hash);
     const end = writeKey(this.#keys, this.#keysEnd, key);
     const words = this.#words;
     words[slot * WORDS + HASH] = hash;
-    words[slot * WORDS + BYTES] = bytes;
     words[slot * WORDS + KEY_AT] = this.#keysEnd;
     words[slot * WORDS + KEY_BYTES] = end - this.#keysEnd;
-    this.#doubles[slot * WORDS / 2 + OFFSET] = offset;
-    this.#doubles[slot * WORDS / 2 + VERSION] = version;
     this.#keyBytes += end - this.#keysEnd;
     this.#keysEnd = end;
-    if (expiresAtMs !== 0) this.#expiries.set(key, expiresAtMs);
+    return slot;
   }
 
   /** Removes and returns the entry of a key. */

@@ -14,20 +14,23 @@ Deno.test("packed entries behave like a map while they grow and shrink", () => {
     const take = (key: string) => {
       const entry = model.get(key);
       assertEquals(packed.take(key), entry);
-      if (entry !== undefined) assertEquals(packed.keyOf(keyHash(key), entry.version), undefined);
+      assertEquals(entry && packed.withVersion(keyHash(key), entry.version), undefined);
       model.delete(key);
     };
     const check = () => {
       const byOffset = [...packed.all()].sort((one, other) => one.offset - other.offset);
       assertEquals([byOffset, packed.size], [[...model.values()], model.size]);
       for (const [key, entry] of model) {
-        assertEquals([packed.get(key), packed.keyOf(keyHash(key), entry.version)], [entry, key]);
+        assertEquals(packed.get(key), entry);
+        assertEquals(packed.withVersion(keyHash(key), entry.version), entry);
       }
     };
     for (const [at, key] of [...added, "\x80".repeat(5000)].entries()) {
-      take(key);
+      if (at % 2 === 0) take(key);
+      const replacedBytes = model.get(key)?.bytes ?? 0;
+      model.delete(key);
       model.set(key, new CacheEntry(key, 2 ** 40 + at, at, at % 3, 14 + at));
-      packed.add(model.get(key)!);
+      assertEquals(packed.set(model.get(key)!), replacedBytes);
     }
     check();
     removed.forEach(take);

@@ -27,16 +27,16 @@ const codeOf = async (call: () => Promise<unknown>) => (await assertRejects(call
 
 testsOnOneBroker("job queues", { durable: true }, {
   "a handler gets data, key and headers, and the caller its result": onQueue(async (mail) => {
-    const job = await mail.add({ to: "ada" }, { id: "a", key: "k", headers: { lang: "en" } });
+    const job = await mail.add({ to: "zoë" }, { id: "a", key: "k", headers: { lang: "en" } });
     await using _worker = mail.work((
       job,
     ) => [job.id, job.data, job.key, job.header("lang"), job.attempts]);
-    const expected = ["a", { to: "ada" }, "k", "en", 1];
+    const expected = ["a", { to: "zoë" }, "k", "en", 1];
     assertEquals(await job.result({ timeoutMs: 30_000 }), expected);
     assertEquals(await mail.job("a").info(), {
       id: "a",
       state: "completed",
-      data: { to: "ada" },
+      data: { to: "zoë" },
       key: "k",
       priority: 0,
       attempts: 0,

@@ -3,7 +3,7 @@
 // operation, so every prefix of the log is valid; a conversion that has started is never undone.
 
 import { CacheLog, StorageError } from "@felix/storage";
-import type { CacheEnvironment, LogKeeper, SegmentLog } from "@felix/storage";
+import type { CacheEnvironment, LogKeeper, SegmentLog, WriteResult } from "@felix/storage";
 import { StoredJobs } from "../jobs/stored_jobs.ts";
 import { transientBytes } from "../slab.ts";
 import {
@@ -281,7 +281,7 @@ export class GroupJournal {
   }
 
   /** Writes or deletes a key, after converting the journal if that is due. */
-  write(key: string, value: Uint8Array | null): Promise<unknown> {
+  write(key: string, value: Uint8Array | null): Promise<WriteResult> {
     if (this.#queued === null) {
       if (this.#state.version >= Version.unified || !this.isUnified) {
         return this.#append(key, value);
@@ -300,7 +300,11 @@ export class GroupJournal {
     });
   }
 
-  #append(key: string, value: Uint8Array | null, ttlMs: number | null = null): Promise<unknown> {
+  #append(
+    key: string,
+    value: Uint8Array | null,
+    ttlMs: number | null = null,
+  ): Promise<WriteResult> {
     // The log may belong to a follower by now.
     if (this.#isClosed) {
       return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
@@ -309,7 +313,7 @@ export class GroupJournal {
     const cleaned = this.#obsolete.size === 0 ? null : this.#deleteObsolete();
     const nowMs = ttlMs === null ? 0 : this.#storage.environment.nowMs();
     const written = value === null ? cache.erase(key) : cache.putIf(key, value, ttlMs, null, nowMs);
-    return cleaned === null ? written : Promise.all([cleaned, written]);
+    return cleaned === null ? written : Promise.all([cleaned, written]).then(() => written);
   }
 
   #deleteObsolete(): Promise<unknown> {

@@ -98,7 +98,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
 
     ledger.admit(newBytes);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
-    const writes = [...timers].map(([key, timer]) => ledger.putTimer(key, timer));
+    const writes: Promise<void>[] = [];
+    timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
     if (appends.length > 0) writes.push(ledger.appender.append(appends));
     await allEnded(writes);
     if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();

@@ -1,6 +1,7 @@
 // Appends delayed jobs and the ticks of schedules when the wall clock says that they are due
 // (spec/jobs.md §3). Rule: the append alone decides that one has fired.
 
+import type { CacheEntry } from "@felix/storage";
 import type { GroupShard } from "../groups/group_types.ts";
 import type { StampedJob } from "./job_appender.ts";
 import { decodeTimer, PREFIX, type Schedule } from "./job_format.ts";
@@ -20,7 +21,7 @@ const MAX_MISSED = 1000;
 
 interface DueTimer {
   readonly timer: TimerSlot;
-  readonly key: string;
+  readonly entry: CacheEntry;
 }
 
 /** Fires the timers and schedules of one shard. */
@@ -94,17 +95,20 @@ export class JobClock {
     let bytes = 0;
     while (timers.nextMs <= nowMs && due.length < ROUND.timers && bytes < ROUND.bytes) {
       const timer = timers.pop();
-      const key = ledger.keyOf(timer);
-      if (key === undefined) continue;
-      due.push({ timer, key });
-      bytes += cache.entryOf(key)!.bytes;
+      const entry = ledger.entryOf(timer);
+      if (entry === undefined) continue;
+      due.push({ timer, entry });
+      bytes += entry.bytes;
     }
     if (due.length === 0) return;
-    await ledger.locks.run(due.map(({ key }) => key), async (hasWaited) => {
-      const current = hasWaited ? due.filter(({ timer }) => ledger.keyOf(timer)) : due;
+    await ledger.locks.run(due.map(({ entry }) => entry.key), async (hasWaited) => {
+      const current = !hasWaited ? due : due.flatMap(({ timer }) => {
+        const entry = ledger.entryOf(timer);
+        return entry === undefined ? [] : { timer, entry };
+      });
       try {
-        const values = await cache.valuesOf(current.map(({ key }) => key));
-        await this.#append(current.map((each) => jobOf(each, values.get(each.key)!, nowMs)));
+        const values = await cache.valuesAt(current.map(({ entry }) => entry));
+        await this.#append(current.map(({ entry }) => jobOf(entry, values.get(entry.key)!, nowMs)));
       } catch (error) {
         for (const { timer } of current) timers.push(timer);
         throw error;
@@ -157,11 +161,7 @@ export class JobClock {
   }
 }
 
-function jobOf(
-  { key, timer: { version } }: DueTimer,
-  value: Uint8Array,
-  nowMs: number,
-): StampedJob {
+function jobOf({ key, version }: CacheEntry, value: Uint8Array, nowMs: number): StampedJob {
   const { request, dedupeMs, body, body: { priority, attempts } } = decodeTimer(value);
   const [kind, name, timeMs] = [StampKind.id, key.slice(PREFIX.id.length), nowMs + dedupeMs];
   const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1 };

@@ -3,7 +3,7 @@
 // the journal with the next checkpoint; a key is changed only under its lock; applying a stamp
 // again changes nothing.
 
-import { keyHash, StorageError } from "@felix/storage";
+import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../event_of.ts";
 import { GroupRefused } from "../groups/group_refused.ts";
 import type { GroupShard } from "../groups/group_types.ts";
@@ -83,13 +83,13 @@ export class JobLedger {
 
   /** Whether the id at `key` has a delayed job. */
   hasTimer(key: string): boolean {
-    return !this.#stored.entries.has(key) && this.#on.journal.cache.entryOf(key) !== undefined;
+    return this.#timerAt(key) !== undefined;
   }
 
-  /** The key of a timer of the heap, unless it has fired or was replaced or cancelled. */
-  keyOf({ hash, version }: TimerSlot): string | undefined {
-    const key = this.#on.journal.cache.versions!.keyOf(hash, version);
-    return key === undefined || this.#stored.entries.has(key) ? undefined : key;
+  /** The journal entry of a timer, unless it has fired or was replaced or cancelled. */
+  entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
+    const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
+    return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;
   }
 
   /**
@@ -105,18 +105,17 @@ export class JobLedger {
     throw new GroupRefused("limit_exceeded", "fatal", message);
   }
 
-  /** Journals a timer, under the key's lock. @throws {StorageError} */
-  async putTimer(key: string, timer: Timer): Promise<void> {
-    const hadTimer = this.hasTimer(key);
-    const { journal } = this.#on;
-    await journal.write(key, encodeTimer(timer));
-    this.#written(key, null, hadTimer);
-    this.#timerCount++;
-    this.#charge(chargeOf());
-    const { timers } = this.#stored;
-    const { version } = journal.cache.entryOf(key)!;
-    timers.push({ dueMs: timer.dueMs, version, hash: keyHash(key) });
-    if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.keyOf(each));
+  /** Journals a timer, under the key's lock; `hadTimer`: it replaces one. @throws {StorageError} */
+  putTimer(key: string, timer: Timer, hadTimer: boolean): Promise<void> {
+    const { dueMs } = timer;
+    return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
+      this.#written(key, null, hadTimer);
+      this.#timerCount++;
+      this.#charge(chargeOf());
+      const { timers } = this.#stored;
+      timers.push({ dueMs, version: version!, hash: keyHash(key) });
+      if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
+    });
   }
 
   /** Journals or deletes an entry, under the key's lock. @throws {StorageError} */
@@ -170,11 +169,16 @@ export class JobLedger {
     for (const key of keys) this.#flushing.delete(key);
   }
 
+  #timerAt(key: string): CacheEntry | undefined {
+    return this.#stored.entries.has(key) ? undefined : this.#on.journal.cache.entryOf(key);
+  }
+
   #apply(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
-    const hadTimer = stamp.kind === StampKind.id && this.hasTimer(key);
+    const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
+    const hadTimer = timer !== undefined;
     // A timer other than the one that fired is newer than the stamp.
-    if (hadTimer && this.#on.journal.cache.entryOf(key)!.version !== stamp.link - 1) return;
+    if (hadTimer && timer.version !== stamp.link - 1) return;
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;
     this.#set(key, entry, hadTimer);

@@ -113,21 +113,21 @@ export class JobQueries {
   }
 
   async #listDelayed(after: Omit<TimerSlot, "hash">): Promise<ListPage<JobView>> {
-    const { cache, jobs: { timers } } = this.#on.journal;
+    const { timers } = this.#on.journal.jobs;
     const first = new Smallest<TimerSlot>(PAGE.items + 1, compareTimers);
     for (let at = 0; at < timers.size; at++) {
       const timer = timers.at(at);
       const isWanted = compareTimers(timer, after) > 0 && first.wants(timer);
-      if (isWanted && this.#ledger.keyOf(timer) !== undefined) first.offer(timer);
+      if (isWanted && this.#ledger.entryOf(timer) !== undefined) first.offer(timer);
     }
     const found = first.sorted();
-    const keys = found.map((timer) => this.#ledger.keyOf(timer)!);
+    const entries = found.map((timer) => this.#ledger.entryOf(timer)!);
     let count = 0;
     for (let bytes = 0; count < Math.min(found.length, PAGE.items) && bytes < PAGE.bytes;) {
-      bytes += cache.entryOf(keys[count++]!)!.bytes;
+      bytes += entries[count++]!.bytes;
     }
     const last = count < found.length ? found[count - 1]! : null;
-    const items = await this.#delayed(keys.slice(0, count));
+    const items = await this.#delayed(entries.slice(0, count).map(({ key }) => key));
     return { items, next: last && `${last.dueMs}.${last.version}` };
   }
 

@@ -13,6 +13,10 @@ import { chargeOf, JobLedger } from "./job_ledger.ts";
 
 /** Time between checkpoints. It bounds what a new leader reads of the stream. */
 const UPKEEP_MS = 1000;
+/** Timers that are later than this go before the upkeep, which takes as long as firing them. */
+const BACKLOG_MS = 50;
+/** How many times in a row it may be skipped for them. */
+const MAX_SKIPPED_UPKEEPS = 3;
 /** Bytes of requests that may wait for their commit, and what each job counts beyond its body. */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
@@ -29,6 +33,7 @@ export class ShardJobs {
   #pendingBytes = 0;
   #isStarted = false;
   #cancelUpkeep: (() => void) | null = null;
+  #skippedUpkeeps = 0;
   #lastFailure = "";
 
   /** `onUpkeep` is called about once a second, once the shard has jobs. */
@@ -206,6 +211,8 @@ export class ShardJobs {
   async #upkeep(): Promise<void> {
     // A handover waits for the logs to stop growing.
     if (this.#on.shard.log!.moveHoldMs !== null) return;
+    if (this.lateMs > BACKLOG_MS && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
+    this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
     // The journal may be a follower's by now.
     if (this.ledger.appender.failure !== null) return;

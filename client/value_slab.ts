@@ -1,5 +1,5 @@
-// Memory for small cache values: views of shared buffers, because a buffer of its own costs a
-// value more than its bytes do. The application may keep a value; it keeps at most one buffer.
+// Memory for small cache values and jobs: views of shared buffers, because a buffer of its own
+// costs more than its bytes do. The application may keep a value; it keeps at most one buffer.
 
 const SLAB_BYTES = 8 * 1024;
 /** From this size on a value gets a buffer of its own. */
