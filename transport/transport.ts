@@ -55,7 +55,7 @@ export interface CloseInfo {
 
 /** One connection. */
 export interface Connection {
-  /** `true` over TCP, WebSocket included; absent over QUIC. */
+  /** `true` over TCP, WebSocket included, where no read transfers memory; absent over QUIC. */
   readonly isTcp?: boolean;
   /** Peer address as `host:port`. */
   readonly remoteAddress: string;

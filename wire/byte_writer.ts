@@ -3,6 +3,8 @@
 // an encoder that refuses what it was given leaves nothing behind.
 
 const utf8 = new TextEncoder();
+/** Up to this length a loop is cheaper than a call into the runtime. */
+const SHORT_TEXT_UNITS = 32;
 
 /** An append-only buffer of big-endian fields. */
 export class ByteWriter {
@@ -90,6 +92,10 @@ export class ByteWriter {
   /** Appends text as UTF-8; lone surrogates become U+FFFD. Answers how many bytes it took. */
   utf8(text: string): number {
     this.ensure(text.length * 3);
+    if (text.length <= SHORT_TEXT_UNITS && isAscii(text)) {
+      this.ascii(text);
+      return text.length;
+    }
     const { written } = utf8.encodeInto(text, this.buffer.subarray(this.length));
     this.length += written;
     return written;
@@ -117,4 +123,9 @@ export class ByteWriter {
   clear(): void {
     this.length = 0;
   }
+}
+
+function isAscii(text: string): boolean {
+  for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) >= 0x80) return false;
+  return true;
 }

@@ -28,9 +28,9 @@ export class FrameStream {
   #drained: (() => void) | null = null;
 
   /** `stream` may still be opening; when it fails, this has ended. */
-  constructor(stream: Promise<ByteStream>, maxBodyBytes?: number) {
+  constructor(stream: Promise<ByteStream>, isTcp = false, maxBodyBytes?: number) {
     this.#stream = stream;
-    this.reader = new FrameReader(maxBodyBytes);
+    this.reader = new FrameReader(maxBodyBytes, isTcp);
     stream.catch(() => this.#hasEnded = true);
   }
 

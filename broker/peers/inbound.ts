@@ -80,7 +80,7 @@ export class Inbound {
 
   async #read(opened: ByteStream): Promise<void> {
     const maxBodyBytes = this.#node === null ? UNPROVEN_BYTES : undefined;
-    const stream = new FrameStream(Promise.resolve(opened), maxBodyBytes);
+    const stream = new FrameStream(Promise.resolve(opened), this.#connection.isTcp, maxBodyBytes);
     this.#streams.add(stream);
     const work = new Work();
     try {

@@ -169,7 +169,7 @@ export class Link {
   #lane(number: number): FrameStream {
     const open = this.#lanes[number];
     if (open !== undefined) return open;
-    const lane = new FrameStream(this.#connection!.openBidirectional());
+    const lane = new FrameStream(this.#connection!.openBidirectional(), this.#connection!.isTcp);
     this.#lanes[number] = lane;
     void this.#read(lane);
     return lane;

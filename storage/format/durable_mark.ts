@@ -17,10 +17,13 @@ export interface DurableMark {
   readonly syncedBytes: number;
 }
 
-/** The bytes of a mark. */
-export function encodeDurableMark(mark: DurableMark): Uint8Array {
-  const bytes = new Uint8Array(DURABLE_MARK_BYTES);
-  const view = new DataView(bytes.buffer);
+/** The bytes of a mark, in `buffer`: a new one, or that of an earlier mark. */
+export function encodeDurableMark(
+  mark: DurableMark,
+  buffer: ArrayBuffer = new ArrayBuffer(DURABLE_MARK_BYTES),
+): Uint8Array {
+  const bytes = new Uint8Array(buffer);
+  const view = new DataView(buffer);
   view.setUint32(0, MAGIC);
   view.setUint16(4, VERSION);
   setU64(view, 8, mark.segment);

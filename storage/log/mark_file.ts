@@ -4,7 +4,11 @@
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { readWhole } from "../disk/whole_file.ts";
-import { decodeDurableMark, encodeDurableMark } from "../format/durable_mark.ts";
+import {
+  decodeDurableMark,
+  DURABLE_MARK_BYTES,
+  encodeDurableMark,
+} from "../format/durable_mark.ts";
 import type { DurableMark } from "../format/durable_mark.ts";
 import { StorageError } from "../storage_error.ts";
 import { writeAll } from "./segment.ts";
@@ -21,6 +25,7 @@ export async function readMark(disk: Disk, directory: string): Promise<DurableMa
 /** The open mark of a log. */
 export class MarkFile {
   readonly #file: DiskFile;
+  readonly #buffer = new ArrayBuffer(DURABLE_MARK_BYTES);
   #isSynced = true;
 
   private constructor(file: DiskFile) {
@@ -73,7 +78,7 @@ export class MarkFile {
 
   #write(mark: DurableMark): void {
     this.#isSynced = false;
-    const bytes = encodeDurableMark(mark);
+    const bytes = encodeDurableMark(mark, this.#buffer);
     writeAll(this.#file, bytes, bytes.length, 0);
   }
 }

@@ -1,7 +1,7 @@
 // Reads the fields of a body in order (spec/replication.md §2). Rule: a length or a count is held
 // against what is left before anything is made of it, so no byte sizes an allocation by itself.
 
-import { getU64 } from "@felix/storage";
+import { decodeUtf8, getU64 } from "@felix/storage";
 import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
 import type { ErrorName, LogName } from "./kinds.ts";
 import { malformed } from "./protocol_error.ts";
@@ -12,8 +12,6 @@ export const MAX_TEXT_BYTES = 512;
 export const MAX_KEY_BYTES = 65_535;
 /** Most bytes of a credential. */
 export const MAX_CREDENTIAL_BYTES = 16_384;
-
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Which shard, and the generation of its assignment that the sender goes by. */
 export interface ShardRef {
@@ -100,11 +98,9 @@ export class BodyReader {
   text(most: number = MAX_TEXT_BYTES, least = 0): string {
     const length = this.u32();
     if (length < least || length > most) throw malformed(`a text of ${length} bytes`);
-    try {
-      return utf8.decode(this.raw(length));
-    } catch (error) {
-      throw error instanceof TypeError ? malformed("a text that is not UTF-8") : error;
-    }
+    const text = decodeUtf8(this.raw(length));
+    if (text === null) throw malformed("a text that is not UTF-8");
+    return text;
   }
 
   /** Number of things of at least `bytes` bytes that follow; at most `most`. */

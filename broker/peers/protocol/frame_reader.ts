@@ -8,23 +8,30 @@ import { ProtocolError } from "./protocol_error.ts";
 
 /** Memory for frames that fit into it. */
 const SMALL_BYTES = 16 * 1024;
+/** Less room than this is not worth a read. */
+const MIN_READ_BYTES = 2048;
 /** What a frame may take with nothing yet to show for it. */
 const TRUSTED_BYTES = 64 * 1024;
 
 /** Reads frames off one stream. */
 export class FrameReader {
+  readonly #readsInPlace: boolean;
   #maxBodyBytes: number;
   #buffer: Uint8Array<ArrayBuffer> = new Uint8Array(SMALL_BYTES);
   /** What has not been cut yet lies from `#start` to `#end`. */
   #start = 0;
   #end = 0;
-  /** Whether views of the buffer are out. */
+  /** Whether views of the buffer are out that a read would detach. */
   #isShared = false;
   /** Largest frame that came whole: the next one may take as much at once. */
   #largest = TRUSTED_BYTES;
 
-  /** Refuses bodies above `maxBodyBytes`. */
-  constructor(maxBodyBytes: number = MAX_BODY_BYTES) {
+  /**
+   * Refuses bodies above `maxBodyBytes`. `readsInPlace`: no read transfers its buffer, so the rest
+   * of one can be filled while bodies in it are held.
+   */
+  constructor(maxBodyBytes: number = MAX_BODY_BYTES, readsInPlace = false) {
+    this.#readsInPlace = readsInPlace;
     this.#maxBodyBytes = maxBodyBytes;
   }
 
@@ -50,7 +57,7 @@ export class FrameReader {
 
   /** Says what a read brought into the room that `space` gave, perhaps in transferred memory. */
   filled(view: Uint8Array<ArrayBuffer>): void {
-    this.#buffer = new Uint8Array(view.buffer);
+    if (view.buffer !== this.#buffer.buffer) this.#buffer = new Uint8Array(view.buffer);
     this.#end += view.length;
   }
 
@@ -65,7 +72,7 @@ export class FrameReader {
     if (pending < bytes) return null;
     const at = this.#start;
     this.#start += bytes;
-    this.#isShared = true;
+    this.#isShared = !this.#readsInPlace;
     this.#largest = Math.max(this.#largest, bytes);
     return {
       kind: (this.#buffer[at + 6]! << 8) | this.#buffer[at + 7]!,
@@ -75,7 +82,7 @@ export class FrameReader {
 
   /** Bytes from `#start` on that the buffer should have room for. */
   #wanted(pending: number): number {
-    if (pending < HEADER_BYTES) return HEADER_BYTES;
+    if (pending < HEADER_BYTES) return MIN_READ_BYTES;
     const bytes = this.#frameBytes();
     // Where frames wait to be cut, the next read still needs a byte to go to.
     return Math.max(pending + 1, Math.min(bytes, Math.max(this.#largest, pending * 2)));

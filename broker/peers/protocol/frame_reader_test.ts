@@ -8,12 +8,12 @@ import { ProtocolError } from "./protocol_error.ts";
 import { vector, VECTORS } from "./vectors_fixture.ts";
 
 /** Hands `bytes` over in reads of at most `most`, in memory that is taken away as engines do. */
-function* read(reader: FrameReader, bytes: Uint8Array, most: number) {
+function* read(reader: FrameReader, bytes: Uint8Array, most: number, inPlace = false) {
   for (let at = 0; at < bytes.length;) {
     const space = reader.space();
     const { byteOffset } = space;
     const count = Math.min(space.length, most, bytes.length - at);
-    const memory = space.buffer.transfer();
+    const memory = inPlace ? space.buffer : space.buffer.transfer();
     const view = new Uint8Array(memory, byteOffset, count);
     view.set(bytes.subarray(at, at + count));
     reader.filled(view);
@@ -31,14 +31,14 @@ function frameOf(body: Uint8Array): Uint8Array {
 }
 
 /** Reads `frames` in pieces of at most `most` bytes and looks at all of them at the end. */
-function assertWhole(frames: readonly Uint8Array[], most: number): void {
+function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boolean): void {
   const bytes = new Uint8Array(frames.reduce((sum, { length }) => sum + length, 0));
   let end = 0;
   for (const frame of frames) {
     bytes.set(frame, end);
     end += frame.length;
   }
-  const found = [...read(new FrameReader(), bytes, most)];
+  const found = [...read(new FrameReader(undefined, inPlace), bytes, most, inPlace)];
   assertEquals(found.length, frames.length);
   assert(found.every(({ kind, body }, at) => {
     const frame = frames[at]!;
@@ -50,10 +50,19 @@ function assertWhole(frames: readonly Uint8Array[], most: number): void {
 Deno.test("frames come whole and stay as they were, however the bytes were cut", () => {
   const small = VECTORS.map(({ frame }) => frame);
   const large = frameOf(new Uint8Array(300_000).map((_, at) => at * 7));
-  for (const most of [1, 11, 12, 13, 100]) assertWhole(small, most);
+  for (const most of [1, 11, 12, 13, 100]) {
+    for (const inPlace of [false, true]) assertWhole(small, most, inPlace);
+  }
   const pieces = fc.integer({ min: 5000, max: 700_000 });
-  const check = (most: number) => assertWhole([...small, large, large, ...small], most);
-  fc.assert(fc.property(pieces, check), { numRuns: 20 });
+  const check = (most: number, inPlace: boolean) =>
+    assertWhole([...small, large, large, ...small], most, inPlace);
+  fc.assert(fc.property(pieces, fc.boolean(), check), { numRuns: 20 });
+});
+
+Deno.test("small frames that are read in place share a buffer", () => {
+  const reader = new FrameReader(undefined, true);
+  const [one, other] = [1, 2].flatMap(() => [...read(reader, vector("Ping"), 100, true)]);
+  assert(one!.body.buffer === other!.body.buffer);
 });
 
 Deno.test("a frame that is only announced takes little memory", () => {
