@@ -1,12 +1,45 @@
 // `deno task dev --cluster` as a person runs it: everything that its file names works, a broker
-// that dies comes back, and nothing is left when it stops.
+// that dies fails over as docs/getting-started.md says and comes back, and nothing is left when it
+// stops.
 
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertExists, assertMatch } from "@std/assert";
 import { connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
 import type { ClusterFile } from "../support/dev_cluster.ts";
 import { done, felixIn } from "../support/felix_command.ts";
 import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix, Shell, shellBlocks } from "../support/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+
+/** Runs the page's failover commands in `folder`; returns the killed broker's index. */
+async function tryFailover(folder: string, dev: ClusterFile): Promise<number> {
+  const page = await Deno.readTextFile(new URL("docs/getting-started.md", REPOSITORY_ROOT));
+  const block = shellBlocks(page).find(({ code }) => code.includes("kill -9 PID"));
+  assertExists(block);
+  const lines = block.code.trim().replaceAll("deno task felix", "felix").split("\n");
+  const killAt = lines.findIndex((line) => line.startsWith("kill"));
+  await installFelix(folder);
+  const shell = new Shell(folder, folder);
+
+  const before = await shell.type(lines.slice(0, killAt).join("\n"));
+  assertMatch(before, /^\d+\n[^]*\bledger\b.*\bbroker-\d/);
+
+  // The hardest choice that the page allows: the leader of the record's shard.
+  const felix = felixIn(folder);
+  const record = JSON.parse(await done(felix, "sub ledger --from earliest --count 1 --json"));
+  const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
+  const { leader } = shards.find(({ shard }: { shard: number }) => shard === record.shard);
+  const index = dev.brokers.findIndex(({ id }) => id === leader);
+  await shell.type(lines[killAt]!.replace("PID", `${dev.brokers[index]!.pid}`));
+
+  let after = "";
+  for (const line of lines.slice(killAt + 1)) {
+    // The page says to repeat a command that fails during the failover.
+    after += await poll(() => shell.type(line), { deadlineMs: 60_000, what: line });
+  }
+  assertMatch(after, /^\d+\nhello\nstill here\nonline\n?$/);
+  return index;
+}
 
 Deno.test("a development cluster serves, and ends with its launcher", async () => {
   await using folder = await temporaryFolder();
@@ -27,7 +60,9 @@ Deno.test("a development cluster serves, and ends with its launcher", async () =
       shards.add((await client.stream("wide").publish("x", { key: `k${at}` })).shard);
     }
     assertEquals(shards.size, 8);
-    await poll(() => client.stream("ledger").publish("x"), { what: "a record in the ledger" });
+    for (let shard = 0; shard < 4; shard++) {
+      await poll(() => client.stream("ledger").read({ shard }), { what: "a leader of the ledger" });
+    }
   }
   const felix = felixIn(folder.path);
   const { shards } = JSON.parse(await done(felix, "shard list ledger --json"));
@@ -40,15 +75,15 @@ Deno.test("a development cluster serves, and ends with its launcher", async () =
     assertEquals(routing.mapping, "jumpHash");
   }
 
-  const [, killed] = dev.brokers;
-  Deno.kill(killed!.pid, "SIGKILL");
+  const index = await tryFailover(folder.path, dev);
+  const killed = dev.brokers[index];
   const isBack = () => {
     const { brokers }: ClusterFile = JSON.parse(Deno.readTextFileSync(`${state}/dev.json`));
-    return brokers[1]!.pid === killed!.pid ? null : brokers;
+    return brokers[index]!.pid === killed!.pid ? null : brokers;
   };
   const brokers = await poll(isBack, { deadlineMs: 90_000, what: "the broker's return" });
-  assertEquals(brokers.with(1, killed!), dev.brokers);
-  assertEquals({ ...brokers[1], pid: killed!.pid }, killed);
+  assertEquals(brokers.with(index, killed!), dev.brokers);
+  assertEquals({ ...brokers[index], pid: killed!.pid }, killed);
   const isReady = async () => {
     const response = await fetch(`${killed!.metrics}/ready`);
     await response.body?.cancel();
