@@ -1,4 +1,4 @@
-# docs/deployment.md, "Kubernetes", leads through the first installation.
+# docs/deployment.md, "Kubernetes", describes the first installation.
 
 # Pods that run `felix server`: a control-plane member and a broker each. Pod N-1 reads the Secret
 # RELEASE-node-N, which holds the directory node-N of `felix cluster init`.
@@ -16,7 +16,7 @@ server:
   # Longer than twice FELIX_SHUTDOWN_DRAIN_TIMEOUT_MS: the two processes drain in turn.
   terminationGracePeriodSeconds: 60
 
-# Of all volumes; empty: the cluster's default.
+# Storage class of all volumes; empty: the cluster's default.
 storageClass: ""
 
 # The rest is for separate control planes and brokers, and is ignored with `server.enabled`.
@@ -27,8 +27,8 @@ secret: felix
 # wait for it.
 tokens: felix-tokens
 
-# true for the first installation only: founds the group, and lets `felix bootstrap` name the first
-# administrator. Left there, control planes that lost their disks would found a cluster of their own.
+# true for the first installation only: creates the Raft group, and lets `felix bootstrap` add an
+# administrator. If it stays true, control planes that lost their disks create a second cluster.
 found: false
 
 controlplane:
