@@ -28,6 +28,14 @@ async function poll(call: Call): Promise<void> {
   }
 }
 
+/** Text output for the values of `done` in `--json`, which scripts rely on. */
+const SHOWN_AS: Readonly<Record<string, string>> = {
+  "given back": "nacked",
+  "set aside": "dead-lettered",
+  "handed out again": "redriven",
+  "forgotten": "discarded",
+};
+
 /** Does the same to each claim that is named, in order. */
 async function each(
   call: Call,
@@ -41,7 +49,7 @@ async function each(
   for (const reference of references) {
     const { shard, offset } = reference;
     const more = await settle(group.claimed(reference), reference);
-    call.print({ shard, offset, done, ...more }, `${done} ${shard}:${offset}\n`);
+    call.print({ shard, offset, done, ...more }, `${SHOWN_AS[done] ?? done} ${shard}:${offset}\n`);
   }
 }
 
@@ -70,7 +78,7 @@ async function showDeadLetters(call: Call): Promise<void> {
   await using client = await call.connect();
   const letters = client.group(stream, name, shardsOf(call.flags)).readDeadLetters();
   for await (const { shard, offset, attempts, reason, payload } of letters) {
-    const label = `${shard}:${offset}:${attempts} (${reason ?? "no reason was kept"})`;
+    const label = `${shard}:${offset}:${attempts} (${reason ?? "no reason recorded"})`;
     call.printRecord({ shard, offset, attempts, reason }, "payload", payload, label);
   }
 }
@@ -87,7 +95,7 @@ async function eachDeadLetter(
   await using client = await call.connect();
   for (const { shard, offset } of references) {
     await client.group(stream, name)[verb]({ shard, offset });
-    call.print({ shard, offset, done }, `${done} ${shard}:${offset}\n`);
+    call.print({ shard, offset, done }, `${SHOWN_AS[done] ?? done} ${shard}:${offset}\n`);
   }
 }
 

@@ -52,10 +52,10 @@ async function checkUnused(client: FelixClient, group: GroupHandle): Promise<voi
   const waiting = held > 0 ? 0 : await waitingOf(client, group);
   if (held + waiting === 0) return;
   const why = held > 0
-    ? `${held} of its records are being worked on`
+    ? `${held} of its records are claimed`
     : `${waiting} of its workers' polls wait for records`;
   misused(
-    `${group.name} is in use: ${why}, and its workers would end. Remove it all the same with --yes`,
+    `${group.name} is in use: ${why}, and its workers would stop. Use --yes to delete it anyway`,
   );
 }
 

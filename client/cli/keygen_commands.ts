@@ -23,7 +23,7 @@ const DAYS: FlagTable = { days: { takes: "N", summary: "validity in days; defaul
 
 function endOf(call: Call): Date {
   const days = call.flags.count("days") ?? 365;
-  return days > 0 ? new Date(Date.now() + days * DAY_MS) : misused("--days is 1 or more");
+  return days > 0 ? new Date(Date.now() + days * DAY_MS) : misused("--days must be 1 or more");
 }
 
 async function makeCertificate(call: Call): Promise<void> {
@@ -115,9 +115,9 @@ async function makeToken(call: Call): Promise<void> {
   const file = flags.text("save");
   if (file === undefined) return call.printLine({ token }, token);
   await host.writePrivateFile(file, `${token}\n`);
-  const text = `${file}, good until ${
+  const text = `${file}, valid until ${
     expires.toISOString().slice(0, 10)
-  } where ${KEY_SET} is known`;
+  } on brokers that trust ${KEY_SET}`;
   call.printLine({ token_file: file, key_set: KEY_SET, valid_until: expires.toISOString() }, text);
 }
 

@@ -18,7 +18,7 @@ const PORTS = ["5000", "5001", "8080", "8081", "8443", "8444", "9095"];
 /** What the page looks at until it is so, with what it says that one sees. */
 const LOOKS: readonly (readonly [command: string, seen: RegExp])[] = [
   ["felix node list", /(live[^]*){3}/],
-  ["felix shard list", /level, .*level/],
+  ["felix shard list", /in sync, .*in sync/],
 ];
 
 /** `scp` to a machine that is a folder here. */

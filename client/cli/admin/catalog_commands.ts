@@ -19,7 +19,7 @@ import {
 /** Columns that streams and caches have. */
 const SPREAD_COLUMNS = {
   SHARDS: ({ shards }: StreamInfo | CacheInfo) => shards,
-  COPIES: ({ replicationFactor }: StreamInfo | CacheInfo) => replicationFactor,
+  REPLICAS: ({ replicationFactor }: StreamInfo | CacheInfo) => replicationFactor,
   CONSISTENCY: ({ consistency }: StreamInfo | CacheInfo) => consistency,
 };
 

@@ -18,7 +18,7 @@ export const NODE_COMMANDS: readonly Command[] = [
       ADDRESS: ({ node }) => node.spec.clientAddr ?? node.spec.advertiseAddr,
       REGION: ({ node }) => node.spec.region,
       ZONE: ({ node }) => node.spec.zone,
-      HEARD: ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
+      HEARTBEAT: ({ placement }) => `${duration(placement.heartbeatAgeMs)} ago`,
       "NO NEW SHARDS": ({ placement }) => placement.reasons.join("; "),
     },
   }),

@@ -42,7 +42,7 @@ export function copiesText(copies: readonly ShardCopy[] = []): string {
     if (halted !== undefined) return `${nodeId} stopped (${halted})`;
     if (durableOffset === undefined) return `${nodeId} not reached`;
     if (at === 0 || end === undefined) return `${nodeId} at ${durableOffset}`;
-    return durableOffset < end ? `${nodeId} ${end - durableOffset} behind` : `${nodeId} level`;
+    return durableOffset < end ? `${nodeId} ${end - durableOffset} behind` : `${nodeId} in sync`;
   }).join(", ");
 }
 
@@ -70,7 +70,7 @@ const SHARD_COMMANDS: readonly Command[] = [
         if (copyMissing) return "refused: its records are in another data directory";
         return state === "draining" ? "stopped for its move" : "placed";
       },
-      COPIES: ({ copies }) => copiesText(copies),
+      PROGRESS: ({ copies }) => copiesText(copies),
     },
   }),
   showing({
@@ -116,8 +116,8 @@ const SHARD_COMMANDS: readonly Command[] = [
       const keep = call.flags.text("keep");
       if (keep === undefined) return await admin.shards.abandon(readShard(call));
       const { keptBelow } = await admin.shards.keep(readShard(call), keep);
-      const end = keptBelow === undefined ? "" : `, up to offset ${keptBelow} when last heard of`;
-      return `the copy on ${keep} is the only one now${end}; newer records may be missing`;
+      const end = keptBelow === undefined ? "" : `, last reported to end at offset ${keptBelow}`;
+      return `the replica on ${keep} is now the only one${end}; newer records may be missing`;
     },
   }),
 ];
@@ -162,7 +162,7 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
     columns: {
       ...SHARD_COLUMNS,
       LEADER: ({ leader }) => leader,
-      COPIES: ({ currentReplicas }) => currentReplicas,
+      REPLICAS: ({ currentReplicas }) => currentReplicas,
       WANTED: ({ desiredReplicas }) => desiredReplicas,
       HALTED: ({ halted }) => halted?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
       "WAITS FOR": ({ awaitsFeature }) => awaitsFeature,

@@ -6,7 +6,7 @@ import { copiesText } from "./shard_commands.ts";
 Deno.test("copies are shown beside their leader's", () => {
   const leader = { nodeId: "a", durableOffset: 1200n };
   const copies = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
-  assertEquals(copiesText(copies), "a at 1200, b level, c not reached");
+  assertEquals(copiesText(copies), "a at 1200, b in sync, c not reached");
   const late = { nodeId: "b", durableOffset: 900n };
   const halted = { nodeId: "c", durableOffset: 7n, halted: "diverged" } as const;
   assertEquals(copiesText([leader, late, halted]), "a at 1200, b 300 behind, c stopped (diverged)");

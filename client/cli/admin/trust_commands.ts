@@ -70,7 +70,7 @@ const KEY_COMMANDS: readonly Command[] = [
 const ISSUER_COMMANDS: readonly Command[] = [
   listing({
     name: "issuer list",
-    summary: "list the identity providers that list the tenant trusts",
+    summary: "list the identity providers that the tenant trusts",
     examples: ["issuer list"],
     items: "issuers",
     list: (admin) => admin.idp.list(),

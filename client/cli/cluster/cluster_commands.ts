@@ -142,7 +142,7 @@ async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
     if (!(error instanceof AdminError) || error.code !== "already_exists") throw error;
   }
   if (`${(await admin.credentials.get(name)).permissions}` !== `${permissions}`) {
-    misused(`the credential ${name} is not that broker's: delete it first`);
+    misused(`the credential ${name} exists with other permissions: delete it first`);
   }
   return (await admin.credentials.rotate(name)).secret;
 }
