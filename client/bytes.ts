@@ -31,7 +31,7 @@ const NAME_BYTES = 0xffff;
 /** Refuses text that would arrive as another one. @throws {InvalidArgumentError} */
 export function requireText(value: string, what: string, operation: string): string {
   if (typeof value === "string" && value.isWellFormed()) return value;
-  const wrong = typeof value === "string" ? "half of a character" : `a ${typeof value}`;
+  const wrong = typeof value === "string" ? "a string with a lone surrogate" : `a ${typeof value}`;
   throw new InvalidArgumentError({ message: `${what} must be text, not ${wrong}`, operation });
 }
 

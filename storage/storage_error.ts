@@ -64,7 +64,10 @@ export class TrimmedError extends StorageError {
 
   /** `oldest` is the first offset that the log still holds. */
   constructor(label: string, readonly requested: number, readonly oldest: number) {
-    super("trimmed", `${label}: offset ${requested} is gone; the oldest is ${oldest}`);
+    super(
+      "trimmed",
+      `${label}: offset ${requested} is no longer retained; the oldest is ${oldest}`,
+    );
   }
 }
 

@@ -33,7 +33,7 @@ export function checkCombinations(settings: ResolvedSettings): void {
     settings,
     "FELIX_INTERNAL_MAX_INBOUND_PER_SOURCE",
     "FELIX_INTERNAL_MAX_INBOUND_CONNECTIONS",
-    "one peer may not have more connections than all peers together",
+    "the limit per address cannot exceed the total",
   );
   allOrNone(settings, [
     "FELIX_INTERNAL_TLS_CERT",
@@ -205,7 +205,7 @@ function checkSizes(settings: ResolvedSettings): void {
   atMost(settings, perConnection, inflight, "the limit per connection could never apply");
   const total = "FELIX_BROKER_PUBLISH_CONN_TOTAL_INFLIGHT_BYTES";
   if (settings.isSet(total)) {
-    atMost(settings, perConnection, total, "all identities of a connection include each one");
+    atMost(settings, perConnection, total, "the limit per identity cannot exceed the total");
     atMost(settings, total, inflight, "the limit per connection could never apply");
   }
   const subscriptions = "FELIX_MAX_SUBSCRIPTIONS_PER_CONN_TOTAL";
@@ -214,14 +214,19 @@ function checkSizes(settings: ResolvedSettings): void {
       settings,
       "FELIX_MAX_SUBSCRIPTIONS_PER_CONN",
       subscriptions,
-      "all identities of a connection include each one",
+      "the limit per identity cannot exceed the total",
     );
   }
   const connectionWindow = "FELIX_BROKER_PUB_CONN_RECV_WINDOW";
   const streamWindow = "FELIX_BROKER_PUB_STREAM_RECV_WINDOW";
-  atMost(settings, frame, connectionWindow, "a whole frame would never arrive");
-  atMost(settings, frame, streamWindow, "a whole frame would never arrive");
-  atMost(settings, streamWindow, connectionWindow, "a stream is part of its connection");
+  atMost(settings, frame, connectionWindow, "the window must hold a whole frame");
+  atMost(settings, frame, streamWindow, "the window must hold a whole frame");
+  atMost(
+    settings,
+    streamWindow,
+    connectionWindow,
+    "a stream's window cannot exceed its connection's",
+  );
 }
 
 /** Clients are sent from worker to worker, so each has an address that they can use. */
@@ -237,7 +242,7 @@ function checkWorkers(settings: ResolvedSettings): void {
   }
   if (settings.addressOrNull("FELIX_QUIC_ALPN_BIND") !== null) {
     throw conflict(
-      `${name} is ${workers}, and FELIX_QUIC_ALPN_BIND would be one more port for each; ` +
+      `${name} is ${workers}, and FELIX_QUIC_ALPN_BIND supports only one worker; ` +
         "unset one of them",
     );
   }
@@ -245,7 +250,7 @@ function checkWorkers(settings: ResolvedSettings): void {
   const isWildcard = hostname === "0.0.0.0" || hostname === "::";
   const advertised = settings.textOrNull("FELIX_CLIENT_ADVERTISE_ADDR");
   if (advertised !== null && Number(/\d+$/.exec(advertised)) + workers - 1 > 65535) {
-    throw conflict(`${name} ${workers} from FELIX_CLIENT_ADVERTISE_ADDR on passes port 65535`);
+    throw conflict(`${name} ${workers} needs ports above 65535 in FELIX_CLIENT_ADVERTISE_ADDR`);
   }
   if (isWildcard && advertised === null) {
     throw new ConfigError(
@@ -261,7 +266,9 @@ function checkPorts(settings: ResolvedSettings): void {
   const several = ["FELIX_BROKER_WORKERS", "FELIX_QUIC_LISTENERS"];
   for (const name of several) {
     if (bind.port + settings.number(name) - 1 <= 65535) continue;
-    throw conflict(`${name} ${settings.number(name)} from port ${bind.port} passes port 65535`);
+    throw conflict(
+      `${name} ${settings.number(name)} from port ${bind.port} needs ports above 65535`,
+    );
   }
   const last = bind.port + Math.max(...several.map((name) => settings.number(name))) - 1;
   const internal = settings.address("FELIX_INTERNAL_BIND");
@@ -277,7 +284,7 @@ function checkPorts(settings: ResolvedSettings): void {
   if (settings.boolean("FELIX_TLS_REQUIRE_ALPN")) {
     throw conflict(
       "FELIX_QUIC_ALPN_BIND and FELIX_TLS_REQUIRE_ALPN are both set: the second listener would " +
-        "be like the first",
+        "duplicate the first",
     );
   }
   if (alpn.port !== 0 && alpn.port >= bind.port && alpn.port <= last) {

@@ -128,7 +128,7 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
     "stream over connection window",
     { yaml: "pub_stream_recv_window: 32 MiB" },
     "conflict",
-    "part of its connection",
+    "cannot exceed its connection's",
   ],
   [
     "listeners past the last port",

@@ -34,7 +34,8 @@ export class CacheMemory {
   /** Evicts the entries used least recently until `bytes` more fit; for `CacheStore`. */
   makeRoom(bytes: number): void {
     if (bytes > this.budgetBytes) {
-      const message = `an entry of ${bytes} bytes exceeds the ${this.budgetBytes} of all caches`;
+      const message =
+        `an entry of ${bytes} bytes exceeds the cache memory limit of ${this.budgetBytes}`;
       throw new CacheLimitError(message);
     }
     while (this.bytes + bytes > this.budgetBytes) {

@@ -19,7 +19,10 @@ export function eventOf({ kind, payload, offset }: LogRecord, label: string): Ui
   if (kind !== RecordKind.commit) return payload;
   const event = decodeCommitEvent(payload);
   if (typeof event !== "string") return event;
-  throw new StorageError("corruption", `${label}: offset ${offset} is no commit: ${event}`);
+  throw new StorageError(
+    "corruption",
+    `${label}: offset ${offset} is not a valid commit: ${event}`,
+  );
 }
 
 /** Where a record came from. */

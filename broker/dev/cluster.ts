@@ -193,14 +193,14 @@ Felix cluster for development
   caches          ${caches.join(", ")}
   dev file        ${devFile}
 
-Who serves what, and a record on its way:
+List the brokers and shards, then publish and receive:
 
   deno task felix node list
   deno task felix shard list
   deno task felix pub wide hello --key 7
   deno task felix sub wide --from earliest
 
-A broker that you kill is back after 10 s; the dev file has its pid.
+A broker that you kill is restarted after 10 s; the dev file has its pid.
 
 Stop with Ctrl-C.
 

@@ -157,7 +157,7 @@ async function inState<Result>(directory: string, write: () => Promise<Result>):
     return await write();
   } catch (error) {
     // The runtime says "run again with --allow-all" of some places that nobody may write to.
-    const why = error instanceof Deno.errors.NotCapable ? "it belongs to the system" : error;
+    const why = error instanceof Deno.errors.NotCapable ? "it is a protected system path" : error;
     throw new ConfigError(
       "bad_argument",
       `the state directory ${resolve(directory)} is not writable: ${why}; choose another with ` +

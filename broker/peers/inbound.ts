@@ -63,7 +63,7 @@ export class Inbound {
   async serve(): Promise<void> {
     const { later, settings } = this.#setup;
     const callOff = later(settings.handshakeTimeoutMs, () => {
-      if (this.#node === null) this.#turnAway("no proof in time");
+      if (this.#node === null) this.#turnAway("peer authentication timed out");
     });
     for (;;) {
       const stream = await this.#connection.acceptBidirectional();
@@ -102,7 +102,9 @@ export class Inbound {
   /** Begins what a frame asks for; whether the stream can be read on. */
   #take(stream: FrameStream, raw: RawFrame, work: Work): boolean {
     const correlation = correlationOf(raw);
-    if (correlation === null) throw new ProtocolError("not_a_frame", "a frame without an id");
+    if (correlation === null) {
+      throw new ProtocolError("not_a_frame", "the frame has no correlation id");
+    }
     let frame: PeerFrame;
     try {
       if (!isKnownKind(raw.kind)) {
@@ -137,9 +139,10 @@ export class Inbound {
     const isHello = message.kind === Kind.hello || message.kind === Kind.helloCapable;
     if (!isHello) this.#turnAway("not proven");
     else if (!isFor(this.#connection.peerCertificate, message.node)) {
-      this.#turnAway("the certificate is for another name");
-    } else if (!this.#isMember(message.node)) this.#turnAway("not known here");
-    else this.#trust(message.node);
+      this.#turnAway("the certificate does not match the broker id");
+    } else if (!this.#isMember(message.node)) {
+      this.#turnAway("the broker id is not a known cluster member");
+    } else this.#trust(message.node);
     return this.#node !== null;
   }
 
@@ -163,7 +166,7 @@ export class Inbound {
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.proof:
         if (this.#introduced === null || !isProof(message.proof, this.#introduced.proof)) {
-          return this.#turnAway("not a proof");
+          return this.#turnAway("the authentication proof is invalid");
         }
         this.#trust(this.#introduced.node);
         return void stream.send(correlation, { kind: Kind.proven });
@@ -174,10 +177,12 @@ export class Inbound {
 
   async #challenge({ node, ticket }: Introduce): Promise<void> {
     const { peerOf } = this.#setup;
-    if (!this.#isMember(node)) return this.#turnAway("not known here");
+    if (!this.#isMember(node)) return this.#turnAway("the broker id is not a known cluster member");
     const challenge = newChallenge();
     this.#introduced = { node, proof: proofOf(challenge, this.#setup.node) };
-    if (!await peerOf(node).challenge(ticket, challenge)) this.#turnAway("not known there");
+    if (!await peerOf(node).challenge(ticket, challenge)) {
+      this.#turnAway("the broker at the registered address did not confirm the connection");
+    }
   }
 
   #redeem(
@@ -188,7 +193,7 @@ export class Inbound {
   ): void {
     // A copy: the challenge outlives the frame's memory, which may be large.
     const isKnown = this.#setup.tickets.redeem(ticket, challenge.slice());
-    const detail = "no such ticket";
+    const detail = "unknown or expired ticket";
     stream.send(
       correlation,
       isKnown
@@ -208,7 +213,9 @@ export class Inbound {
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.hello:
       case Kind.helloCapable: {
-        if (message.node !== node) return this.#turnAway("another name than proven");
+        if (message.node !== node) {
+          return this.#turnAway("the broker id differs from the authenticated one");
+        }
         const { node: self } = this.#setup;
         return void stream.send(
           correlation,

@@ -97,7 +97,7 @@ clusterTest("a ticket that nobody issued is refused, and tells nothing else", as
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   const [ticket, challenge] = [new Uint8Array(16), new Uint8Array(32)];
   const answer = await raw.open().ask({ kind: Kind.challenge, ticket, challenge });
-  assertEquals(answer, { kind: 3, code: "unauthorized", detail: "no such ticket" });
+  assertEquals(answer, { kind: 3, code: "unauthorized", detail: "unknown or expired ticket" });
 });
 
 clusterTest("who names no protocol, or another one, gets no connection [PT1]", async (cluster) => {

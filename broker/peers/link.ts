@@ -111,7 +111,10 @@ export class Link {
   async #open(tickets: Tickets, address: string): Promise<boolean> {
     const { settings, later, counters } = this.#setup;
     const { attempts } = counters;
-    const callOff = later(settings.handshakeTimeoutMs, () => this.close("no proof in time"));
+    const callOff = later(
+      settings.handshakeTimeoutMs,
+      () => this.close("peer authentication timed out"),
+    );
     const ticket = tickets.issue(this.#challenged.resolve);
     try {
       const connection = await this.#dial(address);
@@ -184,7 +187,7 @@ export class Link {
         this.#waiting.delete(correlation);
         waiter?.resolve(message);
       }
-      this.close("a stream ended");
+      this.close("the peer ended a request stream");
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.close(error.message);

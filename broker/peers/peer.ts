@@ -68,7 +68,7 @@ export class Peer {
       if (link === null || !await link.reached) continue;
       const answer = await link.ask(message, null, timeoutMs);
       if (typeof answer !== "string") return answer.kind === Kind.proven;
-      link.close("no answer to a challenge");
+      link.close("no response to the authentication challenge");
     }
     return false;
   }

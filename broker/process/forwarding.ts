@@ -98,14 +98,16 @@ export class Forwarding implements ForwardLinks {
   /** Answers another broker. */
   readonly answer: AnswerForward = async (message, incarnation) => {
     if (message.credential === null) {
-      return forwardError(message, "unauthorized", "a request without its client's token");
+      return forwardError(message, "unauthorized", "the forwarded request has no client token");
     }
     const shard = shardIn(message);
     const { generation } = message.shard;
     const standing = await this.#settled(shard, incarnation, generation);
-    if (standing === "behind") return forwardError(message, "stale_route", "not known here yet");
+    if (standing === "behind") {
+      return forwardError(message, "stale_route", "this broker does not have the assignment yet");
+    }
     if (standing === "opening" || this.#serve === null) {
-      return forwardError(message, "unavailable", "the shard is not served now");
+      return forwardError(message, "unavailable", "the shard is not open yet");
     }
     if (standing !== "serving") return this.#notLeader(standing);
     this.#serving++;

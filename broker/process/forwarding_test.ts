@@ -187,7 +187,7 @@ Deno.test("forwarding: nothing is written under an older or a newer generation [
   const ask = (generation: number) =>
     a!.link.forwarding.ask({ node: "b", generation }, ORDERS, "all", request, 30_000);
   assertEquals(await ask(1), { kind: "not_leader", leader: { node: "b", generation: 2 } });
-  const detail = "not known here yet";
+  const detail = "this broker does not have the assignment yet";
   assertEquals(await ask(3), { kind: "refused", code: "stale_route", detail });
   assertEquals(await ask(2), { kind: "published", first: 0 });
 });

@@ -95,7 +95,7 @@ export class PeerLink {
     const link = new PeerLink(options);
     link.#peers = await link.#listen();
     const transport = options.settings.internalTransport;
-    options.log.info("listening to other brokers", { addr: link.#peers.address, transport });
+    options.log.info("internal listener started", { addr: link.#peers.address, transport });
     return link;
   }
 

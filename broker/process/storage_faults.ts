@@ -68,16 +68,16 @@ class StorageFaults {
     if (delayMs !== undefined) await new Promise((done) => setTimeout(done, Number(delayMs)));
     const isDue = fsync === "fail_once" && this.#failedSync !== generation;
     if (isDue) this.#failedSync = generation;
-    if (isDue || fsync === "fail") throw new StorageError("io", "a test lets a sync fail");
+    if (isDue || fsync === "fail") throw new StorageError("io", "injected fault: fsync failed");
   }
 
   /** How a write has to fail; `null`: it does not. */
   ofWrite(): StorageError | null {
     const { write, write_generation: generation = "" } = this.#read();
-    if (write === "enospc") return new StorageError("full", "a test lets the disk be full");
+    if (write === "enospc") return new StorageError("full", "injected fault: disk full");
     const isDue = write === "eio_once" && this.#failedWrite !== generation;
     if (isDue) this.#failedWrite = generation;
-    return isDue || write === "eio" ? new StorageError("io", "a test lets a write fail") : null;
+    return isDue || write === "eio" ? new StorageError("io", "injected fault: write failed") : null;
   }
 
   #read(): Readonly<Record<string, string | undefined>> {

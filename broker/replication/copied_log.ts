@@ -121,7 +121,7 @@ export class CopiedLog {
 
   #fenced(): Refusal {
     const { accepted, leader } = this.log.generations;
-    return refusal("fenced_epoch", `generation ${accepted} of ${leader ?? "nobody"} was accepted`);
+    return refusal("fenced_epoch", `fenced by generation ${accepted}, leader ${leader ?? "none"}`);
   }
 
   #held(generation: number, epochs: readonly Epoch[]): HeldLog {
@@ -135,11 +135,11 @@ export class CopiedLog {
     const { log } = this;
     const { first, records } = batch;
     const end = first + records.length;
-    if (records.length === 0) return refusal("malformed", "a batch of no records");
+    if (records.length === 0) return refusal("malformed", "the batch is empty");
     const held = this.#held(from.generation, batch.epochs);
     const verdict = judgeBatch(held, from.generation, first, end);
     if (verdict.kind === "gap") {
-      return refusal("log_gap", `the log can be compared at ${verdict.expected}`, verdict.expected);
+      return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
     // A generation that started in an empty log has no start record by which it would differ.
     const [oldest] = batch.epochs;
@@ -226,7 +226,7 @@ export class CopiedLog {
     const { log } = this;
     const verdict = judgeRebuild(this.#held(generation, []), base);
     if (verdict.kind === "keep" && this.#contradicted?.generation === generation) {
-      return refusal("log_conflict", "the leader contradicts what is committed");
+      return refusal("log_conflict", "the leader's log conflicts with committed records");
     }
     this.#compared = null;
     if (verdict.kind === "reset") {
@@ -240,7 +240,9 @@ export class CopiedLog {
   async #send(from: Leadership, start: number, maxBytes: number): Promise<LogAnswer> {
     const { accepted } = this.log.generations;
     if (!this.#obeys(from)) return this.#fenced();
-    if (from.generation > accepted) return refusal("stale_route", "not fenced at that generation");
+    if (from.generation > accepted) {
+      return refusal("stale_route", "this replica has not accepted that generation");
+    }
     const { base } = this.log;
     if (start < base) return refusal("log_gap", `the log begins at ${base}`, base);
     return {

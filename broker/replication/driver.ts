@@ -120,11 +120,11 @@ export class ReplicationDriver {
     const kind = LOGS_OF.stream.includes(log) ? "stream" : "cache";
     const replica = this.replicaOf({ ...shard, kind });
     const answer = replica === null || this.#isStopped
-      ? refusal("unavailable", "this broker knows of no such replica")
+      ? refusal("unavailable", "this broker has no replica of the shard")
       : replica.shard.incarnation !== shard.incarnation
-      ? refusal("stale_route", `this broker knows another ${kind} of that name`)
+      ? refusal("stale_route", `this broker has a different incarnation of the ${kind}`)
       : this.#isDiskStalled
-      ? refusal("storage_failed", "this broker's disk completes no fsync")
+      ? refusal("storage_failed", "fsync is stalled on this broker")
       : await replica.answer(sender, log, request);
     this.counters.countReplicated(request, answer);
     return answer;

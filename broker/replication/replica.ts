@@ -231,7 +231,7 @@ export class Replica {
     const logs = this.#logs;
     if (logs === null || state.kind === "stopped" || this.#checkLogs(logs)) return;
     this.leader?.tick();
-    let problem = isDiskStalled ? "the disk completes no fsync" : null;
+    let problem = isDiskStalled ? "fsync is stalled" : null;
     for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
     if (problem !== null) {
       this.#noteFault(problem);

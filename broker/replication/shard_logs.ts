@@ -88,7 +88,10 @@ export class ShardLogs {
     }
     const { tail } = this.main.log;
     if (tail < reportedTail) {
-      await this.#distrust(this.#shard.kind, `it ends at ${tail}, and had reached ${reportedTail}`);
+      await this.#distrust(
+        this.#shard.kind,
+        `it ends at offset ${tail}, but had reached ${reportedTail}`,
+      );
     }
   }
 
@@ -108,7 +111,9 @@ export class ShardLogs {
       const { accepted, history, isLost } = log.generations;
       if (isLost || accepted > 0 && history.length === 0 && log.tail > log.base) {
         await recoverHistory(log);
-        if (log.generations.history.length === 0) await this.#distrust(name, "its history is lost");
+        if (log.generations.history.length === 0) {
+          await this.#distrust(name, "its generation history is lost");
+        }
       }
       await store.replicas.register(directory, log);
       if (!this.#open.has(name)) this.#open.set(name, new CopiedLog(log, name !== "stream"));

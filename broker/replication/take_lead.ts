@@ -105,7 +105,7 @@ async function takeOver(
     );
     if (stored.kind === "stored") next = stored.durable;
     else if (stored.kind === "refused" && stored.code === "log_gap") next = stored.expected;
-    else return `the log of ${best.node} could not be taken over`;
+    else return `the log of ${best.node} could not be stored locally`;
   }
   return null;
 }

@@ -21,7 +21,7 @@ export async function awaitCatchUp(options: CatchUpOptions, signal: AbortSignal)
   const { node, controlPlane, maxWaitMs, log, nowMs, sleep } = options;
   const path = `/v1/placement/behind?node=${encodeURIComponent(node)}`;
   const deadlineMs = nowMs() + maxWaitMs;
-  let reason = "the control plane was not asked";
+  let reason = "no response from the control plane yet";
   while (nowMs() < deadlineMs) {
     // Before the first question too: the leaders' last reports may be about the previous process.
     await sleep(Math.min(POLL_MS, deadlineMs - nowMs()), signal);

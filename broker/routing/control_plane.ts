@@ -77,7 +77,7 @@ export class ControlPlane {
         if (response.status < 500) throw new ControlPlaneError(why, response.status);
       } catch (error) {
         if (error instanceof ControlPlaneError) throw error;
-        why = `${base} cannot be asked for ${path}: ${reasonOf(error)}`;
+        why = `request for ${path} to ${base} failed: ${reasonOf(error)}`;
       }
       this.#at = (this.#at + 1) % urls.length;
     }

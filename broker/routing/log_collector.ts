@@ -189,7 +189,7 @@ export class LogCollector {
     const { store, log } = this.#options;
     for (const kind of KINDS[shard.kind]) {
       if (!isObsolete && store.has(kind, shard)) {
-        log.warn("log of a shard that other brokers hold now was set aside", {
+        log.warn("log of a reassigned shard was set aside", {
           code: "log_set_aside",
           shard: labelOf(shard),
           directory: await store.setAside(kind, shard),

@@ -163,7 +163,9 @@ export class NodeCredential {
   async #renew(file: RefreshTokenFile): Promise<void> {
     if (this.#unkept === null) {
       const refresh_token = file.read().trim();
-      if (refresh_token === this.#refused) throw new ControlPlaneError("it is still the same", 403);
+      if (refresh_token === this.#refused) {
+        throw new ControlPlaneError("the file still holds the rejected refresh token", 403);
+      }
       this.#unkept = await this.#ask(refresh_token);
     }
     const { felix_token, refresh_token } = this.#unkept;

@@ -55,11 +55,11 @@ export const REFUSAL = {
     code: "draining",
     message: "broker is shutting down; connect to another broker",
   },
-  emptyBatch: { code: "invalid_request", message: "a producer's batch has a record or more" },
+  emptyBatch: { code: "invalid_request", message: "a producer's batch must not be empty" },
   recordTooLarge: { code: "limit_exceeded", message: "a record is larger than 8 MiB" },
   tooManyRecords: {
     code: "limit_exceeded",
-    message: "too many records to note the publisher of each; send smaller batches",
+    message: "too many records to store the publisher of each; send smaller batches",
   },
   reservedHeader: { code: "invalid_request", message: "header names with `felix.` are reserved" },
   moving: {
@@ -89,7 +89,7 @@ export const REFUSAL = {
   },
   endWithoutOffsets: {
     code: "invalid_request",
-    message: "an end needs a durable stream and a client that reads offsets",
+    message: "an end offset needs a durable stream and a client that supports event offsets",
   },
   shardRange: { code: "invalid_request", message: "shard is out of range for the stream" },
 } as const satisfies Record<string, Refusal>;

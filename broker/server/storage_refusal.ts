@@ -40,7 +40,7 @@ export function repeatableRefusal(
 ): Refusal {
   const isDeposed = error instanceof StorageError && error.code === "stale_generation";
   if (isDeposed || error instanceof UnkeptError) {
-    const message = `${operation} not served: another broker may lead the shard by now`;
+    const message = `${operation} not served: the shard's leader may have changed`;
     return { code: "leadership_lost", retry: "retry", message };
   }
   if (!(error instanceof GroupRefused)) return storageRefusal(context, operation, error);

@@ -37,7 +37,7 @@ export async function receive(sending: Sending): Promise<unknown> {
   if (isDone && body !== null) return body;
   const {
     code = "unexpected_answer",
-    message = `${url.origin} answered ${status}, not as a control plane does`,
+    message = `${url.origin} answered ${status}, but not like a control plane: check the URL`,
   } = (isDone ? {} : body ?? {}) as { code?: string; message?: string };
   const retry = retryClassOf(status, code, method !== "GET");
   throw new AdminError(status, code, { ...about(sending), message, retry });

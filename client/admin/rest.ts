@@ -63,7 +63,9 @@ export class Rest {
     const urls = options.urls.map((url) => url.replace(/\/+$/, ""));
     const wrong = urls.find((url) => !/^https?:$/.test(URL.parse(url)?.protocol ?? ""));
     if (wrong !== undefined || urls.length === 0) {
-      const message = `the control plane's address is an http or https URL, not "${wrong ?? ""}"`;
+      const message = `the control plane's address must be an http or https URL, not "${
+        wrong ?? ""
+      }"`;
       throw new InvalidArgumentError({ message, operation: "admin" });
     }
     this.#options = { ...options, urls };
@@ -73,7 +75,7 @@ export class Rest {
   async tenant(): Promise<string> {
     const tenant = this.#options.tenant ?? tenantOf(await this.#options.token.token());
     if (tenant !== null) return tenant;
-    const message = "no tenant: name one, the token does not";
+    const message = "no tenant: the token names none, so pass one";
     throw new InvalidArgumentError({ message, operation: "admin" });
   }
 

@@ -97,7 +97,7 @@ Deno.test("a question that nobody answers fails as what stopped it", async () =>
   const error = await assertRejects(() => missing.client.nodes.get("x"), AdminError, "no node x");
   assertEquals([error.status, error.code, error.retryable], [404, "not_found", false]);
   const stranger = clientWith([[200, "hello"]]);
-  await assertRejects(() => stranger.client.placement.plan(), AdminError, "not as a control plane");
+  await assertRejects(() => stranger.client.placement.plan(), AdminError, "check the URL");
 });
 
 Deno.test("a change goes once, to a member that has just answered", async () => {

@@ -188,7 +188,7 @@ async function* changes(
     );
     const available = items[0]?.seq ?? nextSeq;
     if (available !== next) {
-      const message = `change ${next} is not there; the next one is ${available}`;
+      const message = `change ${next} is not available; the next available one is ${available}`;
       const code = available > next ? "cursor_too_old" : "cursor_in_future";
       const init = { message, operation: "shards.watch", requested: next, available };
       throw new CursorError(code, init);

@@ -156,7 +156,9 @@ export class CacheStream implements ChannelUser {
     if (call.state === "done") return;
     const { kind } = call.work;
     if (ANSWERS[kind] !== message.type) throw this.#unexpected(message.type, call);
-    if (kind === "counterAdd" && answer === null) throw this.#unexpected("a sum of nothing", call);
+    if (kind === "counterAdd" && answer === null) {
+      throw this.#unexpected("counter response without a value", call);
+    }
     call.succeed(answer);
   }
 

@@ -31,7 +31,7 @@ export function resolveWatch(options: WatchOptions): ResolvedWatch {
   if ((key === null) === (prefix === null)) refuse("a watch takes either a key or a prefix");
   if (key === "") refuse("key must not be empty");
   requireText(key ?? prefix!, key === null ? "prefix" : "key", "cache.watch");
-  if (retained && from !== undefined) refuse("retained and from exclude each other");
+  if (retained && from !== undefined) refuse("retained cannot be combined with from");
   if (key !== null && shard !== undefined) refuse("key already selects the shard: omit shard");
   if (typeof shard === "number" && !(Number.isSafeInteger(shard) && shard >= 0)) {
     refuse(`shard must be a whole number or "all", not ${shard}`);

@@ -14,7 +14,7 @@ export function cursorError(
     message: diverged
       ? `the records read from offset ${available} on were lost in a failover; ` +
         "read again from there to get those that replaced them"
-      : `offset ${requested} cannot be read (${reason}); ${available} can`,
+      : `offset ${requested} cannot be read (${reason}); the nearest available is ${available}`,
     ...context,
     requested,
     available,

@@ -72,7 +72,7 @@ export async function commit(
   const event = toBytes(payload, operation);
   const pairs = Symbol.iterator in given ? [...given] : Object.entries(given);
   const changes = pairs.map(([name, value]) => {
-    const key = requireText(name, "the name of a value", operation);
+    const key = requireText(name, "a state key", operation);
     return value === null
       ? { op: "delete" as const, key }
       : { op: "put" as const, key, value: toBytes(value, operation) };
@@ -108,7 +108,7 @@ export async function readState(
   options: StateOptions,
 ): Promise<StateValue> {
   const operation = "state";
-  const key = requireText(name, "the name of a value", operation);
+  const key = requireText(name, "a state key", operation);
   const { shard, needs, members } = await placeOf(context, route, options, operation);
   const { answer } = await askShard(context, route, shard, {
     operation,

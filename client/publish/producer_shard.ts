@@ -264,7 +264,7 @@ export class ProducerShard implements RetryState {
     }
     this.#dropWaiting(
       new ProducerError("producer_in_doubt", {
-        message: "batches before this one are in doubt; nothing of it was sent",
+        message: "the outcome of earlier batches is unknown; this one was not sent",
         operation: "publish",
         resource: this.resource,
         cause: error,

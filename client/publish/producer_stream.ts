@@ -135,7 +135,7 @@ export class ProducerStream implements ChannelUser {
     const batch = this.unanswered[0];
     if (batch === undefined || batch.requestId !== answer.id) {
       throw new ProtocolError({
-        message: `an answer to publish ${answer.id} out of turn`,
+        message: `out-of-order response to publish ${answer.id}`,
         operation: "publish",
         broker: this.broker,
       });

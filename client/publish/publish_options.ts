@@ -69,7 +69,7 @@ export function checkPublishOptions(
   }
   if (ack === "none" && delivery === "atLeastOnce") {
     throw new InvalidArgumentError({
-      message: 'ack "none" has no answer, so it cannot be delivered at least once',
+      message: 'ack "none" has no response, so it cannot be delivered at least once',
       operation,
     });
   }

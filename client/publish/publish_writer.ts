@@ -135,7 +135,7 @@ export class PublishWriter implements ChannelUser {
     const call = this.#pending.take(answer.id);
     if (call === undefined) {
       throw new ProtocolError({
-        message: `an answer to publish ${answer.id}, which was not asked`,
+        message: `response to unknown publish ${answer.id}`,
         operation: "publish",
         broker: this.broker,
       });

@@ -124,8 +124,8 @@ class Search<T> {
       route.forget(shard);
       throw new NotLeaderError({
         message: next === null
-          ? `the owner ${message.node_id} has no address`
-          : "redirects do not lead to the owner",
+          ? `the leader ${message.node_id} has no address`
+          : "redirects did not reach the shard's leader",
         operation,
         resource,
         broker: from.address.text,

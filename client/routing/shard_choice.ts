@@ -15,7 +15,7 @@ export interface ShardChoice {
 export function namedShard({ key, shard }: ShardChoice, operation: string): number {
   if (shard === undefined) return 0;
   if (key !== undefined) {
-    throw new InvalidArgumentError({ message: "key and shard both pick the shard", operation });
+    throw new InvalidArgumentError({ message: "key cannot be combined with shard", operation });
   }
   if (Number.isSafeInteger(shard) && shard >= 0 && shard < 2 ** 32) return shard;
   throw new InvalidArgumentError({ message: `no such shard: ${shard}`, operation });

@@ -58,7 +58,10 @@ export class EventReader {
       room: () => sink.room(),
     });
     if (end.kind !== "finished" || !this.#owesEnd) return end;
-    return { kind: "lost", cause: breach(this.#context, "the stream ended short of its end") };
+    return {
+      kind: "lost",
+      cause: breach(this.#context, "the stream ended before the requested end offset"),
+    };
   }
 
   /** Gives the stream up. */

@@ -55,7 +55,7 @@ function checkServed(link: Link, { message, route, shard }: OpenRequest): void {
     throw new UnsupportedError({ message: `${broker} ${lack}`, ...about, feature });
   };
   if (start !== "latest") {
-    need("eventOffsets", 'has no positions: only "latest" can be subscribed to');
+    need("eventOffsets", 'does not support offsets: start must be "latest"');
   }
   if (end !== undefined) need("subscribeEnd", "cannot end a subscription at an offset");
 }

@@ -76,7 +76,7 @@ export function routedChange(state: Metadata, change: AssignmentChange): Assignm
 /** Adds the route. */
 export function addAssignmentRoute(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   routesOf(app, context, "Shards")("GET /v1/shard-assignments", {
-    summary: "List who serves which shard",
+    summary: "List shard assignments",
     guard: overCluster("node.view"),
     query: PageQuery.extend({ leader: z.string().optional() }),
     answers: { 200: json(pageOf(AssignmentBody), "Assignments by shard") },

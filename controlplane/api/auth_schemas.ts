@@ -76,7 +76,7 @@ export const JwksBody = z.object({
 
 /** What a tenant's keys are called. */
 export const KeyNamesBody = z.object({
-  current: z.string().openapi({ description: "Signs" }),
+  current: z.string().openapi({ description: "Id of the active signing key" }),
   verifying: z.array(z.string()),
 }).openapi("SigningKeys");
 

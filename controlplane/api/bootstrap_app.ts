@@ -77,12 +77,12 @@ export function createBootstrapApp(options: BootstrapOptions): OpenAPIHono<ApiVa
   const app = createBaseApp(options);
   const route = routesOf(app, options, "Bootstrap");
   route(`POST ${TENANT}/initialize`, {
-    summary: "Create a tenant with its first administrators; again until one has had a token",
+    summary: "Create a tenant with its first administrators; repeatable until one logs in",
     guard: admit,
     audit: "bootstrap.initialize",
     path: z.object({ tenant: TenantId }),
     body: InitializeBody,
-    answers: { 200: json(Initialized, "It is initialized") },
+    answers: { 200: json(Initialized, "The tenant is initialized") },
   }, async ({ path: { tenant: tenant_id }, body }) => {
     const kid = await initialize(options, tenant_id, body);
     const jwks_url = `/v1/tenants/${tenant_id}/.well-known/jwks.json`;
@@ -140,7 +140,7 @@ async function initialize(
     throw new ApiError(
       400,
       "validation_error",
-      `${why}: get one by felix principal ISSUER SUBJECT`,
+      `${why}: get one with felix principal ISSUER SUBJECT`,
     );
   }
   for (const issuer of asked.idp_issuers) await providers.checkIssuer(issuer);

@@ -92,14 +92,14 @@ function addFeed<Change extends FeedItem>(
     summary: `All ${name}, and the number of the next change`,
     guard: overCluster("node.view"),
     query: z.object({ min_seq: Count }),
-    answers: { 200: json(numbered(item), "As of now") },
+    answers: { 200: json(numbered(item), "The current snapshot") },
   }, async ({ query: { min_seq }, request }) => {
     if (min_seq > 0) await feeds.reach(feed, min_seq, request.req.raw.signal);
     const { state } = store;
     return { items: [...rows(state)], next_seq: feed(state).nextSeq };
   });
   route(`GET /v1/${name}/changes`, {
-    summary: `Changes of ${name} from a number on`,
+    summary: `List changes to ${name} from a sequence number`,
     guard: overCluster("node.view"),
     query: z.object({ since: Count, wait_ms: Count }),
     answers: { 200: json(numbered(change), "At most one page; ask again from `next_seq`") },

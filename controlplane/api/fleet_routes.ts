@@ -29,7 +29,7 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
   const { store } = context;
   const route = routesOf(app, context, "Fleet");
   route("GET /v1/fleet/features", {
-    summary: "What every serving node supports, and what is in use",
+    summary: "List the supported and the enabled features",
     guard: overCluster("node.view"),
     answers: { 200: json(Features, "Names, sorted") },
   }, () => {
@@ -43,7 +43,7 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     guard: overCluster("node.manage"),
     audit: "fleet.finalize",
     query: z.object({ dry_run: z.enum(["true", "false"]).default("false") }),
-    answers: { 200: json(Finalized, "Whether it is on, or would be") },
+    answers: { 200: json(Finalized, "Whether the feature is enabled, or would be in a dry run") },
   }, async ({ path: { feature }, query }) => {
     const dry_run = query.dry_run === "true";
     if (!dry_run) await store.write({ op: "finalize_fleet_feature", feature });

@@ -22,7 +22,7 @@ export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     answers: { 200: json(z.object({ items: z.array(IssuerBody) }), "By issuer") },
   }, ({ path: { tenant } }) => ({ items: [...store.state.issuers.under([tenant])] }));
   route(`POST ${ALL}`, {
-    summary: "Trust an identity provider, or change how",
+    summary: "Add or update a trusted identity provider",
     description:
       "Changing one, and trusting one that another tenant trusts, takes a cluster permission as " +
       "well.",

@@ -22,7 +22,7 @@ export function addKeyRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext
   route(`GET ${ALL}`, {
     summary: "List the keys",
     guard,
-    answers: { 200: json(KeyNamesBody, "Their ids") },
+    answers: { 200: json(KeyNamesBody, "The key ids") },
   }, ({ path: { tenant } }) => {
     const { current, previous } = found(store.state.auth.get(tenant), `tenant ${tenant}`);
     return { current: current.kid, verifying: previous.map(({ kid }) => kid) };
@@ -51,7 +51,7 @@ export function addKeyRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext
       request.set("object", kid);
       return await change({ op: `${name}_signing_key`, tenant_id, kid });
     });
-  changeOne(`POST ${ALL}/{kid}/activate`, "activate", "Have a published key sign from now on");
+  changeOne(`POST ${ALL}/{kid}/activate`, "activate", "Start signing with a published key");
   changeOne(
     `DELETE ${ALL}/{kid}`,
     "retire",

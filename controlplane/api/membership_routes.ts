@@ -33,7 +33,8 @@ const Registration = NodeSpecBody.extend({
   node_id: z.string().regex(/^[a-z0-9._-]{1,253}$/, "lowercase letters, digits, '-', '.' and '_'"),
   features: z.array(z.string()).default([]),
   store_id: z.string().max(64).optional().openapi({
-    description: "Id of the broker's data directory: another one means that its records are lost",
+    description:
+      "Id of the broker's data directory: a different id means that its records are lost",
   }),
 }).openapi("NodeRegistration");
 
@@ -76,15 +77,15 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     summary: "Send a broker's heartbeat",
     guard: overNode("node.manage"),
     body: z.object({ incarnation: Count, suspects: z.array(z.string()).default([]) }),
-    answers: { 200: json(Standing, "What it is taken for, and for how long") },
+    answers: { 200: json(Standing, "The broker's state and lease") },
   }, async ({ path: { node: node_id }, body }) => await heartbeats.take({ node_id, ...body }));
   route("POST /v1/nodes/{node}/replica-status", {
     summary: "Report the replica progress of a broker's shards",
     guard: overNode("node.manage"),
     body: z.object({ incarnation: Count.optional(), shards: z.array(Report) }),
     answers: {
-      200: json(Outcomes, "Every report counts"),
-      409: json(Outcomes, "Some reports do not count"),
+      200: json(Outcomes, "All reports were accepted"),
+      409: json(Outcomes, "Some reports were rejected"),
     },
   }, async ({ path: { node: node_id }, body: { shards }, request }) => {
     const reports = shards.map(reportOf);
@@ -106,7 +107,7 @@ async function freeAddress(store: ApiContext["store"], id: string, address: stri
   for (const { node_id, spec, status: { lifecycle, incarnation } } of store.state.nodes.values()) {
     if (node_id === id || spec.advertise_addr !== address || lifecycle === "left") continue;
     // A member tries again until the other broker has expired or moved; a stranger is refused.
-    const busy = new ApiError(503, "unavailable", `${address} is still node ${node_id}'s`);
+    const busy = new ApiError(503, "unavailable", `${address} is still in use by node ${node_id}`);
     if (lifecycle !== "down") {
       if (store.state.nodes.has(id)) throw busy;
       return;

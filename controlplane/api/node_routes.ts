@@ -15,19 +15,19 @@ import type { Read } from "./route.ts";
 
 const ONE = "/v1/nodes/{node}";
 
-const Label = z.string().regex(/^[^=]+=/, "a label is asked for as `name=value`");
+const Label = z.string().regex(/^[^=]+=/, "a label filter must be `name=value`");
 
 const NodeQuery = PageQuery.extend({
   lifecycle: z.string().toLowerCase().pipe(LifecycleName).optional(),
   region: z.string().optional(),
   label: z.union([Label, z.array(Label)]).optional()
-    .openapi({ description: "`name=value`; may come again: a node has all of them" }),
+    .openapi({ description: "`name=value`; may be repeated; a node must match all" }),
 });
 
 const LifeQuery = z.object({
   incarnation: z.string().regex(/^\d{1,15}$/).transform(Number).optional().openapi({
     type: "integer",
-    description: "only if the node has not registered again since: for a broker that goes",
+    description: "Apply only if the node still has this incarnation; for broker shutdown",
   }),
 });
 

@@ -99,7 +99,7 @@ function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     guard: overCluster("node.manage"),
     audit: "move.start",
     body: NewMove,
-    answers: { 200: json(Step, "The first step, done or not") },
+    answers: { 200: json(Step, "The first step, taken unless this is a dry run") },
   }, async ({ body: { destination, dry_run, ...key } }) => {
     const step = await operators.move({ key, destination, isDryRun: dry_run });
     return { ...stepBody(step), ...(dry_run ? { dry_run } : {}) };
@@ -112,7 +112,7 @@ function addMoves(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       audit: "move.cancel",
       path: ShardPath,
       query: KindQuery,
-      answers: { 200: json(Step, "What was done") },
+      answers: { 200: json(Step, "The step that was taken") },
     },
     async ({ path: { tenant: tenant_id, ...names }, query: { kind } }) =>
       stepBody(await operators.cancel({ tenant_id, ...names, kind })),
@@ -158,7 +158,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       summary: paused ? "Pause automatic shard moves" : "Resume automatic shard moves",
       guard: overCluster("node.manage"),
       audit: `placement.${name}`,
-      answers: { 200: json(z.object({ paused: z.boolean() }), "As it is now") },
+      answers: { 200: json(z.object({ paused: z.boolean() }), "The new state") },
     }, async () => {
       await store.write({ op: "set_moves_paused", paused });
       return { paused };
@@ -172,7 +172,7 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
       audit: "placement.abandon",
       path: ShardPath,
       query: KindQuery.extend({ keep: z.string().optional() }),
-      answers: { 200: json(Step, "What was done") },
+      answers: { 200: json(Step, "The step that was taken") },
     },
     async ({ path: { tenant: tenant_id, ...names }, query: { kind, keep: kept = null } }) =>
       stepBody(await operators.abandon({ key: { tenant_id, ...names, kind }, kept })),
@@ -181,11 +181,11 @@ function addPlan(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
 
 function addAdoption(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   routesOf(app, context, "Placement")("POST /v1/nodes/{node}/adopt", {
-    summary: "Give a node the shards of the one whose data directory it was started with",
+    summary: "Reassign a node's shards to the node that now has its data directory",
     guard: overCluster("node.manage"),
     audit: "node.adopt",
     body: z.object({ from: z.string() }).openapi("NewAdoption"),
-    answers: { 200: json(Adoption, "What was done") },
+    answers: { 200: json(Adoption, "The step that was taken") },
   }, async ({ path: { node }, body: { from } }) => await context.operators.adopt({ node, from }));
 }
 

@@ -59,7 +59,7 @@ export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     schema: GroupingBody,
     manage: "rbac.assignment.manage",
     summaries: [
-      "List who has a role with a policy that the caller sees",
+      "List the assignments of roles whose policies the caller can view",
       "Assign a role",
       "Remove a role assignment",
     ],

@@ -99,8 +99,8 @@ export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCo
     audit: "resources.create",
     body: NewResources,
     answers: {
-      200: json(Resources, "All were there, with these settings"),
-      201: json(Resources, "What became of each, in the order of the request"),
+      200: json(Resources, "All already exist with these settings"),
+      201: json(Resources, "The result for each, in request order"),
     },
   }, async ({ path, body: { streams, caches }, request }) => {
     await awaitInitialBrokers(context, request);
@@ -148,7 +148,7 @@ function addKind(
     audit: `${kind}.create`,
     query: CreateQuery,
     body: created,
-    answers: { 200: json(kept, `The ${kind} was there`), 201: json(kept, `The ${kind}`) },
+    answers: { 200: json(kept, `The ${kind} already exists`), 201: json(kept, `The ${kind}`) },
   }, async ({ path, query, body: given, request }) => {
     await awaitInitialBrokers(context, request);
     const body = withFactor(context, path, given);

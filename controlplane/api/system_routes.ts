@@ -51,7 +51,7 @@ const RaftStatus = z.object({
   progress: z.record(
     z.string(),
     z.object({ match: Count, state: z.string(), last_response_ms: Count }),
-  ).openapi({ description: "Of a leader: how far each follower is" }),
+  ).openapi({ description: "On the leader: each follower's progress" }),
 }).openapi("RaftStatus");
 
 /** Adds the routes. */
@@ -59,8 +59,8 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   const { regionId: region_id, policy, store } = context;
   const route = routesOf(app, context, "System");
   route("GET /v1/system/info", {
-    summary: "What this control plane is",
-    answers: { 200: json(Info, "Its region and what it can do") },
+    summary: "Show this control plane's details",
+    answers: { 200: json(Info, "Its region and capabilities") },
     refusals: {},
   }, () => {
     const bridges = bridgesOf(store.state, policy.bridges).length > 0;
@@ -74,8 +74,8 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
   for (const [name, summary] of Object.entries(PROBES)) {
     route(`GET /v1/system/${name}`, {
       summary,
-      answers: { 200: json(Health, "It is well") },
-      refusals: { 503: json(ErrorBody, "Ask another") },
+      answers: { 200: json(Health, "Healthy") },
+      refusals: { 503: json(ErrorBody, "Not ready; try another instance") },
     }, async () => {
       const fault = name === "live" ? null : await (context.probe?.() ?? whyNotReady(context));
       if (fault !== null) throw fault;
@@ -83,7 +83,7 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     });
   }
   route("GET /v1/system/raft", {
-    summary: "How this member of the group sees the consensus",
+    summary: "Show this member's Raft status",
     guard: overCluster("node.view"),
     answers: { 200: json(RaftStatus, "As of now") },
   }, () => {
@@ -100,7 +100,7 @@ export function addSystemRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     {
       summary: "Show a region",
       answers: { 200: json(RegionBody, "The region") },
-      refusals: { 404: json(ErrorBody, "There is none") },
+      refusals: { 404: json(ErrorBody, "Not found") },
     },
     ({ path: { region } }) =>
       found(regionsOf(context).find(({ region_id }) => region_id === region), `region ${region}`),

@@ -31,7 +31,7 @@ export function addTokenRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
     guard: overPath("tenant.manage", "tenant"),
     audit: "refresh.revoke",
     body: z.object({ principal_id: Text }),
-    answers: { 200: json(z.object({ revoked: z.number().int() }), "How many there were") },
+    answers: { 200: json(z.object({ revoked: z.number().int() }), "The number of revoked tokens") },
   }, async ({ path: { tenant: tenant_id }, body: { principal_id }, request }) => {
     request.set("object", principal_id);
     const op = "revoke_refresh_tokens_for_principal";
@@ -47,7 +47,7 @@ export function addTokenRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
       answers: { 200: json(JwksBody, "The key that signs comes first") },
       refusals: {
         404: json(ErrorBody, "There is no such tenant"),
-        503: json(ErrorBody, "This instance may not have heard of the tenant yet"),
+        503: json(ErrorBody, "This instance may not have the tenant yet"),
       },
     },
     ({ path: { tenant } }) => {

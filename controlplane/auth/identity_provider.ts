@@ -119,7 +119,7 @@ export class IdentityProviders {
     const document = await this.#documents.get(discoveryUrl(issuer));
     const { issuer: name, jwks_uri: url } = document;
     if (name !== issuer.issuer || typeof url !== "string") {
-      throw new ProviderDocumentError("the provider's description is not the issuer's");
+      throw new ProviderDocumentError("the discovery document has another issuer or no jwks_uri");
     }
     return url;
   }

@@ -55,7 +55,10 @@ export function checkNarrowing(tenant: string, narrowing: Narrowing): void {
   for (const list of [requested, resources, permissions]) {
     if (list === undefined) continue;
     if (list.length > MAX_ENTRIES || list.some((entry) => entry.length > MAX_ENTRY_LENGTH)) {
-      throw new Refused("bad_request", `a list has over ${MAX_ENTRIES} entries or a long one`);
+      throw new Refused(
+        "bad_request",
+        `a list has over ${MAX_ENTRIES} entries, or one that is too long`,
+      );
     }
   }
   if (permissions === undefined) return;

@@ -32,11 +32,11 @@ export function checkProviderClaims(
   // Whoever else it is for may have been the one who asked for it (OpenID Connect Core §3.1.3.7).
   const isShared = audiences.some((each) => !issuer.audiences.includes(each));
   if (isShared && !issuer.audiences.some((each) => each === azp)) {
-    throw invalid("it was given to another party (`azp`)");
+    throw invalid("it was issued to another party (`azp`)");
   }
   if (!isTime(exp)) throw invalid("it has no expiry");
   if (nowSeconds > exp + SKEW_SECONDS) throw invalid("it has expired");
-  if (!isTime(iat)) throw invalid("it does not say when it was issued");
+  if (!isTime(iat)) throw invalid("it has no issue time");
   if (iat > nowSeconds + SKEW_SECONDS) throw invalid("it was issued in the future");
   if (nbf !== undefined && !(isTime(nbf) && nbf <= nowSeconds + SKEW_SECONDS)) {
     throw invalid("it is not valid yet");

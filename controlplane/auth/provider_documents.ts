@@ -66,7 +66,9 @@ export class ProviderDocuments {
     if (entry.document !== null && this.#within(KEEP_MS, entry.fetchedMs)) return entry.document;
     // A provider that is down is not asked by every caller in turn.
     if (entry.asking === null && this.#within(RETRY_MS, entry.askedMs)) {
-      throw new ProviderDocumentError("the identity provider did not answer a moment ago");
+      throw new ProviderDocumentError(
+        "the last request to the identity provider failed; retry shortly",
+      );
     }
     return await this.#ask(url, entry);
   }

@@ -40,7 +40,7 @@ const PKCS8_PREFIX = Uint8Array.fromHex("302e020100300506032b657004220420");
 /** A new key with a random id. */
 export function createSigningKey(): SigningKey {
   const { d, x } = generateKeyPairSync("ed25519").privateKey.export({ format: "jwk" });
-  if (d === undefined || x === undefined) throw new SigningKeyError("the runtime made no key");
+  if (d === undefined || x === undefined) throw new SigningKeyError("key generation failed");
   return { kid: randomBytes(16).toString("hex"), private_key: d, public_key: x };
 }
 

@@ -104,6 +104,9 @@ export class Heartbeats {
     if (node === undefined) throw new CommandRefused("not_found", `there is no node ${node_id}`);
     const { incarnation: known, lifecycle } = node.status;
     if (incarnation >= known) return lifecycle;
-    throw new CommandRefused("conflict", `node ${node_id} was registered again since`);
+    throw new CommandRefused(
+      "conflict",
+      `node ${node_id} has registered again with a newer incarnation`,
+    );
   }
 }

@@ -44,7 +44,9 @@ export class LeaderDesk {
     const { name, question } = JSON.parse(new TextDecoder().decode(bytes));
     const answer = this.#answers.get(name);
     // Instances of different builds serve together while one after the other is replaced.
-    if (answer === undefined) return { unavailable: true, message: `nobody answers ${name}` };
+    if (answer === undefined) {
+      return { unavailable: true, message: `the leader does not support ${name}` };
+    }
     try {
       return { ok: await answer(question) };
     } catch (error) {

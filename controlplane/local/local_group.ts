@@ -63,7 +63,7 @@ export class LocalProcesses {
         return code;
       }
       this.#options.err(
-        `controlplane: member ${member.id} ended (${signal ?? code}); it restarts\n`,
+        `controlplane: member ${member.id} exited (${signal ?? code}); restarting\n`,
       );
       await new Promise((resolve) => setTimeout(resolve, RESTART_MS));
       if (this.#isStopping) return 0;

@@ -80,7 +80,7 @@ function makeState(directory: string): void {
     Deno.removeSync(join(directory, ".writable"));
   } catch (cause) {
     // The runtime says "run again with --allow-all" of some places that nobody may write to.
-    const why = cause instanceof Deno.errors.NotCapable ? "it belongs to the system" : cause;
+    const why = cause instanceof Deno.errors.NotCapable ? "it is a protected system path" : cause;
     const message = `${directory} is not writable: ${why}; use another --state`;
     throw new ConfigError("bad_value", message, { cause });
   }

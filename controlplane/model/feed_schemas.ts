@@ -24,7 +24,7 @@ const CopyBody = z.object({
     description: "One past its last record on disk; absent: its broker has not been reached",
   }),
   halted: z.enum(["diverged", "needs_bootstrap"]).optional().openapi({
-    description: "Why it does not follow any more",
+    description: "Why its replication has halted",
   }),
 }).openapi("ShardCopy");
 
@@ -51,7 +51,7 @@ export const AssignmentBody = ShardKeyBody.extend({
   /** Which data directory holds a copy, by broker: its `store_id` when it got the copy. */
   stores: z.record(z.string(), z.string()).readonly().optional(),
   copy_missing: z.boolean().optional().openapi({
-    description: "The leader came with another data directory: it refuses the shard",
+    description: "The leader started with another data directory and refuses the shard",
   }),
   copies: z.array(CopyBody).readonly().optional().openapi({
     description: "In listing and snapshot: each replica by the last report, the leader first",

@@ -107,7 +107,7 @@ export function requestMove(
     throw new PlacementRefusal("already_moving", `shard ${keyText(key)} is being moved`);
   }
   if (!isLeaderReady(pass, shard, current, destination)) {
-    const why = `broker ${current.leader}, which leads the shard, does not serve it in full`;
+    const why = `broker ${current.leader}, which leads the shard, is not ready to hand it over`;
     throw new PlacementRefusal("leader_unavailable", why);
   }
   const refusal = moveRefusal(pass, current.leader, destination);
@@ -156,7 +156,7 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
   }
   const standing = pass.fleet.standing(shard, current.leader);
   if (standing !== "live" && standing !== "draining") {
-    const why = `broker ${current.leader}, which led the shard, does not serve`;
+    const why = `broker ${current.leader}, which led the shard, is not serving`;
     throw new PlacementRefusal("leader_unavailable", why);
   }
   const assignment = assign(shard.key, current.generation, current.leader, replicas);

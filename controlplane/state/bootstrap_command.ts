@@ -25,7 +25,7 @@ export function applyBootstrap(
   const known = state.auth.get(tenant_id);
   if (known?.bootstrapped) {
     if (!known.awaits_admin) {
-      const why = "its administrators change it, by `felix rbac` and `felix issuer`";
+      const why = "its administrators can change it with `felix rbac` and `felix issuer`";
       throw new CommandRefused("already_initialized", `tenant ${tenant_id} is in use: ${why}`);
     }
     dropRules(state, tenant_id);

@@ -201,7 +201,7 @@ function withRouting(state: Metadata, stream: NewStream, held: Stream | undefine
   if (asked === "jump_hash" && !canJump) {
     throw new CommandRefused(
       "not_finalized",
-      `the fleet does not map keys by jump hash yet: run felix feature finalize ${JUMP_HASH}`,
+      `jump hash routing is not enabled: run felix feature finalize ${JUMP_HASH}`,
     );
   }
   const own = held === undefined ? (canJump ? "jump_hash" : "modulo") : held.routing ?? "modulo";

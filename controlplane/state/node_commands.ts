@@ -30,7 +30,10 @@ export function applyNode(state: Metadata, command: NodeCommand, moment: Moment)
       const node = nodeOf(state, command.node_id);
       const { lifecycle, incarnation } = node.status;
       if ((command.incarnation ?? incarnation) !== incarnation) {
-        throw new CommandRefused("conflict", `node ${node.node_id} was registered again since`);
+        throw new CommandRefused(
+          "conflict",
+          `node ${node.node_id} has registered again with a newer incarnation`,
+        );
       }
       if (!TRANSITIONS[lifecycle].includes(command.lifecycle)) {
         throw new CommandRefused("conflict", `node ${node.node_id} is ${lifecycle}`);
@@ -124,7 +127,10 @@ function register(
   const lacking = [...state.features.entries()].map(([name]) => name)
     .filter((name) => !features.includes(name));
   if (lacking.length > 0) {
-    throw new CommandRefused("conflict", `the fleet needs ${lacking.join(", ")} of every node`);
+    throw new CommandRefused(
+      "conflict",
+      `every node must support the enabled features ${lacking.join(", ")}`,
+    );
   }
   const node: Node = {
     node_id,
@@ -191,7 +197,7 @@ function checkAddress(state: Metadata, node_id: string, { advertise_addr }: Node
     const isTaken = other.node_id !== node_id && other.status.lifecycle !== "left" &&
       other.spec.advertise_addr === advertise_addr;
     if (isTaken) {
-      throw new CommandRefused("conflict", `${advertise_addr} is node ${other.node_id}'s`);
+      throw new CommandRefused("conflict", `${advertise_addr} is in use by node ${other.node_id}`);
     }
   }
 }

@@ -20,7 +20,7 @@ export function adoptTerm(state: MemberState, term: number): void {
 
 /** Notes a vote in `term`; 0 for nobody. */
 export function voteIn(state: MemberState, term: number, vote: MemberId): void {
-  if (!Number.isSafeInteger(term)) throw new RaftError("out_of_range", "the terms are used up");
+  if (!Number.isSafeInteger(term)) throw new RaftError("out_of_range", "the term exceeds 2^53");
   state.term = term;
   state.vote = vote;
   state.outbox.save({ kind: "hard_state", term, vote });

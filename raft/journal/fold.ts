@@ -82,7 +82,7 @@ function foldEntry(state: JournalState, entry: Entry): JournalState {
     return headless ? { ...state, headless: false } : state;
   }
   if (!headless || entry.index < next) {
-    throw new RaftError("corrupt", `entry ${entry.index} where ${next} has to follow`);
+    throw new RaftError("corrupt", `expected entry ${next}, found ${entry.index}`);
   }
   const before = { index: entry.index - 1, term: 0 };
   return { ...state, before, entries: [entry], headless: false };
@@ -93,14 +93,17 @@ function foldTruncate(state: JournalState, from: number): JournalState {
   const committed = Math.max(commitHint, snapshot?.index ?? 0);
   if (from <= committed) {
     const reason = `everything up to ${committed} is committed`;
-    throw new RaftError("log_matching", `entries from ${from} on cannot be void: ${reason}`);
+    throw new RaftError("log_matching", `cannot truncate from entry ${from}: ${reason}`);
   }
   const kept = from - 1 - before.index;
   if (kept >= 0 && kept <= entries.length) {
     return { ...state, entries: entries.slice(0, kept), headless: false };
   }
   if (kept > 0 && !headless) {
-    throw new RaftError("corrupt", `void from ${from} on, after the end at ${lastIndex(state)}`);
+    throw new RaftError(
+      "corrupt",
+      `truncation at ${from} is past the last entry, ${lastIndex(state)}`,
+    );
   }
   return { ...state, before: { index: from - 1, term: 0 }, entries: [], headless: false };
 }
@@ -126,14 +129,14 @@ function foldPurge(state: JournalState, upTo: Position): JournalState {
   const gone = upTo.index - before.index;
   if (gone < 0) return state;
   if (gone > 0 && !headless && entries[gone - 1]?.term !== upTo.term) {
-    throw new RaftError("corrupt", `a purge up to ${upTo.index}, of which no such entry is held`);
+    throw new RaftError("corrupt", `a purge up to entry ${upTo.index} does not match the log`);
   }
   return { ...state, before: upTo, entries: gone === 0 ? entries : entries.slice(gone) };
 }
 
 function foldMeta(state: JournalState, meta: JournalMeta): JournalState {
   if (state.meta !== null && state.meta.journalId !== meta.journalId) {
-    throw new RaftError("corrupt", "a journal that has changed its id");
+    throw new RaftError("corrupt", "the journal's id changed");
   }
   return { ...state, meta };
 }
@@ -144,7 +147,7 @@ function foldMeta(state: JournalState, meta: JournalMeta): JournalState {
  */
 export function checkWhole(state: JournalState): void {
   const { meta, commitHint, snapshot, before } = state;
-  if (meta === null) throw new RaftError("corrupt", "the journal does not say whose it is");
+  if (meta === null) throw new RaftError("corrupt", "the journal has no metadata record");
   if (before.index > (snapshot?.index ?? 0) || before.index > 0 && before.term === 0) {
     const reason = `entries up to ${before.index} are gone, and no snapshot holds them`;
     throw new RaftError("corrupt", reason);

@@ -205,7 +205,9 @@ function integerAt(view: DataView, at: number): number {
 
 function flagAt(view: DataView, at: number): boolean {
   const value = view.getUint8(at);
-  if (value > 1) throw new RaftError("corrupt", `a journal record with ${value} for yes or no`);
+  if (value > 1) {
+    throw new RaftError("corrupt", `a journal record has the invalid boolean ${value}`);
+  }
   return value === 1;
 }
 
@@ -260,6 +262,6 @@ function decodeMeta(bytes: Uint8Array): JournalMeta {
     fields ?? {};
   const understood = format === FORMAT && typeof clusterId === "string" && isMemberId(memberId) &&
     typeof journalId === "string" && (genesis === null || typeof genesis === "string");
-  if (!understood) throw new RaftError("corrupt", "a meta record that is not understood");
+  if (!understood) throw new RaftError("corrupt", "a meta record is malformed");
   return { clusterId, memberId, genesis, journalId };
 }

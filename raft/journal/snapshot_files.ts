@@ -82,7 +82,7 @@ export class SnapshotFiles {
       const older = await this.#read(name);
       if (older !== null && holdsEntriesAfter(state, older)) return older;
     }
-    const reason = "does not verify, and the journal does not go back to an older one";
+    const reason = "is corrupt, and the journal does not go back to an older one";
     throw new RaftError("corrupt", `the snapshot ${this.directory}/${newestName} ${reason}`);
   }
 

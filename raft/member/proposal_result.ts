@@ -27,7 +27,7 @@ export function encodeResult(result: ProposalResult): Uint8Array {
 /** Reads what `encodeResult` wrote. */
 export function decodeResult(bytes: Uint8Array): ProposalResult {
   const kind = KINDS[bytes[8] ?? -1];
-  if (kind === undefined) throw new RaftError("corrupt", "a member's answer is not understood");
+  if (kind === undefined) throw new RaftError("corrupt", "a member's response is malformed");
   const index = getU64(new DataView(bytes.buffer, bytes.byteOffset), 0);
   return kind === "answer" ? { index, kind, answer: bytes.subarray(HEAD_BYTES) } : { index, kind };
 }

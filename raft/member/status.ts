@@ -101,6 +101,8 @@ export function whyNotReady(
   const committed = role === "leader" ? commit : Math.max(commit, leaderCommit ?? Infinity);
   if (committed - replica.applied > readyMaxLag) return "the member lags behind";
   const silentMs = nowMs - leaderHeardMs;
-  if (role !== "leader" && silentMs > 2 * timing.electionMaxMs) return "the leader is silent";
+  if (role !== "leader" && silentMs > 2 * timing.electionMaxMs) {
+    return "the leader is not responding";
+  }
   return null;
 }

@@ -42,13 +42,13 @@ export function decodeSnapshot(bytes: Uint8Array): Snapshot {
   try {
     const { index, term, config } = JSON.parse(header) as Record<string, unknown>;
     if (!isCount(index) || !isCount(term)) {
-      throw new RaftError("corrupt", "a snapshot does not say of which entry it is");
+      throw new RaftError("corrupt", "a snapshot's header has no index or term");
     }
     const configuration = decodeConfiguration(new TextEncoder().encode(JSON.stringify(config)));
     return { index, term, configuration, bytes };
   } catch (error) {
     if (error instanceof RaftError) throw error;
-    throw new RaftError("corrupt", "a snapshot's header is not what it has to be", {
+    throw new RaftError("corrupt", "a snapshot's header is malformed", {
       cause: error,
     });
   }
@@ -78,6 +78,8 @@ function headerOf(bytes: Uint8Array): string {
     throw new RaftError("corrupt", `a snapshot of the unknown version ${view.getUint8(4)}`);
   }
   const headerEnd = FIXED_BYTES + view.getUint32(5);
-  if (headerEnd > end) throw new RaftError("corrupt", "a snapshot's header is longer than it");
+  if (headerEnd > end) {
+    throw new RaftError("corrupt", "a snapshot's header is longer than the file");
+  }
   return new TextDecoder().decode(bytes.subarray(FIXED_BYTES, headerEnd));
 }

@@ -68,7 +68,9 @@ function foundText(found: FoundDamage): string {
 
 function conclusion({ sound, segments, damage, missing }: LogInspection): string {
   if (damage.length > 0) return "damaged";
-  if (missing !== null) return "opens without what is missing, unless that was being truncated";
+  if (missing !== null) {
+    return "the log opens, but the missing bytes are lost, unless a truncation removed them";
+  }
   if (!sound) return "intact after the repairs above, which are made when the log is opened";
   return segments.length === 0 ? "sound; empty" : "sound";
 }

@@ -82,7 +82,7 @@ async function dump(host: CommandHost, command: Verb<"dump">): Promise<ExitCode>
   const { damage } = log;
   if (damage === null) return 0;
   if (command.json) host.out(`${JSON.stringify({ damage })}\n`);
-  else host.err(`felix: the log does not verify from here on: ${visible(damageText(damage))}\n`);
+  else host.err(`felix: the log is corrupt from here on: ${visible(damageText(damage))}\n`);
   return 1;
 }
 

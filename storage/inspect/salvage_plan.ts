@@ -101,7 +101,10 @@ class SegmentSalvage {
     if (this.base === null || first === undefined) return;
     if (first < this.base) {
       const message = `segment ${segment} begins at offset ${first} again, after ${this.base}`;
-      throw new StorageError("corruption", `${message}: nothing tells which records are right`);
+      throw new StorageError(
+        "corruption",
+        `${message}: cannot determine which records are correct`,
+      );
     }
     this.#lose(this.base, first);
     await this.#walk(SegmentWalk.within(file, length, segment, first));
@@ -127,7 +130,10 @@ class SegmentSalvage {
 
   #lose(from: number, until: number): void {
     if (until - from > MOST_LOST) {
-      throw new StorageError("corruption", `offsets ${from} to ${until} are missing: too many`);
+      throw new StorageError(
+        "corruption",
+        `offsets ${from} to ${until} are missing: too many to repair`,
+      );
     }
     if (until > from) this.parts.push({ kind: "lost", from, until });
   }

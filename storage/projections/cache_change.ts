@@ -16,5 +16,5 @@ export function decodeChange(record: LogRecord, label: string): CacheRecord | nu
   const change = decodeCacheRecord(record.payload);
   if (typeof change !== "string") return change;
   const at = `offset ${record.offset}`;
-  throw new StorageError("corruption", `${label}: ${at} is no cache record: ${change}`);
+  throw new StorageError("corruption", `${label}: ${at} is not a valid cache record: ${change}`);
 }

@@ -354,7 +354,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
     for (let from = this.#log.base; from < cut;) {
       const { records, next } = await this.#log.read(from, { until: cut });
-      if (records.length === 0) throw new StorageError("busy", `${this.label} was cut`);
+      if (records.length === 0) throw new StorageError("busy", `${this.label} was truncated`);
       let bytes = 0;
       for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
         bytes += await this.#copy(records.slice(at, at + COPIES_PER_STEP));

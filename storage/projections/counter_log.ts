@@ -150,7 +150,7 @@ export class CounterLog implements Compactable {
     const change = decodeCounterRecord(payload);
     if (typeof change === "string") {
       const where = `${this.#log.label}: offset ${offset}`;
-      throw new StorageError("corruption", `${where} is no counter record: ${change}`);
+      throw new StorageError("corruption", `${where} is not a valid counter record: ${change}`);
     }
     const { key, op, amount } = change;
     const sum = op === "checkpoint" ? amount : (this.get(key) ?? 0n) + amount;

@@ -52,7 +52,9 @@ export class Replay {
       if (this.#next >= until) return;
       try {
         const { records, next } = await this.#log.read(this.#next, { until });
-        if (records.length === 0) throw new StorageError("busy", `${this.#log.label} was cut`);
+        if (records.length === 0) {
+          throw new StorageError("busy", `${this.#log.label} was truncated`);
+        }
         for (const record of records) this.#index.replay(record);
         this.#next = next;
       } catch (error) {

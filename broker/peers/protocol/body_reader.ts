@@ -45,7 +45,7 @@ export class BodyReader {
   /** Passes over `count` bytes and answers where they begin. */
   skip(count: number): number {
     const { at } = this;
-    if (count > this.bytes.length - at) throw malformed("the body is cut short");
+    if (count > this.bytes.length - at) throw malformed("the frame body is truncated");
     this.at = at + count;
     return at;
   }
@@ -65,7 +65,7 @@ export class BodyReader {
   /** Offsets, times and generations: none comes near 2^53. */
   u64(): number {
     const value = getU64(this.view, this.skip(8));
-    if (value < 0) throw malformed("a number above 2^53");
+    if (value < 0) throw malformed("an integer exceeds 2^53");
     return value;
   }
 
@@ -82,7 +82,9 @@ export class BodyReader {
   /** A byte that stands for one of `values`, the first as `base`. */
   oneOf<Value>(values: readonly Value[], base: number): Value {
     const number = this.u8();
-    if (number < base || number - base >= values.length) throw malformed(`a choice of ${number}`);
+    if (number < base || number - base >= values.length) {
+      throw malformed(`unknown enum value ${number}`);
+    }
     return values[number - base]!;
   }
 
@@ -99,18 +101,18 @@ export class BodyReader {
   /** A length of `least` to `most` and that much text. */
   text(most: number = MAX_TEXT_BYTES, least = 0): string {
     const length = this.u32();
-    if (length < least || length > most) throw malformed(`a text of ${length} bytes`);
+    if (length < least || length > most) throw malformed(`invalid string length ${length}`);
     try {
       return utf8.decode(this.raw(length));
     } catch (error) {
-      throw error instanceof TypeError ? malformed("a text that is not UTF-8") : error;
+      throw error instanceof TypeError ? malformed("a string is not valid UTF-8") : error;
     }
   }
 
   /** Number of things of at least `bytes` bytes that follow; at most `most`. */
   count(most: number, bytes: number): number {
     const count = this.u32();
-    if (count > most || count * bytes > this.left) throw malformed(`a count of ${count}`);
+    if (count > most || count * bytes > this.left) throw malformed(`invalid item count ${count}`);
     return count;
   }
 
@@ -130,12 +132,12 @@ export class BodyReader {
 
   error(): ErrorName {
     const name = ERROR_NAMES[this.u16() - 1];
-    if (name === undefined) throw malformed("an error code that does not exist");
+    if (name === undefined) throw malformed("unknown error code");
     return name;
   }
 
   /** Refuses a body that goes on behind its last field. */
   end(): void {
-    if (this.left > 0) throw malformed(`${this.left} bytes too many`);
+    if (this.left > 0) throw malformed(`${this.left} trailing bytes`);
   }
 }

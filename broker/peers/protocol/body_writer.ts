@@ -19,7 +19,9 @@ export function writeText(out: ByteWriter, text: string, most: number = MAX_TEXT
   const at = out.length;
   out.u32(0);
   const bytes = out.utf8(text);
-  if (bytes > most) throw new ProtocolError("not_sendable", `a text of ${bytes} bytes`);
+  if (bytes > most) {
+    throw new ProtocolError("not_sendable", `a string of ${bytes} bytes is too long`);
+  }
   out.u32At(at, bytes);
 }
 

@@ -85,11 +85,11 @@ export class FrameReader {
   #frameBytes(): number {
     const view = new DataView(this.#buffer.buffer, this.#start, HEADER_BYTES);
     if (view.getUint32(0) !== MAGIC || view.getUint16(4) !== VERSION) {
-      throw new ProtocolError("not_a_frame", "not a frame of this protocol");
+      throw new ProtocolError("not_a_frame", "wrong magic number or peer protocol version");
     }
     const bytes = view.getUint32(8);
     if (bytes > this.#maxBodyBytes) {
-      throw new ProtocolError("too_large", `a body of ${bytes} bytes`);
+      throw new ProtocolError("too_large", `a frame body of ${bytes} bytes is too large`);
     }
     return HEADER_BYTES + bytes;
   }

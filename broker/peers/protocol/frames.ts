@@ -77,7 +77,9 @@ export function encodeFrame(
   try {
     CODECS.get(message.kind)!.write(out, message);
     const bytes = out.length - start - HEADER_BYTES;
-    if (bytes > MAX_BODY_BYTES) throw new ProtocolError("not_sendable", `a body of ${bytes} bytes`);
+    if (bytes > MAX_BODY_BYTES) {
+      throw new ProtocolError("not_sendable", `a frame body of ${bytes} bytes is too large`);
+    }
     out.u32At(start + 8, bytes);
   } catch (error) {
     out.length = start;
@@ -97,14 +99,16 @@ export function decodeFrame({ kind, body }: RawFrame): PeerFrame {
   if (kind === Kind.incarnated) {
     incarnation = fields.u64();
     inner = fields.u16();
-    if (fields.u64() !== correlation) throw malformed("an envelope around another request");
+    if (fields.u64() !== correlation) {
+      throw malformed("the envelope's correlation id does not match");
+    }
   }
   const codec = CODECS.get(inner);
-  if (codec === undefined) throw malformed(`kind ${inner} in an envelope`);
+  if (codec === undefined) throw malformed(`message kind ${inner} is not allowed in an envelope`);
   const message = codec.read(fields, inner);
   fields.end();
   if (incarnation !== null && !("shard" in message)) {
-    throw malformed(`kind ${inner} in an envelope`);
+    throw malformed(`message kind ${inner} is not allowed in an envelope`);
   }
   return { correlation, incarnation, message };
 }

@@ -45,7 +45,7 @@ export function readMarks(body: BodyReader, count: number): Marks {
   for (let record = 0; record < count; record++) {
     const mark = body.u8();
     const kind = KINDS[mark & ~HAS_PUBLISHER];
-    if (kind === undefined) throw malformed(`a record of mark ${mark}`);
+    if (kind === undefined) throw malformed(`unknown record mark ${mark}`);
     kinds.push(kind);
     if (kind === RecordKind.batchStart) {
       tags.push({ producerId: body.u64Big(), sequence: body.u64Big(), length: body.u32() });

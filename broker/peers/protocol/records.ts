@@ -87,9 +87,11 @@ const records: BodyCodec<ReplicateRecords> = {
     const extensionsAt = body.at;
     const extensions = layout.hasExtensions ? readExtensions(body, count) : null;
     if (layout.hasExtensions) sum = crc32(body.bytes, extensionsAt, body.at, sum);
-    else if (marks?.kinds?.includes(RecordKind.trim)) throw malformed(`a trim in kind ${kind}`);
+    else if (marks?.kinds?.includes(RecordKind.trim)) {
+      throw malformed(`message kind ${kind} cannot carry a trim`);
+    }
     if (sum !== checksum) {
-      throw new ProtocolError("checksum", "the records are not what was sent");
+      throw new ProtocolError("checksum", "record checksum mismatch");
     }
     return {
       kind: kind as ReplicateRecords["kind"],
@@ -160,7 +162,7 @@ function readCommit(body: BodyReader, { hasLabels }: Layout): number | null {
   const isKnown = !hasLabels || body.flag();
   const commit = body.u64();
   if (isKnown) return commit;
-  if (commit !== 0) throw malformed("a commit offset that is said not to be there");
+  if (commit !== 0) throw malformed("a commit offset is set but flagged as absent");
   return null;
 }
 
@@ -170,7 +172,7 @@ function readLabels(body: BodyReader): Epoch[] {
     const epoch = { generation: body.u64(), start: body.u64() };
     const before = epochs.at(-1);
     if (before !== undefined && before.generation >= epoch.generation) {
-      throw malformed("generations that are out of order");
+      throw malformed("generations are out of order");
     }
     epochs.push(epoch);
   }

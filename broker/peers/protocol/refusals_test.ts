@@ -80,14 +80,14 @@ Deno.test("an envelope holds nothing but a request for a shard", () => {
       ...body,
     );
     const error = assertThrows(() => decodeFrame({ kind: 40, body: wrapped }), ProtocolError);
-    assertEquals(error.message, `kind ${kind} in an envelope`);
+    assertEquals(error.message, `message kind ${kind} is not allowed in an envelope`);
   }
   for (const inner of [40, 42, 999]) {
     const error = assertThrows(
       () => decodeFrame(bent(FENCE, { 16: inner >> 8, 17: inner & 255 })),
       ProtocolError,
     );
-    assertEquals(error.message, `kind ${inner} in an envelope`);
+    assertEquals(error.message, `message kind ${inner} is not allowed in an envelope`);
   }
 });
 

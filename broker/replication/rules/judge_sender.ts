@@ -37,7 +37,9 @@ export function judgeSender(
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {
     const isElection = kind === "fence" || kind === "fetch";
-    return isElection ? null : refusal("stale_route", "this broker has not heard of it yet");
+    return isElection
+      ? null
+      : refusal("stale_route", "this broker does not have the assignment yet");
   }
   if (generation < set.generation) {
     // Its own next assignment is on its way to the leader: it is late, not replaced.
@@ -47,6 +49,8 @@ export function judgeSender(
     return refusal("fenced_epoch", `${set.leader} leads at generation ${set.generation}`);
   }
   if (set.leader !== node) return refusal("unauthorized", `${set.leader} leads`);
-  if (!set.followers.includes(self)) return refusal("unauthorized", "this broker has no copy");
+  if (!set.followers.includes(self)) {
+    return refusal("unauthorized", "this broker is not a follower of the shard");
+  }
   return null;
 }

@@ -140,7 +140,7 @@ function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): W
     return invalid("exactly one of key and prefix is needed");
   }
   if (request.retained && request.from_offset !== undefined) {
-    return invalid("retained and from_offset exclude each other");
+    return invalid("retained cannot be combined with from_offset");
   }
   const cache = context.catalog.caches.find(tenant_id, namespace, name);
   if (cache === undefined || cache.logs === null) return cacheNotFound(tenant_id, namespace, name);

@@ -134,7 +134,7 @@ export class LogCacheRequests {
           // Clients need a number: without the right to read it is the one that they sent.
           const told = mayRead ? sum : request.delta;
           if (sum !== null) return this.#send(counterValue(request.request_id, told));
-          const message = "counter add not served: the sum would leave 64 bits";
+          const message = "counter add not served: the sum would overflow 64 bits";
           this.#fail({ code: "invalid_request", message });
         });
       case "counter_get":

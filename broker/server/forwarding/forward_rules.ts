@@ -108,5 +108,5 @@ function unavailable(answer: Failure): Refusal {
   if (answer.kind === "refused" && answer.code === "unavailable") {
     return { code, message: `the shard is not served yet: ${answer.detail}`, reason: "not_ready" };
   }
-  return { code, message: "the brokers do not agree yet on who serves the shard", reason: "stale" };
+  return { code, message: "the brokers do not agree on the shard's leader yet", reason: "stale" };
 }

@@ -175,10 +175,10 @@ async function onCounters(
     const sum = await counters.getInOrder(key);
     return done(sum === null ? null : bytesOfNumber(sum));
   }
-  if (value.length !== 8) return refused("malformed", "a counter counts by 8 bytes");
+  if (value.length !== 8) return refused("malformed", "a counter delta must be 8 bytes");
   const sum = await counters.add(key, numberIn(value));
   if (sum === null) {
-    return refused("malformed", "counter add not served: the sum would leave 64 bits");
+    return refused("malformed", "counter add not served: the sum would overflow 64 bits");
   }
   return done(mayRead ? bytesOfNumber(sum) : null);
 }

@@ -29,7 +29,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   const { context, peer, shard, groups, connection, hurry, gone } = call;
   const { consumer, request_id } = request;
   if (consumer !== undefined && !isConsumerName(consumer)) {
-    const message = `a consumer's name has 1 to ${MAX_CONSUMER_BYTES} bytes`;
+    const message = `a consumer name must have 1 to ${MAX_CONSUMER_BYTES} bytes`;
     throw new GroupRefused("invalid_request", "fatal", message);
   }
   const group = groups.group(request.group);

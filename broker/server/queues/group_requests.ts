@@ -195,7 +195,7 @@ export class GroupRequests {
       return { code: "internal", message, retry: "fatal" };
     }
     if (group !== undefined && !isGroupName(group)) {
-      const message = `${operation} not served: a group's name is not empty and has no U+001F`;
+      const message = `${operation} not served: a group name must not be empty or contain U+001F`;
       return { code: "invalid_request", message };
     }
     return shard.active ? shard : notServed(this.#context, namesOf(shard));

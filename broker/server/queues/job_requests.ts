@@ -109,7 +109,7 @@ export function describe(
 export async function putSchedule(request: wire.SchedulePutMessage, call: JournalCall): Reply {
   const { name, job, rule: { every_ms, ...rest } } = request;
   check(nameProblem("a schedule's name", name));
-  check(job.id === undefined ? null : "the job of a schedule has no id and no due time");
+  check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
   const [body] = jobsOf([job], JOB_LIMITS.scheduledBytes, call);
   const rule: TickRule = { ...rest, ...every_ms !== undefined && { every_ms: Number(every_ms) } };
   return changed(
@@ -144,7 +144,7 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
 
 /** The group that a request may store settings for. @throws {GroupRefused} */
 export function keptGroup({ group }: { readonly group?: string }): string | null {
-  if (group !== undefined) check(nameProblem("a group with settings", group));
+  if (group !== undefined) check(nameProblem("the name of a group with settings", group));
   return group ?? null;
 }
 

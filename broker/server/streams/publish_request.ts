@@ -79,7 +79,7 @@ export function submitAlone(
 const UNKNOWN_BECAUSE = {
   unacknowledged: "timed out waiting for the publish; its outcome is unknown",
   quorum_timeout: "timed out waiting for a quorum of replicas",
-  leadership_lost: "another broker leads the shard by now; it may have the records",
+  leadership_lost: "the shard's leader changed; the records may have been written",
 } as const;
 
 /** How an outcome that is no success is said. */
