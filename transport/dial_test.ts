@@ -18,7 +18,7 @@ function silent(signal: AbortSignal, givenUp: () => void): Promise<Connection> {
   return new Promise((_, reject) => {
     signal.addEventListener("abort", () => {
       givenUp();
-      reject(new TransportError("dial_failed", "given up"));
+      reject(new TransportError("dial_failed", "cancelled"));
     });
   });
 }

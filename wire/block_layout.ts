@@ -14,7 +14,7 @@ export const EXTENSION_WORD_BYTES = 4;
 /** Refuses an extended frame whose layout this version does not know. */
 export function checkExtensionWord(payload: Uint8Array): void {
   if (payload.length < EXTENSION_WORD_BYTES) {
-    throw new WireError("incomplete", "the extension word is cut short");
+    throw new WireError("incomplete", "the extension word is truncated");
   }
   const word = read32(payload, 0);
   if (word !== EXTENSION_RECORD_HEADERS) {
@@ -58,14 +58,14 @@ export function walkBlock(
   end: number,
   visit?: (nameStart: number, nameEnd: number, valueEnd: number) => void,
 ): void {
-  if (end > bytes.length) throw badBlock("is cut short");
+  if (end > bytes.length) throw badBlock("is truncated");
   if (start === end) return;
   const flags = bytes[start]!;
   if (flags > 1) throw badBlock("has unknown flags");
   // A length that is read beyond `end` leads beyond it too, so one check after each step is enough.
   let at = start + 1;
   if (flags === 1) at += 4 + read32(bytes, at);
-  if (at + 4 > end) throw badBlock("is cut short");
+  if (at + 4 > end) throw badBlock("is truncated");
   const count = read32(bytes, at);
   at += 4;
   if (flags === 0 && count === 0) throw badBlock("has neither key nor header");
@@ -73,7 +73,7 @@ export function walkBlock(
     const nameStart = at + 2;
     const nameEnd = nameStart + read16(bytes, at);
     at = nameEnd + 4 + read32(bytes, nameEnd);
-    if (at > end) throw badBlock("is cut short");
+    if (at > end) throw badBlock("is truncated");
     if (nameEnd === nameStart) throw badBlock("has a header without a name");
     checkName(bytes, nameStart, nameEnd);
     visit?.(nameStart, nameEnd, at);
@@ -97,7 +97,7 @@ export function splitRecords(
     const block = end + timeBytes;
     const record = block + 4 + read32(payload, block);
     end = record + 4 + read32(payload, record);
-    if (end > payload.length) throw new WireError("incomplete", "the record is cut short");
+    if (end > payload.length) throw new WireError("incomplete", "the record is truncated");
     walkBlock(payload, block + 4, record);
     blockBytes += record - block;
   }

@@ -180,7 +180,7 @@ export function decodeEventRecords(flags: number, payload: Uint8Array): EventRec
   const take = (bytes: number): number => {
     const from = at;
     at += bytes;
-    if (at > payload.length) throw new WireError("incomplete", "the batch is cut short");
+    if (at > payload.length) throw new WireError("incomplete", "the batch is truncated");
     return from;
   };
   const subscriptionId = legacy ? view.getBigUint64(take(8)) : undefined;
@@ -217,10 +217,10 @@ function endOfEvents(view: DataView, at: number, count: number, prefixBytes: num
   const { byteLength } = view;
   for (let left = count; left > 0; left--) {
     at += prefixBytes;
-    if (at > byteLength) throw new WireError("incomplete", "the batch is cut short");
+    if (at > byteLength) throw new WireError("incomplete", "the batch is truncated");
     at += view.getUint32(at - 4);
   }
-  if (at > byteLength) throw new WireError("incomplete", "the batch is cut short");
+  if (at > byteLength) throw new WireError("incomplete", "the batch is truncated");
   return at;
 }
 

@@ -68,7 +68,7 @@ export function assertKnownFlags(flags: number): void {
  * @throws {WireError} `incomplete`, `invalid_magic`, `unsupported_version`, `unknown_flags`
  */
 export function decodeFrame(bytes: Uint8Array): Frame {
-  if (bytes.length < HEADER_BYTES) throw new WireError("incomplete", "the header is cut short");
+  if (bytes.length < HEADER_BYTES) throw new WireError("incomplete", "the header is truncated");
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (view.getUint32(0) !== MAGIC) throw new WireError("invalid_magic", "not a Felix frame");
   const version = view.getUint16(4);
@@ -78,6 +78,6 @@ export function decodeFrame(bytes: Uint8Array): Frame {
   const flags = view.getUint16(6);
   assertKnownFlags(flags);
   const end = HEADER_BYTES + view.getUint32(8);
-  if (bytes.length < end) throw new WireError("incomplete", "the payload is cut short");
+  if (bytes.length < end) throw new WireError("incomplete", "the payload is truncated");
   return { flags, payload: bytes.subarray(HEADER_BYTES, end) };
 }

@@ -96,5 +96,5 @@ function members(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 function malformed(): WireError {
-  return new WireError("malformed", `a body that no ${GROUP_LIST} extension has`);
+  return new WireError("malformed", `invalid ${GROUP_LIST} extension body`);
 }

@@ -60,7 +60,7 @@ function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean)
   for (let more = inside ? reader.nextMember() : reader.openObject(); more;) {
     const name = reader.memberName();
     if (name === "type") {
-      if (sawType) throw malformed("two types");
+      if (sawType) throw malformed("duplicate member type");
       sawType = true;
       reader.text();
     } else seen = readMember(reader, members, name, message, seen);
@@ -106,7 +106,7 @@ function readMember(
     return seen;
   }
   const bit = 1 << index;
-  if ((seen & bit) !== 0) throw malformed(`two members ${name}`);
+  if ((seen & bit) !== 0) throw malformed(`duplicate member ${name}`);
   readInto(reader, members[index]!, into);
   return seen | bit;
 }
@@ -123,7 +123,9 @@ function fill(members: readonly JsonMember[], into: Fields, seen: number): void 
   for (let index = 0; index < members.length; index++) {
     if ((seen & (1 << index)) !== 0) continue;
     const { name, presence, value } = members[index]!;
-    if (presence === "required" || presence === "present") throw malformed(`no member ${name}`);
+    if (presence === "required" || presence === "present") {
+      throw malformed(`missing member ${name}`);
+    }
     if (presence === "nullable") into[name] = null;
     else if (presence === "default") into[name] = value;
   }
@@ -235,11 +237,11 @@ function tagOf(reader: JsonReader, tag: string): string {
   if (reader.openObject()) {
     do {
       if (reader.memberName() !== tag) reader.skip();
-      else if (word !== undefined) throw malformed(`two members ${tag}`);
+      else if (word !== undefined) throw malformed(`duplicate member ${tag}`);
       else word = reader.text();
     } while (reader.nextMember());
   }
-  if (word === undefined) throw malformed(`no member ${tag}`);
+  if (word === undefined) throw malformed(`missing member ${tag}`);
   return word;
 }
 
@@ -272,7 +274,7 @@ function unknownType(payload: Uint8Array, type: string): WireError {
     do {
       const name = reader.memberName();
       if (name === "type" ? sawType : name === "request_id" && sawId) {
-        throw malformed(`two members ${name}`);
+        throw malformed(`duplicate member ${name}`);
       }
       if (name === "type") sawType = true;
       if (name !== "request_id") reader.skip();

@@ -156,7 +156,7 @@ export class JsonReader {
   base64(): Uint8Array {
     const start = this.#openText();
     const end = this.bytes.indexOf(QUOTE, start);
-    if (end < 0) throw malformed("text without an end");
+    if (end < 0) throw malformed("unterminated string");
     const decoded = this.sharesBytes
       ? this.#sharedBase64(start, end)
       : decodeBase64(this.bytes, start, end);
@@ -205,7 +205,7 @@ export class JsonReader {
   }
 
   #open(opening: number, closing: number): boolean {
-    if (this.peek() !== opening) throw malformed("another type of value was due");
+    if (this.peek() !== opening) throw malformed("expected another type of value");
     if (++this.#depth > MAX_DEPTH) throw malformed("nested too deeply");
     this.at++;
     if (this.peek() !== closing) return true;
@@ -218,7 +218,7 @@ export class JsonReader {
     const byte = this.peek();
     this.at++;
     if (byte === COMMA) return true;
-    if (byte !== closing) throw malformed("a comma or an end was due");
+    if (byte !== closing) throw malformed("expected a comma or a closing bracket");
     this.#depth--;
     return false;
   }
@@ -296,7 +296,7 @@ export class JsonReader {
       if (byte === BACKSLASH || byte >= 0x80) return -1;
       if (byte < 0x20) throw malformed("a bare control character");
     }
-    throw malformed("text without an end");
+    throw malformed("unterminated string");
   }
 
   /** Text with escapes or beyond ASCII. */
@@ -307,7 +307,7 @@ export class JsonReader {
     let at = start;
     for (;;) {
       const byte = bytes[at];
-      if (byte === undefined) throw malformed("text without an end");
+      if (byte === undefined) throw malformed("unterminated string");
       if (byte < 0x20) throw malformed("a bare control character");
       if (byte === QUOTE) break;
       if (byte !== BACKSLASH) {

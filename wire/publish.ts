@@ -107,7 +107,7 @@ export function decodePublish(flags: number, payload: Uint8Array): PublishFrame 
     return decodeBody(flags, payload, start, 0n, 0);
   }
   if (payload.length < start + ACK_PREFIX_BYTES) {
-    throw new WireError("incomplete", "the ack prefix is cut short");
+    throw new WireError("incomplete", "the ack prefix is truncated");
   }
   const ackMode = payload[start + 8]!;
   if (ackMode !== 1 && ackMode !== 2) throw new WireError("malformed", `ack mode ${ackMode}`);
@@ -337,5 +337,5 @@ function encodeRecords(
 }
 
 function incomplete(field: string): WireError {
-  return new WireError("incomplete", `the ${field} is cut short`);
+  return new WireError("incomplete", `the ${field} is truncated`);
 }

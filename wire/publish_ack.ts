@@ -178,14 +178,14 @@ class Fields {
     try {
       return utf8.decode(this.bytes.subarray(at, at + length));
     } catch {
-      throw malformed("a text that is not UTF-8");
+      throw malformed("text that is not UTF-8");
     }
   }
 
   #take(bytes: number): number {
     const at = this.#at;
     this.#at = at + bytes;
-    if (this.#at > this.bytes.length) throw new WireError("incomplete", "the ack is cut short");
+    if (this.#at > this.bytes.length) throw new WireError("incomplete", "the ack is truncated");
     return at;
   }
 }

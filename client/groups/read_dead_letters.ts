@@ -31,7 +31,7 @@ export async function* readDeadLetters(
       }),
     }, options);
     if (records === undefined) {
-      const message = `${broker} tells only the offsets of dead letters`;
+      const message = `${broker} returns only the offsets of dead letters`;
       throw new UnsupportedError({ message, operation, broker, feature: "deadLetterRecords" });
     }
     if (records.length === 0) return;

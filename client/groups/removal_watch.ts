@@ -90,8 +90,8 @@ export class RemovalWatch {
 
   #removed(shard: number): FelixError {
     return new FelixError("group_removed", {
-      message: `the group ${this.#group} was removed while this worker worked on it: ` +
-        "another worker would begin at the oldest record",
+      message: `the group ${this.#group} was deleted while this worker was running; ` +
+        "a new worker would start at the oldest record",
       operation: "group.consume",
       resource: `${this.#group}/${shard}`,
     });

@@ -324,7 +324,10 @@ export class ClaimWorker implements GroupWorker {
   async #drain(): Promise<void> {
     // What is told of the end may look at the worker, which has to know by then that it stops.
     await Promise.resolve();
-    const reason = new ClosedError({ message: "the worker stops", operation: "group.consume" });
+    const reason = new ClosedError({
+      message: "the worker is stopping",
+      operation: "group.consume",
+    });
     this.#polling.abort(reason);
     const plan = this.#plan;
     if (plan !== null) {

@@ -269,7 +269,7 @@ networkTest("a group that is removed under its worker is not handled again", asy
   // Setting it back is no removal: that is how records are handled again.
   await orders.seek(18n);
   await until(() => group.committed === 21 && runs === 19);
-  const ended = assertRejects(() => worker.done, FelixError, "was removed");
+  const ended = assertRejects(() => worker.done, FelixError, "was deleted");
   assertEquals(await orders.delete(), true);
   assertEquals([(await ended).code, runs], ["group_removed", 19]);
 });

@@ -22,7 +22,9 @@ export async function publishDelayed(
   options: PublishOptions,
 ): Promise<PublishResult> {
   const { delayMs, expectedOffset } = options;
-  if (expectedOffset !== undefined) refuse("a delayed publish has no expectedOffset", operation);
+  if (expectedOffset !== undefined) {
+    refuse("delayMs cannot be combined with expectedOffset", operation);
+  }
   const { core, routes, fleet } = jobs.groups.context;
   const routed = payloads.map((payload, at) => (
     { job: contentOf(payload, blocks?.each[at], { delayMs }, jobs.newId, operation), to }

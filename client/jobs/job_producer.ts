@@ -114,7 +114,7 @@ export class JobProducer {
       }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
       const { jobs: receipts } = answer as JobAddedMessage;
       if (receipts.length === jobs.length) return receipts;
-      throw new ProtocolError({ message: "the answer is about other jobs", ...about });
+      throw new ProtocolError({ message: "the response does not match the jobs sent", ...about });
     } catch (cause) {
       const isRefusal = !(cause instanceof FelixError) || cause instanceof NotFoundError ||
         !cause.retryable;

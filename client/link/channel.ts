@@ -133,7 +133,9 @@ export class Channel {
     try {
       encodeMessage(request, out);
       const bytes = out.length - start;
-      if (bytes > this.#maxFrameBytes) throw new RangeError(`${bytes} bytes are too many`);
+      if (bytes > this.#maxFrameBytes) {
+        throw new RangeError(`${bytes} bytes exceed the frame limit`);
+      }
     } catch (cause) {
       out.length = start;
       const message = `an argument cannot be sent: ${cause instanceof Error ? cause.message : ""}`;

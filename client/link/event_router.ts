@@ -98,7 +98,7 @@ export class EventRouter {
       if (nowMs - entry.sinceMs < UNMATCHED_MS) continue;
       this.#unmatched.delete(id);
       entry.stream.cancel();
-      this.#dropped(`nobody asked for subscription ${id}`);
+      this.#dropped(`event stream for unknown subscription ${id}`);
     }
     for (const [stream, sinceMs] of this.#greeting) {
       if (nowMs - sinceMs >= UNMATCHED_MS) stream.cancel();
@@ -135,7 +135,7 @@ export class EventRouter {
       this.#waiting.delete(id);
       waiting.resolve({ stream, reader });
     } else if (this.#closed || this.#unmatched.has(id)) {
-      throw this.#protocol(`subscription ${id} was greeted twice`);
+      throw this.#protocol(`duplicate event_stream_hello for subscription ${id}`);
     } else {
       this.#unmatched.set(id, { stream, reader, sinceMs: monotonicMs() });
     }

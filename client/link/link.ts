@@ -241,7 +241,7 @@ export class Link {
 
 /** The failure of a connection or stream that was gone before it could be used. */
 export function endedAtOnce(operation: string, broker: string): ConnectionError {
-  const message = "the broker ended it at once";
+  const message = "the broker closed the connection immediately";
   return new ConnectionError("request", { message, operation, broker });
 }
 

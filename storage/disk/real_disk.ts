@@ -115,7 +115,7 @@ class RealFile implements DiskFile {
   }
 
   truncate(length: number): void {
-    this.#use("cutting", (file) => ftruncateSync(file, length));
+    this.#use("truncating", (file) => ftruncateSync(file, length));
   }
 
   syncData(): Promise<void> {

@@ -21,7 +21,7 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
   if (offset >= state.tail) return;
   if (offset < state.base) {
     const held = `the log holds [${state.base}, ${state.tail})`;
-    throw new StorageError("outside_log", `${state.label}: cannot cut at ${offset}: ${held}`);
+    throw new StorageError("outside_log", `${state.label}: cannot truncate at ${offset}: ${held}`);
   }
   state.generations.checkCut(offset);
   await cutting(state, offset, async () => {

@@ -52,7 +52,7 @@ export async function readPromises(
     const bytes = await readWhole(disk, `${directory}/${name}`);
     const found = bytes === null ? absent : decode(bytes);
     if (found !== null) return found;
-    throw new StorageError("corruption", `${label}: the file ${name} does not verify`);
+    throw new StorageError("corruption", `${label}: the file ${name} is corrupt`);
   };
   const replica = await read<Replica>(REPLICA_FILE, decodeReplica, { generation: 0, commit: 0 });
   const ballot = await read(BALLOT_FILE, decodeBallot, NO_BALLOT);
@@ -275,7 +275,7 @@ export class Generations {
   checkCut(offset: number): void {
     if (offset >= this.commit) return;
     const committed = `everything below ${this.commit} is committed`;
-    const message = `${this.state.label}: cannot cut at ${offset}: ${committed}`;
+    const message = `${this.state.label}: cannot truncate at ${offset}: ${committed}`;
     throw new StorageError("below_commit", message);
   }
 

@@ -193,5 +193,5 @@ function eventOf(cursor: RecordCursor, window: FileWindow, at: number): Uint8Arr
   const { offset, payload } = cursor.record(window.bytes, window.view, at);
   const event = decodeCommitEvent(payload);
   if (typeof event !== "string") return event;
-  throw new StorageError("corruption", `offset ${offset} is no readable commit: ${event}`);
+  throw new StorageError("corruption", `offset ${offset} is not a valid commit: ${event}`);
 }

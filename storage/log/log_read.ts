@@ -205,7 +205,7 @@ async function readOnce(
 async function outwaitCut(state: LogState): Promise<never> {
   await state.restructuring;
   state.check();
-  throw new StorageError("busy", `${state.label}: the log was cut during a read`);
+  throw new StorageError("busy", `${state.label}: the log was truncated during a read`);
 }
 
 async function readSegment(

@@ -163,7 +163,7 @@ export class LogState {
       pace?.took(nowMicros() - began, heldUp);
     } catch (error) {
       environment.counters.syncFailures++;
-      throw this.poison("a flush failed", error);
+      throw this.poison("an fsync failed", error);
     } finally {
       this.syncing = null;
     }

@@ -65,7 +65,7 @@ async function readSnapshot(state: LogState): Promise<ProducerSnapshot | null> {
     const segments = [...state.sealed, state.active];
     if (segments.some(({ base }) => base === snapshot.asOf)) return snapshot;
   }
-  const why = snapshot === null ? "does not verify" : `is as of offset ${snapshot.asOf}`;
+  const why = snapshot === null ? "is corrupt" : `is as of offset ${snapshot.asOf}`;
   warn?.(`${label}: the file of its producers ${why}; their state is read from the log`);
   await removeDerived(state, PRODUCERS_FILE);
   return null;

@@ -364,7 +364,7 @@ export class SegmentLog {
   }
 
   #checkLeading(): void {
-    if (this.isFollowing) throw new StorageError("stale_generation", `${this.label}: it follows`);
+    if (this.isFollowing) throw new StorageError("stale_generation", `${this.label} is a follower`);
   }
 
   #stage(batch: AppendBatch, at: number | undefined): StagedAppend | Promise<StagedAppend> {

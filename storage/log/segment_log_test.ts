@@ -284,7 +284,7 @@ Deno.test("a reset begins anew at another offset", async () => {
     await log.reset(100);
     assertEquals([log.base, log.tail, log.durable], [100, 100, 100]);
     await log.append([plain("hundred")]);
-    await assertRejects(() => log.truncate(99), StorageError, "cannot cut");
+    await assertRejects(() => log.truncate(99), StorageError, "cannot truncate");
     await log.close();
     log = await SegmentLog.open(shared, directory, "l");
     assertEquals((await everything(log)).map(({ offset }) => offset), [100]);

@@ -192,7 +192,7 @@ export class QuicheListener implements RenewableListener {
     if (this.#handshakes >= MAX_HANDSHAKES) this.#refuse(waiting);
     const connection = this.#start(waiting);
     if (connection === null) {
-      throw new TransportError("handshake_failed", "answered before, given up or refused");
+      throw new TransportError("handshake_failed", "the connection attempt is no longer pending");
     }
     this.#handshakes++;
     const timer = setTimeout(

@@ -76,7 +76,9 @@ export class QuicheStream implements ByteStream {
 
   read(into: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer> | null> {
     if (this.#pendingRead !== null) return Promise.reject(new TypeError("one read at a time"));
-    if (into.byteLength === 0) return Promise.reject(new TypeError("no room to read into"));
+    if (into.byteLength === 0) {
+      return Promise.reject(new TypeError("cannot read into an empty buffer"));
+    }
     if (this.#readHalf === "open" && this.#owner.failure !== null) {
       this.#readHalf = this.#owner.failure;
     }

@@ -71,7 +71,7 @@ function bareTls(options: ConnectOptions): Carrier {
 export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<Connection> {
   const { signal, handshakeTimeoutMs = DEFAULT_HANDSHAKE_TIMEOUT_MS } = options;
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) throw failure(carrier, options, "dial_failed", "given up", signal.reason);
+    if (signal?.aborted) throw failure(carrier, options, "dial_failed", "cancelled", signal.reason);
     let receiver: TcpConnection | undefined;
     const socket = openSocket(carrier, options, (bytes) => receiver?.receive(bytes));
     let isSettled = false;
@@ -86,7 +86,7 @@ export function connectOver(carrier: Carrier, options: ConnectOptions): Promise<
       socket.destroy();
       reject(failure(carrier, options, code, reason, cause));
     };
-    const onAbort = (): void => fail("dial_failed", "given up", signal?.reason);
+    const onAbort = (): void => fail("dial_failed", "cancelled", signal?.reason);
     const timer = setTimeout(() => {
       fail("timeout", `no handshake within ${handshakeTimeoutMs} ms`);
     }, timerMs(handshakeTimeoutMs));

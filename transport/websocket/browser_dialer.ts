@@ -43,7 +43,7 @@ function dial(url: URL, options: ConnectOptions, wasReached: boolean): Promise<C
       socket?.close();
       reject(new TransportError(code, `WebSocket ${url}: ${reason}`, 0, { cause }));
     };
-    const onAbort = (): void => fail("dial_failed", "given up", signal?.reason);
+    const onAbort = (): void => fail("dial_failed", "cancelled", signal?.reason);
     const timer = setTimeout(() => {
       fail("timeout", `no handshake within ${handshakeTimeoutMs} ms`);
     }, timerMs(handshakeTimeoutMs));

@@ -191,7 +191,7 @@ export class Group {
     attempts = 0,
   ): Promise<void> {
     const state = this.#current();
-    if (!this.#isOpen(state.tracker, offset)) throw invalid(`offset ${offset} is finished already`);
+    if (!this.#isOpen(state.tracker, offset)) throw invalid(`offset ${offset} is already finished`);
     this.#checkHolder(state.tracker, offset, attempts);
     state.tracker.bury(offset);
     await this.#operate(() => this.#setAside(state, [offset], reason));
@@ -220,7 +220,7 @@ export class Group {
   async redrive(offset: number): Promise<void> {
     this.#checkDead(offset);
     const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
-    if (!isFinished()) throw invalid(`offset ${offset} is still to be handed out`);
+    if (!isFinished()) throw invalid(`offset ${offset} has not been delivered yet`);
     await this.#operate(async () => {
       // Deletes the record's old attempts, if a crash left them.
       await this.#current().commit();
@@ -403,7 +403,7 @@ export class Group {
 
   #checkDead(offset: number): void {
     if (this.#letters.get(offset)?.state !== "dead") {
-      throw invalid(`offset ${offset} is no dead letter`);
+      throw invalid(`offset ${offset} is not a dead letter`);
     }
   }
 

@@ -22,12 +22,12 @@ export function invalid(message: string): GroupRefused {
 
 /** The delivery that the request names does not stand any more. */
 export function stale(offset: number, attempts: number): GroupRefused {
-  const message = `delivery ${attempts} of offset ${offset} does not stand any more`;
+  const message = `the claim on offset ${offset} (delivery ${attempts}) is no longer valid`;
   return new GroupRefused("stale_claim", "fatal", message);
 }
 
 /** The record was not handed out since the group's state was rebuilt; it will be. */
 export function notHandedOut(offset: number): GroupRefused {
-  const message = `offset ${offset} has not been handed out yet; it will be`;
+  const message = `offset ${offset} has not been delivered yet`;
   return new GroupRefused("stale_claim", "retry", message);
 }

@@ -21,7 +21,7 @@ export class LegacyDeadLetters {
     const offset = Number(digits);
     const known = value === null || value.length === 0 || value.length === REDRIVEN.length;
     if (at < 1 || !Number.isSafeInteger(offset) || `${offset}` !== digits || !known) {
-      throw new StorageError("corruption", `${label}: ${JSON.stringify(key)} is no dead letter`);
+      throw new StorageError("corruption", `${label}: ${JSON.stringify(key)} is not a dead letter`);
     }
     const nameEnd = key.indexOf(SEPARATOR);
     if (nameEnd < at) {

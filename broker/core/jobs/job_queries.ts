@@ -81,7 +81,7 @@ export class JobQueries {
 
   /** Jobs in one state, by offset or due time. @throws {GroupRefused | StorageError} */
   async list(group: Group, state: JobState, after = "0"): Promise<ListPage<JobView>> {
-    if (!/^\d{1,15}(\.\d{1,15})?$/.test(after)) throw invalid("`after` is not from a page");
+    if (!/^\d{1,15}(\.\d{1,15})?$/.test(after)) throw invalid("`after` is not a valid cursor");
     const [from = 0, version = -1] = after.split(".").map(Number);
     if (state === "delayed") return await this.#listDelayed({ dueMs: from, version });
     const items: JobView[] = [];
