@@ -46,7 +46,10 @@ export class JobLedger {
     this.#on = on;
     this.#stored = on.journal.jobs;
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
-    this.appender = new JobAppender(on.shard, ({ key, stamp }, at) => this.#apply(key, stamp, at));
+    this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
+      // The key is locked, so it has a timer only if that is what fired.
+      this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
+    });
   }
 
   /** Delayed jobs. */
@@ -69,7 +72,7 @@ export class JobLedger {
       for (const record of records) {
         const stamp = stampIn(blockOf(record));
         if (stamp === null) continue;
-        this.#apply(STAMP_PREFIXES[stamp.kind] + stamp.name, stamp, record.offset);
+        this.#replay(STAMP_PREFIXES[stamp.kind] + stamp.name, stamp, record.offset);
       }
       from = next;
     }
@@ -173,12 +176,16 @@ export class JobLedger {
     return this.#stored.entries.has(key) ? undefined : this.#on.journal.cache.entryOf(key);
   }
 
-  #apply(key: string, stamp: Stamp, offset: number): void {
+  #replay(key: string, stamp: Stamp, offset: number): void {
     if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
-    const hadTimer = timer !== undefined;
     // A timer other than the one that fired is newer than the stamp.
-    if (hadTimer && timer.version !== stamp.link - 1) return;
+    if (timer !== undefined && timer.version !== stamp.link - 1) return;
+    this.#apply(key, stamp, offset, timer !== undefined);
+  }
+
+  #apply(key: string, stamp: Stamp, offset: number, hadTimer: boolean): void {
+    if (stamp.priority > 0) this.#stored.hasPriorities = true;
     const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
     if (entry === null) return;
     this.#set(key, entry, hadTimer);

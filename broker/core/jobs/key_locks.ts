@@ -5,9 +5,12 @@
 export class KeyLocks {
   /** Resolves when the last operation that queued for the key has ended. */
   readonly #last = new Map<string, Promise<void>>();
+  /** The only operation. Its keys, often a thousand, go into `#last` only if another one asks. */
+  #alone: { readonly keys: readonly string[]; readonly promise: Promise<void> } | null = null;
 
   /** Whether an operation holds the key or waits for it. */
   has(key: string): boolean {
+    this.#register();
     return this.#last.has(key);
   }
 
@@ -18,18 +21,29 @@ export class KeyLocks {
   ): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const earlier = new Set<Promise<void>>();
-    for (const key of keys) {
-      const last = this.#last.get(key);
-      if (last !== undefined && last !== promise) earlier.add(last);
-      this.#last.set(key, promise);
+    this.#register();
+    if (this.#last.size === 0) this.#alone = { keys, promise };
+    else {
+      for (const key of keys) {
+        const last = this.#last.get(key);
+        if (last !== undefined && last !== promise) earlier.add(last);
+        this.#last.set(key, promise);
+      }
     }
     try {
       if (earlier.size > 0) await Promise.all(earlier);
       return await work(earlier.size > 0);
     } finally {
-      for (const key of keys) if (this.#last.get(key) === promise) this.#last.delete(key);
+      if (this.#alone?.promise === promise) this.#alone = null;
+      else for (const key of keys) if (this.#last.get(key) === promise) this.#last.delete(key);
       resolve();
     }
+  }
+
+  #register(): void {
+    if (this.#alone === null) return;
+    for (const key of this.#alone.keys) this.#last.set(key, this.#alone.promise);
+    this.#alone = null;
   }
 }
 
