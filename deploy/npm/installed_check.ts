@@ -228,6 +228,9 @@ Deno.test("the README's first command, in an empty folder, and its tour", async 
   await using folder = await temporaryFolder();
   await using elsewhere = await temporaryFolder();
   const runtimes = await installRuntimes(elsewhere.path);
+  // npm builds this commit four times: the first build is real, and the others copy it.
+  Deno.env.set("FELIX_BUNDLES_CACHE", `${elsewhere.path}/bundles`);
+  using _cache = { [Symbol.dispose]: () => Deno.env.delete("FELIX_BUNDLES_CACHE") };
   await whileServing(await readme('npx -y "git+$URL" dev'), folder.path, async () => {
     const install = (await readme("npm install")).replace("$URL", `file://${ROOT}`);
     await run("bash", ["-c", install], folder.path);

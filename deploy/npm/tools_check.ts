@@ -65,12 +65,9 @@ export async function checkTools(
   await using tools = await temporaryFolder();
   await run("npm", ["install", "--prefix", ".", ...TOOLS], tools.path);
   const tour = tourOf(JSON.parse(await Deno.readTextFile(devFile)));
+  const all = Object.entries(projects).map(([name, path]) => new Project(name, path, tools.path));
   const step = (title: string, check: (project: Project) => Promise<void>) =>
-    context.step(title, async () => {
-      await Promise.all(
-        Object.entries(projects).map(([name, path]) => check(new Project(name, path, tools.path))),
-      );
-    });
+    context.step(title, async () => void await Promise.all(all.map(check)));
 
   await step("Jest", async (project) => {
     const test = `test("tour", async () => {
@@ -80,17 +77,23 @@ export async function checkTools(
     await project.tool("jest");
   });
 
-  await step("TypeScript with module: commonjs and node16", async (project) => {
-    await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
+  await context.step("TypeScript with module: commonjs and node16", async () => {
+    for (const project of all) {
+      await project.write("program.ts", importsOf(project.name, "import") + tour + PRINT);
+    }
     const types = ["--types", "node", "--typeRoots", `${tools.path}/node_modules/@types`];
-    const flags = ["--strict", "--target", "es2022", "--lib", "es2022", ...types, "program.ts"];
+    // One compiler run for all projects: most of its time goes to the types of Node.
+    const programs = all.map(({ path }) => `${path}/program.ts`);
+    const flags = ["--strict", "--target", "es2022", "--lib", "es2022", ...types, ...programs];
     await Promise.all([
-      project.tool("tsc", "--module", "commonjs", ...flags),
-      project.tool("tsc", "--module", "node16", "--noEmit", ...flags),
+      all[0]!.tool("tsc", "--module", "commonjs", ...flags),
+      all[0]!.tool("tsc", "--module", "node16", "--noEmit", ...flags),
     ]);
     // With the flag Node loads the CommonJS build, as versions before 20.19 do.
     for (const flags of [[], ["--no-experimental-require-module"]]) {
-      assertEquals(await run("node", [...flags, "program.js"], project.path), PRINTED);
+      for (const { path } of all) {
+        assertEquals(await run("node", [...flags, "program.js"], path), PRINTED);
+      }
     }
   });
 
