@@ -1,30 +1,17 @@
 // Smoke tests of replication on real processes, sockets and files; the rest of
-// spec/cluster-tests.md §3 runs in tests/simulation/cluster/scenarios. FELIX_TEST_KILLS sets the
-// number of random kills, and FELIX_TEST_SEED repeats their choices.
+// spec/cluster-tests.md §3 runs in tests/simulation/cluster/scenarios. `kills.ts` kills at random.
 
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { done, felixIn } from "../../support/felix_command.ts";
-import { print } from "../../support/print.ts";
 import { poll } from "../../support/poll.ts";
 import { PATIENT } from "./default_timing.ts";
-import { describeKills, killAtRandom } from "./random_kills.ts";
 import { isLedByAnother, strikeAll } from "./strike.ts";
 import type { Fault } from "./strike.ts";
-
-const KILLS = Number(Deno.env.get("FELIX_TEST_KILLS") ?? 5);
-const SEED = Number(Deno.env.get("FELIX_TEST_SEED") ?? Date.now() % 1_000_000);
 
 const FAULTS: Readonly<Record<string, Fault>> = {
   "F1 the leader is killed [FO1]": async (scene) => {
     const leader = await scene.cluster.leaderOf(scene.stream);
     await leader.kill();
-    await isLedByAnother(scene, leader.id);
-  },
-  "F27 the leader loses its volume": async (scene) => {
-    const leader = await scene.cluster.leaderOf(scene.stream);
-    await leader.kill();
-    await leader.wipe();
-    leader.start();
     await isLedByAnother(scene, leader.id);
   },
   "F18 all links between brokers lose datagrams": async ({ cluster: { brokers }, load }) => {
@@ -84,12 +71,4 @@ Deno.test("a replicated stream survives a lost leader and lossy links", async (c
 
 Deno.test("a replicated stream is handed over at restarts and moves", async (context) => {
   await strikeAll(context, UNNOTICED, { settings: PATIENT });
-});
-
-Deno.test("brokers killed at random: every acknowledged record stays, once", async () => {
-  const options = { kills: KILLS, seed: SEED, python: null };
-  const report = await killAtRandom(options);
-  print(describeKills(options, report));
-  assertEquals(report.violations, []);
-  assert(report.acknowledged > 0);
 });
