@@ -33,9 +33,12 @@ if (!Object.hasOwn(SUBJECTS, subject) || positionals.length > 1) {
   Deno.exit(2);
 }
 if (values.crashes) {
+  const here = (path: string) => `${import.meta.dirname}/${path}`;
+  // The variable changes nothing in these, and plain `deno test` runs them.
+  const unaffected = ["storage/damage_test.ts", "storage/failing_disk_test.ts"].map(here);
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: ["test", "--parallel", "--no-check", "--allow-read", "--allow-env", "--allow-sys"]
-      .concat(["storage", "raft/journal_test.ts"].map((path) => `${import.meta.dirname}/${path}`)),
+      .concat(`--ignore=${unaffected}`, here("storage"), here("raft/journal_test.ts")),
     env: { FELIX_EVERY_CRASH: "1" },
   }).spawn().status;
   Deno.exit(code);

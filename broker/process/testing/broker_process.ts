@@ -35,7 +35,8 @@ export function start(
   env: Readonly<Record<string, string>>,
 ): TestProcess {
   const kept: Record<string, string> = {};
-  for (const name of ["HOME", "PATH", "DENO_DIR", "TMPDIR"]) {
+  // A process with other V8 flags would discard the cached code of every other test's brokers.
+  for (const name of ["HOME", "PATH", "DENO_DIR", "DENO_V8_FLAGS", "TMPDIR"]) {
     const value = Deno.env.get(name);
     if (value !== undefined) kept[name] = value;
   }
