@@ -1,17 +1,10 @@
 // `deno task test [PATH...] [--filter TEXT] [FLAG...]`: as many test files at once as there are
 // cores. Rule: what loads the native quiche binding has a process of its own, one file after the
-// other, since the binding does not stand several threads. `--skip-repeats` leaves out files
-// that other steps of `.ci/run` run in the same way.
+// other, since the binding does not stand several threads.
 
 import process from "node:process";
-import { repositoryFiles } from "./support/repository.ts";
-import { sameOverEveryTransport, sameWithoutPermissions } from "./support/selection.ts";
-import { TEST_TRANSPORT } from "./support/test_transport.ts";
 
 const ALONE = "transport";
-const SKIP_REPEATS = "--skip-repeats";
-/** `deno task check` runs the tests in this folder. */
-const CHECKED = "tests/support";
 /** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"];
 
@@ -34,28 +27,18 @@ function parted(args: readonly string[]): { flags: string[]; paths: string[] } {
   };
 }
 
-/** What `deno task check` and plain `deno test` cover; over another transport, what QUIC covers. */
-async function repeats(): Promise<string[]> {
-  const files = await repositoryFiles();
-  if (TEST_TRANSPORT !== "quic") return sameOverEveryTransport(files);
-  return [CHECKED, ...sameWithoutPermissions(files)];
-}
-
-const ignore = (paths: readonly string[]) => paths.length > 0 ? [`--ignore=${paths.join()}`] : [];
-
-const { flags, paths } = parted(Deno.args.filter((arg) => arg !== SKIP_REPEATS));
-const skipped = Deno.args.includes(SKIP_REPEATS) ? await repeats() : [];
+const { flags, paths } = parted(Deno.args);
 const isAlone = (path: string): boolean => path.replace(/^\.\//, "").split("/")[0] === ALONE;
 const [alone, others] = [paths.filter(isAlone), paths.filter((path) => !isAlone(path))];
 const isAll = paths.length === 0;
 // Without a path Deno would run only what `deno.json` lists as needing no permission.
-const parallel = ["--parallel", ...ignore([ALONE, ...skipped]), ...flags];
+const parallel = ["--parallel", `--ignore=${ALONE}`, ...flags];
 const hasOthers = isAll || others.length > 0;
 const [first, second] = await Promise.all([
   hasOthers ? test([...parallel, ...isAll ? ["."] : others], "inherit") : null,
   isAll || alone.length > 0
     ? test(
-      [...ignore(skipped), ...flags, ...isAll ? [ALONE] : alone],
+      [...flags, ...isAll ? [ALONE] : alone],
       hasOthers ? "piped" : "inherit",
     )
     : null,

@@ -1,7 +1,12 @@
 // A test file is left out of a run only if another run covers it in the same way.
 
 import { assertEquals } from "@std/assert";
-import { sameOverEveryTransport, sameWithoutPermissions } from "./selection.ts";
+import {
+  batchesOf,
+  sameOverEveryTransport,
+  sameWithoutPermissions,
+  testFiles,
+} from "./selection.ts";
 
 function filesOf(texts: Readonly<Record<string, string>>, include: readonly string[] = []) {
   const all = { ...texts, "deno.json": JSON.stringify({ test: { include } }) };
@@ -34,4 +39,20 @@ Deno.test("a file that reaches the choice of transport runs over each", () => {
     "codec_test.ts": "",
   });
   assertEquals(sameOverEveryTransport(files), ["codec_test.ts"]);
+});
+
+Deno.test("every selected file is in one batch; slow files and those with hooks are alone", () => {
+  const many = Array.from({ length: 9 }, (_, at) => `a/${at}_test.ts`);
+  const alone = ["tests/cluster/1_test.ts", "tests/cluster/2_test.ts", "a/hook_test.ts"];
+  const all = [...many, ...alone, "b/1_test.ts", "c/1_test.ts"];
+  const files = filesOf({
+    ...Object.fromEntries(all.map((path) => [path, ""])),
+    "a/fixture.ts": "Deno.test.afterAll(() => {});",
+    "a/hook_test.ts": 'import "./fixture.ts";',
+  });
+  assertEquals(batchesOf(testFiles(files, ["./", "!c/"]), files), [
+    ...[...alone, "b/1_test.ts"].map((path) => [path]),
+    many.slice(1),
+    many.slice(0, 1),
+  ]);
 });
