@@ -35,6 +35,7 @@ export class JobClock {
   readonly #missed = new Map<string, number>();
   /** The earliest due time in the running round. */
   #firingMs = Infinity;
+  #hadBurst = false;
   #cancel: (() => void) | null = null;
 
   constructor(on: GroupShard, ledger: JobLedger, onFailure: (error: unknown) => void) {
@@ -46,6 +47,13 @@ export class JobClock {
   /** The earliest due time of what has not fired. */
   get nextMs(): number {
     return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
+  }
+
+  /** Whether a round was full since the last call. */
+  takeBurst(): boolean {
+    const hadBurst = this.#hadBurst;
+    this.#hadBurst = false;
+    return hadBurst;
   }
 
   /** Call at the start, and when a schedule has changed. */
@@ -101,6 +109,7 @@ export class JobClock {
       bytes += entry.bytes;
     }
     if (due.length === 0) return;
+    this.#hadBurst ||= due.length === ROUND.timers;
     await ledger.locks.run(due.map(({ entry }) => entry.key), async (hasWaited) => {
       const current = !hasWaited ? due : due.flatMap(({ timer }) => {
         const entry = ledger.entryOf(timer);

@@ -13,9 +13,7 @@ import { chargeOf, JobLedger } from "./job_ledger.ts";
 
 /** Time between checkpoints. It bounds what a new leader reads of the stream. */
 const UPKEEP_MS = 1000;
-/** Timers that are later than this go before the upkeep, which takes as long as firing them. */
-const BACKLOG_MS = 50;
-/** How many times in a row it may be skipped for them. */
+/** A burst of timers goes first, since journaling them takes as long as firing them. */
 const MAX_SKIPPED_UPKEEPS = 3;
 /** Bytes of requests that may wait for their commit, and what each job counts beyond its body. */
 const MAX_PENDING_BYTES = 64 * 1024 * 1024;
@@ -211,7 +209,7 @@ export class ShardJobs {
   async #upkeep(): Promise<void> {
     // A handover waits for the logs to stop growing.
     if (this.#on.shard.log!.moveHoldMs !== null) return;
-    if (this.lateMs > BACKLOG_MS && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
+    if (this.#clock.takeBurst() && this.#skippedUpkeeps++ < MAX_SKIPPED_UPKEEPS) return;
     this.#skippedUpkeeps = 0;
     await this.ledger.checkpoint();
     // The journal may be a follower's by now.

@@ -136,21 +136,21 @@ Deno.test("a timer that is late because the disk is full fires once there is roo
   assertEquals([await streamOf(world), world.groups.jobs.lateMs], [["timer"], 0]);
 });
 
-Deno.test("overdue timers go before a checkpoint, but for four seconds at most", async () => {
+Deno.test("bursts of timers go before a checkpoint, but for four seconds at most", async () => {
   const world = await GroupWorld.open();
-  await add(world, job("plain"));
-  await world.time.pass(500);
-  const hours = [1, 2, 3, 4];
-  const dueMs = (hour: number) => world.wallMs + hour * HOUR_MS - 1000;
-  await add(world, ...hours.map((hour) => job("timer", { id: `t${hour}`, dueMs: dueMs(hour) })));
+  const seconds = [0, 1, 2, 3];
+  for (const second of seconds) {
+    const dueMs = world.wallMs + 1000 * second + 500;
+    const timerOf = (_: unknown, at: number) => job("timer", { id: `${second}.${at}`, dueMs });
+    await add(world, ...Array.from({ length: 1024 }, timerOf));
+  }
   const applied = [];
-  for (const _ of hours) {
-    await world.time.pass(400);
-    world.wallOffsetMs += HOUR_MS;
-    await world.time.pass(600);
+  for (const _ of seconds) {
+    await world.time.pass(1000);
+    await settled();
     applied.push(world.journal.jobs.checkpoint!.applied);
   }
-  assertEquals([applied, world.log.tail], [[0, 0, 0, 4], 5]);
+  assertEquals(applied, [0, 0, 0, 4096]);
 });
 
 Deno.test("an outcome that a full disk refused is stored with its job's finish", async () => {

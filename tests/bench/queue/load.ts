@@ -82,7 +82,8 @@ async function fire(
 
 async function measure(load: QueueLoad, measure: QueueMeasure): Promise<QueueFigures> {
   const { kind, jobs } = measure;
-  const warmUp = Math.ceil(jobs * WARM_UP);
+  // A burst is over within a second or two, which would otherwise go to compiling JavaScript.
+  const warmUp = kind === "fire" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);
     return { ...NONE, ...(await load.latency(jobs)).summary() };
