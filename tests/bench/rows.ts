@@ -15,6 +15,8 @@ export type Contender =
   | "raw"
   /** The same, written to a file and synced before it is answered. */
   | "raw (fsync)"
+  /** Bytes over bare TLS. */
+  | "raw (TLS)"
   /** The smallest server that the published client accepts. */
   | "least"
   /** The same bytes written to a file in order, or read from it. */
@@ -151,7 +153,9 @@ function fanoutRows(volume: Volume): Row[] {
         name: `fanout-${fanout}-${payloadBytes}x${batch}`,
         unit: "deliveries/s",
         ours: "felix",
-        beside: ["raw", "nats"],
+        beside: batch > 1 && fanout > 1 && payloadBytes === 4096
+          ? ["raw", "raw (TLS)", "nats"]
+          : ["raw", "nats"],
         cell: {
           kind: "fanout",
           payloadBytes,

@@ -16,6 +16,7 @@ import type { Contender } from "./rows.ts";
 export type LoadKind =
   | "felix"
   | "raw"
+  | "raw (TLS)"
   | "log"
   | "disk"
   | "nats"
@@ -53,6 +54,7 @@ const VALUE_BYTES = 256;
 const LOAD_MODULES: Readonly<Record<Exclude<LoadKind, "python">, string>> = {
   felix: "load/felix_load.ts",
   raw: "raw/raw_load.ts",
+  "raw (TLS)": "raw/tls_fanout_load.ts",
   log: "load/log_load.ts",
   disk: "raw/disk_load.ts",
   nats: "load/nats_load.ts",
@@ -119,6 +121,8 @@ export class Session implements AsyncDisposable {
         return await this.#folder();
       case "raw":
         return await this.#startModule("raw/raw_server.ts", [certFile, keyFile], { caFile });
+      case "raw (TLS)":
+        return await this.#startModule("raw/tls_fanout_server.ts", [certFile, keyFile], { caFile });
       case "raw (fsync)": {
         const { directory = "" } = (await this.#folder()).target;
         const args = [certFile, keyFile, `${directory}/raw`];
