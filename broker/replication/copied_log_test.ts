@@ -44,7 +44,7 @@ Deno.test("what a former leader still writes is never taken for the next one's",
     await Promise.all(late);
     const { records } = await log.read(1);
     assertEquals(records.map(({ payload }) => payload[0]), [2], `${waiting} waited`);
-    assertThrows(() => log.stage(own!), StorageError, "it follows");
-    assertThrows(() => log.stageBody(new Uint8Array(4), 1), StorageError, "it follows");
+    assertThrows(() => log.stage(own!), StorageError, "is a follower");
+    assertThrows(() => log.stageBody(new Uint8Array(4), 1), StorageError, "is a follower");
   }
 });
