@@ -70,9 +70,9 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
 
 /** Measures `row`, everybody once in each round. */
 export async function measureRow(
-  { name, cell, warmUps }: CopiesRow,
+  { name, cell }: CopiesRow,
   loaded: readonly Loaded[],
-  { rounds }: Pick<CopiesOptions, "rounds">,
+  { rounds, warmUps }: Pick<CopiesOptions, "rounds" | "warmUps">,
   stop: AbortSignal,
 ): Promise<CopiesResult[]> {
   const runs = loaded.map((): Round[] => []);
