@@ -100,9 +100,14 @@ const TABLE = {
     begin({ cluster, target, random, note }) {
       const { process } = random.chance(0.25) ? cluster.plane : target;
       cluster.scheduler.hasClockJumped = true;
-      process.wallOffsetMs = random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]);
+      const setClock = (offsetMs: number): void => {
+        const step = { fromMs: Date.now() + process.wallOffsetMs, toMs: Date.now() + offsetMs };
+        cluster.scheduler.clockSteps.push(step);
+        process.wallOffsetMs = offsetMs;
+      };
+      setClock(random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]));
       note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
-      return () => process.wallOffsetMs = 0;
+      return () => setClock(0);
     },
   },
   "slow-disk": {

@@ -27,6 +27,8 @@ export class Scheduler {
   startMs = Date.UTC(2025, 0, 1);
   /** Whether a wall clock has been wrong, so that expiries and delays may be too. */
   hasClockJumped = false;
+  /** What a wall clock read just before and just after each time that it was set. */
+  readonly clockSteps: { readonly fromMs: number; readonly toMs: number }[] = [];
   /** Broken promises found so far. */
   readonly violations: string[] = [];
   readonly #latencyMs: number;

@@ -10,6 +10,8 @@ import { eventually, ignoreFailedCall } from "./liveness.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 const EVERY_MS = 5000;
+/** From finding a timer due to appending its record, which may wait for a new segment. */
+const APPEND_MS = 1000;
 /** Longer than a run and any jump of a clock. */
 const DEDUPE_MS = 86_400_000;
 
@@ -86,7 +88,10 @@ export class TimedJobs {
       const records = byData.get(data) ?? [];
       const count = records.length || Number(delayed.includes(data));
       this.#check(expected.includes(count), `${data} is there ${count} times, not ${expected}`);
-      this.#check(records.every(({ timeMs }) => timeMs >= dueMs), `${data} fired early`);
+      this.#check(
+        records.every(({ timeMs }) => this.#wasDue(dueMs, timeMs)),
+        `${data} fired early`,
+      );
       if (id === undefined || count === 0) continue;
       this.#check(!ids.has(id), `the id ${id} was accepted twice`);
       ids.add(id);
@@ -193,11 +198,19 @@ export class TimedJobs {
     const isComplete = lastMs !== null && !this.#cluster.scheduler.hasClockJumped;
     ticks.forEach(({ data, tickMs, timeMs }, at) => {
       const gapMs = tickMs - (ticks[at - 1]?.tickMs ?? tickMs - EVERY_MS);
-      this.#check(timeMs >= tickMs, `the tick ${tickMs} of ${data} fired early`);
+      this.#check(this.#wasDue(tickMs, timeMs), `the tick ${tickMs} of ${data} fired early`);
       this.#check(gapMs > 0, `the tick ${tickMs} of ${data} fired twice or out of order`);
       this.#check(!isComplete || gapMs === EVERY_MS, `ticks before ${tickMs} are missing`);
     });
     this.#check(!isComplete || ticks.at(-1)!.tickMs >= lastMs, "the last ticks are missing");
+  }
+
+  /** A record gets its time when it is appended; by then the clock may have been set back. */
+  #wasDue(dueMs: number, timeMs: number): boolean {
+    return timeMs >= dueMs ||
+      this.#cluster.scheduler.clockSteps.some(({ fromMs, toMs }) =>
+        fromMs >= dueMs && timeMs >= Math.floor(toMs) && timeMs < toMs + APPEND_MS
+      );
   }
 
   #check(holds: boolean, problem: string): void {
