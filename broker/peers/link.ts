@@ -46,7 +46,7 @@ export class Link {
   readonly #waiting = new Map<number, Waiter>();
   readonly #lanes: (FrameStream | undefined)[] = [];
   #connection: Connection | null = null;
-  #callOffSweep: (() => void) | null = null;
+  #cancelSweep: (() => void) | null = null;
   #correlation = 0;
   #hasEnded = false;
   readonly #onEnd: (wasReady: boolean) => void;
@@ -99,7 +99,7 @@ export class Link {
     this.isReady = false;
     this.#dialling.abort();
     this.#connection?.close(0, reason);
-    this.#callOffSweep?.();
+    this.#cancelSweep?.();
     this.#reached.resolve(false);
     this.#challenged.resolve(null);
     const waiting = [...this.#waiting.values()];
@@ -111,7 +111,7 @@ export class Link {
   async #open(tickets: Tickets, address: string): Promise<boolean> {
     const { settings, later, counters } = this.#setup;
     const { attempts } = counters;
-    const callOff = later(
+    const cancelTimeout = later(
       settings.handshakeTimeoutMs,
       () => this.close("peer authentication timed out"),
     );
@@ -133,7 +133,7 @@ export class Link {
       attempts[this.isReady ? "connected" : "handshake"]++;
       return this.isReady;
     } finally {
-      callOff();
+      cancelTimeout();
       tickets.withdraw(ticket);
       if (!this.isReady) this.close("not proven");
     }
@@ -195,9 +195,9 @@ export class Link {
   }
 
   #sweepLater(): void {
-    if (this.#callOffSweep !== null || this.#waiting.size === 0) return;
-    this.#callOffSweep = this.#setup.later(SWEEP_MS, () => {
-      this.#callOffSweep = null;
+    if (this.#cancelSweep !== null || this.#waiting.size === 0) return;
+    this.#cancelSweep = this.#setup.later(SWEEP_MS, () => {
+      this.#cancelSweep = null;
       const now = this.#setup.nowMs();
       for (const [correlation, { untilMs, resolve }] of this.#waiting) {
         if (untilMs > now) continue;
