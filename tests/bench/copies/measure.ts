@@ -70,9 +70,9 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
 
 /** Measures `row`, everybody once in each round. */
 export async function measureRow(
-  { name, cell }: CopiesRow,
+  { name, cell, warmUps }: CopiesRow,
   loaded: readonly Loaded[],
-  { rounds, warmUps }: Pick<CopiesOptions, "rounds" | "warmUps">,
+  { rounds }: Pick<CopiesOptions, "rounds">,
   stop: AbortSignal,
 ): Promise<CopiesResult[]> {
   const runs = loaded.map((): Round[] => []);

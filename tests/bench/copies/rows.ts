@@ -8,14 +8,14 @@ import { UsageError } from "../options.ts";
 export interface CopiesRow {
   readonly name: string;
   readonly cell: AckedCell;
+  /** Unmeasured rounds before it, in which JavaScript is compiled. */
+  readonly warmUps: number;
 }
 
 /** How to run. */
 export interface CopiesOptions {
   readonly rows: readonly CopiesRow[];
   readonly rounds: number;
-  /** Unmeasured rounds before each row, in which JavaScript is compiled. */
-  readonly warmUps: number;
   readonly json: boolean;
   readonly transport: "quic" | "tcp";
 }
@@ -32,18 +32,16 @@ export const USAGE = `deno task bench-copies [row ...] [--smoke] [--json] [--rou
   --transport of Felix, for clients and between brokers (quic)`;
 
 const ROUND_MS = 1000;
-const WARM_UPS = 5;
 const SMOKE_ROUND_MS = 50;
 
-const ROWS: readonly (CopiesRow & { readonly cell: { readonly kind: "acked" } })[] = [
-  ...[256, 4096].map((payloadBytes) => ({
-    name: `acked-${payloadBytes}x64`,
-    cell: { payloadBytes, batch: 64, inFlight: 16 },
-  })),
-  { name: "acked-1-256", cell: { payloadBytes: 256, inFlight: 1 } },
-  { name: "acked-pipelined-256", cell: { payloadBytes: 256, inFlight: 256 } },
-  { name: "paced-256", cell: { payloadBytes: 256, inFlight: 0, ratePerSecond: 2000 } },
-].map(({ name, cell }) => ({ name, cell: { kind: "acked", durationMs: ROUND_MS, ...cell } }));
+/** V8 optimizes a function after thousands of calls; later rows reuse the code of earlier ones. */
+const ROWS = [
+  { name: "acked-256x64", warmUps: 15, cell: { payloadBytes: 256, batch: 64, inFlight: 16 } },
+  { name: "acked-4096x64", warmUps: 3, cell: { payloadBytes: 4096, batch: 64, inFlight: 16 } },
+  { name: "acked-1-256", warmUps: 15, cell: { payloadBytes: 256, inFlight: 1 } },
+  { name: "acked-pipelined-256", warmUps: 3, cell: { payloadBytes: 256, inFlight: 256 } },
+  { name: "paced-256", warmUps: 2, cell: { payloadBytes: 256, inFlight: 0, ratePerSecond: 2000 } },
+];
 
 /** Reads the command line. @throws {UsageError} */
 export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
@@ -67,12 +65,15 @@ export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
     if (!Number.isInteger(rounds) || rounds < 1) throw new UsageError(`no count: ${values.rounds}`);
     const unknown = positionals.find((name) => !ROWS.some((row) => row.name.startsWith(name)));
     if (unknown !== undefined) throw new UsageError(`no row ${unknown}`);
-    const isWanted = ({ name }: CopiesRow): boolean =>
+    const isWanted = ({ name }: { name: string }): boolean =>
       positionals.length === 0 || positionals.some((start) => name.startsWith(start));
     const durationMs = smoke ? SMOKE_ROUND_MS : ROUND_MS;
-    const rows = ROWS.filter(isWanted)
-      .map(({ name, cell }) => ({ name, cell: { ...cell, durationMs } }));
-    return { rows, rounds, warmUps: smoke ? 0 : WARM_UPS, json, transport };
+    const rows = ROWS.filter(isWanted).map(({ name, cell, warmUps }): CopiesRow => ({
+      name,
+      cell: { kind: "acked", ...cell, durationMs },
+      warmUps: smoke ? 0 : warmUps,
+    }));
+    return { rows, rounds, json, transport };
   } catch (error) {
     throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
   }
