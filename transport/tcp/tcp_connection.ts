@@ -17,6 +17,7 @@ import type {
 } from "../transport.ts";
 import type { WebSocketFraming } from "../websocket/framing.ts";
 import { ChunkQueue } from "./chunk_queue.ts";
+import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
 
 /** Milliseconds that the peer gets to read a close frame and close its side. */
 const LINGER_MS = 1000;
@@ -68,6 +69,7 @@ export class TcpConnection implements Connection {
       },
     });
     socket.setNoDelay(true);
+    reuseCiphertextBuffer(socket);
     const receive = (chunk: Uint8Array): void => this.receive(chunk);
     const chunks = "Deno" in globalThis ? new ChunkQueue(receive) : null;
     const lose = (reason: string): void => {
