@@ -76,7 +76,7 @@ export class QmuxSession {
   readonly #blocked = new Set<QmuxStream>();
   readonly #changed = new Set<QmuxStream>();
   /** Streams that got data in this turn. */
-  readonly #readable = new Set<QmuxStream>();
+  readonly #readable: QmuxStream[] = [];
   #peer: TransportParameters | null = null;
   #ended: CloseInfo | null = null;
   #sentBytes = 0;
@@ -108,7 +108,9 @@ export class QmuxSession {
       credit: new Credit(connectionWindowBytes),
       sparePages: [],
       wantsToSend: (stream) => {
-        this.#sendable.add(stream);
+        // Usually no other stream waits for its turn, and one frame holds the whole write.
+        if (this.#sendable.size + this.#blocked.size === 0) this.#sendFrame(stream);
+        if (stream.canSend(Infinity)) this.#sendable.add(stream);
         this.#sendData();
       },
       changed: (stream) => {
@@ -147,7 +149,7 @@ export class QmuxSession {
   receive(bytes: Uint8Array): void {
     if (this.#ended !== null) return;
     this.#silentMs = 0;
-    const wasReadable = this.#readable.size > 0;
+    const wasReadable = this.#readable.length > 0;
     try {
       this.#input.push(bytes);
     } catch (error) {
@@ -156,13 +158,16 @@ export class QmuxSession {
       this.#end({ by: "lost", applicationCode: 0, reason }, [FRAME.transportClose, error.code, 0]);
     }
     // A socket delivers several chunks in a row. Until then, they go straight into waiting reads.
-    if (!wasReadable && this.#readable.size > 0) void SOON.then(this.#settleReads);
+    if (!wasReadable && this.#readable.length > 0) void SOON.then(this.#settleReads);
     if (this.#owner.credit.isDue) this.#events.onOutput();
   }
 
   readonly #settleReads = (): void => {
-    for (const stream of this.#readable) stream.settleRead();
-    this.#readable.clear();
+    for (const stream of this.#readable) {
+      stream.hasNewData = false;
+      stream.settleRead();
+    }
+    this.#readable.length = 0;
   };
 
   /** Whole size-prefixed records to send, possibly none; valid until the next call. */
@@ -217,7 +222,8 @@ export class QmuxSession {
           if (frame.data.length === 0) return;
           throw new ProtocolViolation(VIOLATION.finalSize, "data on a stream that has ended");
         }
-        this.#readable.add(stream);
+        if (!stream.hasNewData) this.#readable.push(stream);
+        stream.hasNewData = true;
         return stream.onData(frame.offset, frame.data, frame.fin);
       }
       case "reset":
@@ -305,12 +311,19 @@ export class QmuxSession {
       if (queue.size === 0) break;
       const stream = queue.values().next().value!;
       queue.delete(stream);
-      if (stream.canSend(creditBytes)) {
-        this.#sentBytes += stream.sendFrame(this.#output, creditBytes);
+      if (this.#sendFrame(stream)) {
         if (stream.canSend(Infinity)) this.#sendable.add(stream);
       } else if (stream.canSend(Infinity)) this.#blocked.add(stream);
     }
     if (this.#output.length > 0) this.#events.onOutput();
+  }
+
+  /** Encodes one frame of `stream`, if there is room and credit for it. */
+  #sendFrame(stream: QmuxStream): boolean {
+    const creditBytes = this.#sendLimit - this.#sentBytes;
+    if (this.#output.length >= this.#sendWindowBytes || !stream.canSend(creditBytes)) return false;
+    this.#sentBytes += stream.sendFrame(this.#output, creditBytes);
+    return true;
   }
 
   #sendControl(): void {

@@ -38,6 +38,8 @@ const FIN = new Uint8Array(0);
 
 /** A stream of any kind; a one-way stream starts with one half ended. */
 export class QmuxStream implements ByteStream {
+  /** Whether the session will call `settleRead` in this turn. */
+  hasNewData = false;
   readonly #owner: StreamOwner;
 
   readonly #credit: Credit;
