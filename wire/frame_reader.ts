@@ -18,6 +18,8 @@ export interface FrameReaderOptions {
 
 /** Reads in a row that used little of a grown buffer before it shrinks. */
 const SMALL_READS = 16;
+/** Fewer pending bytes are always moved to the front, where a read has the most room. */
+const MOVED_BYTES = 32768;
 /** What a frame that does not fit may take without bytes to show for it. */
 const FREE_BYTES = 65536;
 
@@ -69,7 +71,7 @@ export class FrameReader {
     const pending = this.pendingBytes;
     const needed = this.#capacityFor(pending);
     if (needed !== this.#capacity) this.#move(needed);
-    else if (this.#start > 0) {
+    else if (this.#start > 0 && !this.#fitsInPlace(pending)) {
       if (pending > 0) this.#buffer.copyWithin(0, this.#start, this.#end);
       this.#start = 0;
       this.#end = pending;
@@ -144,6 +146,13 @@ export class FrameReader {
     // A buffer is filled before it grows; otherwise every read of a slow sender would be a copy.
     const held = this.#capacity;
     return held > pending && held >= FREE_BYTES && held <= bytes * 4 ? held : bytes;
+  }
+
+  /** Whether a long unfinished frame can be completed where it is, which spares moving it. */
+  #fitsInPlace(pending: number): boolean {
+    if (pending < MOVED_BYTES) return false;
+    const frame = HEADER_BYTES + this.#checkHeader(this.#start);
+    return frame > pending && this.#start + frame <= this.#capacity;
   }
 
   #move(bytes: number): void {

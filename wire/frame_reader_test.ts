@@ -263,6 +263,21 @@ Deno.test("frames that come in small reads share one buffer", () => {
   assertEquals([...sizes], [512 * KIB]);
 });
 
+Deno.test("a long unfinished frame is moved only if it cannot be completed in place", () => {
+  const reader = new FrameReader({ initialBufferBytes: 512 * KIB });
+  const frames = [0, 1, 2].map((at) => ({ flags: at, payload: payloadOf(200 * KIB, at) }));
+  const bytes = encode(frames);
+  const seen: Frame[] = [];
+  const starts: number[] = [];
+  for (let at = 0; at < bytes.length;) {
+    starts.push(reader.space().byteOffset);
+    at += read(reader, bytes.subarray(at), 250 * KIB);
+    drain(reader, seen);
+  }
+  assertEquals(seen, frames);
+  assertEquals(starts, [0, 250 * KIB, 100 * KIB - 2 * HEADER_BYTES]);
+});
+
 Deno.test("a reader that pauses with whole frames pending still has room", () => {
   const reader = new FrameReader({ initialBufferBytes: 64 });
   const frames = Array.from({ length: 50 }, (_, at) => ({ flags: 0, payload: payloadOf(30, at) }));

@@ -184,9 +184,7 @@ export function glance(payload: Uint8Array, into: QuickAnswer): QuickAnswer {
 
 /** A copy of the value in a raw answer. */
 export function rawValue(payload: Uint8Array, slab: ValueSlab): Uint8Array {
-  const value = slab.take(payload.length - RAW_HEADER_BYTES);
-  value.set(payload.subarray(RAW_HEADER_BYTES));
-  return value;
+  return slab.copy(payload.subarray(RAW_HEADER_BYTES));
 }
 
 /**

@@ -118,7 +118,7 @@ export class EventRouter {
   async #greet(stream: ReceiveStream): Promise<void> {
     const reader = new FrameReader({
       maxPayloadBytes: this.#maxFrameBytes,
-      maxBufferBytes: 524_288,
+      maxBufferBytes: 1_048_576,
     });
     let frame = reader.next();
     while (frame === null) {

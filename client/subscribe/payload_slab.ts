@@ -12,7 +12,8 @@ export class PayloadSlab {
   /** A copy of `bytes` that nobody writes to again. */
   copy(bytes: Uint8Array): Uint8Array {
     const { length } = bytes;
-    if (length * 4 > SLAB_BYTES) return bytes.slice();
+    // Unlike `slice`, the constructor does not zero the memory first.
+    if (length * 4 > SLAB_BYTES) return new Uint8Array(bytes);
     if (this.#used + length > this.#slab.length) {
       // The first slabs are small: a quiet subscription should not hold much.
       this.#slab = new Uint8Array(Math.max(this.#slabBytes, length));
