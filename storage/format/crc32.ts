@@ -22,7 +22,9 @@ const TABLE_BYTES = 64;
 
 /** CRC-32 of `bytes[start, end)`, continued from `before` (0 for none). */
 export function crc32(bytes: Uint8Array, start: number, end: number, before = 0): number {
-  if (end - start > TABLE_BYTES) return nativeCrc32(bytes.subarray(start, end), before);
+  if (end - start > TABLE_BYTES) {
+    return nativeCrc32(end - start === bytes.length ? bytes : bytes.subarray(start, end), before);
+  }
   let sum = ~before;
   let at = start;
   for (const last = end - 7; at < last; at += 8) {

@@ -137,10 +137,7 @@ export function encodeRecord(
     bytes.set(extension, end + BODY_PREFIX_BYTES);
     end += BODY_PREFIX_BYTES + extension.length;
   }
-  bytes.set(payload, end);
-  const next = end + payload.length;
-  sealRecord(bytes, view, at, next, headerSum);
-  return next;
+  return finishRecord(bytes, view, at, end, payload, headerSum);
 }
 
 /** Writes the tag of a batch. */
@@ -225,16 +222,20 @@ export function encodeRecordHeader(
   return sum;
 }
 
-/** Writes the checksum of a record that ends at `end` and is there but for it. */
-export function sealRecord(
+/** Writes the payload at `end`, and the checksum, of the record at `at`; returns its new end. */
+export function finishRecord(
   bytes: Uint8Array,
   view: DataView,
   at: number,
   end: number,
+  payload: Uint8Array,
   headerSum: number,
-): void {
-  const head = crc32(bytes, at + 20, at + 24, headerSum);
-  view.setUint32(at + 24, crc32(bytes, at + RECORD_HEADER_BYTES, end, head));
+): number {
+  let sum = crc32(bytes, at + 20, at + 24, headerSum);
+  if (end > at + RECORD_HEADER_BYTES) sum = crc32(bytes, at + RECORD_HEADER_BYTES, end, sum);
+  bytes.set(payload, end);
+  view.setUint32(at + 24, crc32(payload, 0, payload.length, sum));
+  return end + payload.length;
 }
 
 /** Size of the record at `at` by a length that nothing has verified: a hint and no more. */

@@ -8,9 +8,9 @@ import {
   bodySize,
   encodeRecordHeader,
   EXTENDED_VERSION,
+  finishRecord,
   RECORD_HEADER_BYTES,
   RecordKind,
-  sealRecord,
   TAG_BYTES,
   versionFor,
   writeTag,
@@ -164,32 +164,28 @@ export class RecordRun implements Iterable<NewRecord> {
   /**
    * Writes them at the begin of `bytes`, where they must fit, as records of a segment from offset
    * `first` on; `view` covers the same bytes. Who has no time gets `nowMicros`. Answers the last
-   * one's. No object is made for a record: the body is put at the end of the room and pulled apart
-   * from the front, each payload moved once. Only for a run without extensions.
+   * one's. Only for a run without extensions.
    */
   encode(bytes: Uint8Array, view: DataView, first: number, nowMicros: number): number {
     const { body, times, kinds, tags } = this;
-    let from = this.size - body.length;
-    bytes.set(body, from);
+    const lengths = new DataView(body.buffer, body.byteOffset, body.length);
+    let from = 0;
     let at = 0;
     let opened = 0;
     let time = nowMicros;
     for (let index = 0; index < this.length; index++) {
-      const length = view.getUint32(from);
+      const length = lengths.getUint32(from);
+      const payload = body.subarray(from += BODY_PREFIX_BYTES, from += length);
       const kind = kinds === null ? RecordKind.plain : kinds[index]!;
-      // The room for a header, and a tag, lies between the two for every record that is left.
-      from += BODY_PREFIX_BYTES;
-      let payload = at + RECORD_HEADER_BYTES;
-      const tag = kind === RecordKind.batchStart ? tags[opened++]! : null;
-      if (tag !== null) payload += TAG_BYTES;
-      bytes.copyWithin(payload, from, from + length);
-      if (tag !== null) writeTag(view, at + RECORD_HEADER_BYTES, tag);
-      from += length;
       if (times !== null) time = times[index]!;
       const word = (length | kind) >>> 0;
       const headerSum = encodeRecordHeader(bytes, view, at, word, first + index, time);
-      sealRecord(bytes, view, at, payload + length, headerSum);
-      at = payload + length;
+      let end = at + RECORD_HEADER_BYTES;
+      if (kind === RecordKind.batchStart) {
+        writeTag(view, end, tags[opened++]!);
+        end += TAG_BYTES;
+      }
+      at = finishRecord(bytes, view, at, end, payload, headerSum);
     }
     return time;
   }
