@@ -4,6 +4,8 @@
 
 /** A flush in the same turn is expected to take less. */
 const QUICK_MICROS = 2000;
+/** From here on the device is to blame; a shorter delay may come from a busy processor. */
+const SLOW_MICROS = 8000;
 /** Quick flushes in a row that show that the device is; the more, the more often it was not. */
 const QUICK_FLUSHES = { least: 4, most: 128 };
 
@@ -32,7 +34,7 @@ export class SyncPace {
   /** A flush took this long; `heldUp`: everybody waited for it. */
   took(micros: number, heldUp: boolean): void {
     this.#quick = micros < QUICK_MICROS ? this.#quick + 1 : 0;
-    if (this.#quick > 0 || !heldUp) return;
+    if (micros < SLOW_MICROS || !heldUp) return;
     this.#needed = Math.min(QUICK_FLUSHES.most, 4 * this.#needed);
   }
 }

@@ -88,6 +88,18 @@ Deno.test("a quick disk that is slow once in a long while is still taken for qui
   await world.store.close();
 });
 
+Deno.test("a flush that was delayed by 3 ms costs no more than four quick ones", async () => {
+  const world = await World.open();
+  await world.append(4);
+  for (let round = 0; round < 8; round++) {
+    world.syncMicros = 3000;
+    assertEquals(await world.append(2), 1);
+    world.syncMicros = 300;
+    assertEquals(await world.append(104), 100);
+  }
+  await world.store.close();
+});
+
 Deno.test("what several wait for, or nobody, holds up nothing", async () => {
   const world = await World.open();
   await world.append(4);
