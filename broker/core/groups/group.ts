@@ -65,14 +65,17 @@ export class Group {
   async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { nowMs, settings } = this.#on.environment;
     const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
-    return await this.#operate(async () => {
+    this.#operations++;
+    try {
       for (;;) {
         const records = await this.#claim(request);
         const leftMs = endMs - nowMs();
         if (records.length > 0 || leftMs <= 0 || request.maxRecords === 0) return records;
         if (!await this.#wait(leftMs, request.hurry)) return [];
       }
-    });
+    } finally {
+      this.#operations--;
+    }
   }
 
   /**
@@ -427,7 +430,8 @@ export class Group {
       tracker.allowAttempts(request.maxAttempts ?? 0);
       // More claims would let results pile up in memory.
       if (state.hasFailedOutcomes) await state.commit();
-      await this.#trim(state);
+      const { base } = shard;
+      if (base > this.#trimmedTo || tracker.reachesBelow(base)) await this.#trim(state);
       if (tracker.lanes?.needsScan(shard.tail) && this.#hasWork()) {
         await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {
           this.#scanning = null;
@@ -563,7 +567,6 @@ export class Group {
   async #trim(state: GroupProgress): Promise<void> {
     const { tracker } = state;
     const { shard: { base }, environment: { counters } } = this.#on;
-    if (base <= this.#trimmedTo && !tracker.reachesBelow(base)) return;
     this.#trimmedTo = base;
     const letters = [...this.#letters].filter(([offset]) => offset < base);
     const dead = letters.filter(([, { state }]) => state === "dead");

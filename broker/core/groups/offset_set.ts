@@ -49,18 +49,12 @@ export class OffsetSet {
 
   /** Takes in every offset from `from` to before `to`. */
   add(from: number, to: number = from + 1): void {
-    const first = this.#boundsTo(from - 1);
-    const last = this.#boundsTo(to);
-    const edges = [...(first % 2 === 0 ? [from] : []), ...(last % 2 === 0 ? [to] : [])];
-    this.#bounds.splice(first, last - first, ...edges);
+    this.#assign(from, to, 0);
   }
 
   /** Takes out every offset from `from` to before `to`. */
   delete(from: number, to: number = from + 1): void {
-    const first = this.#boundsTo(from - 1);
-    const last = this.#boundsTo(to);
-    const edges = [...(first % 2 === 1 ? [from] : []), ...(last % 2 === 1 ? [to] : [])];
-    this.#bounds.splice(first, last - first, ...edges);
+    this.#assign(from, to, 1);
   }
 
   /** Removes every offset below `offset`. */
@@ -76,6 +70,17 @@ export class OffsetSet {
       runs.push([bounds[at]!, bounds[at + 1]!]);
     }
     return runs;
+  }
+
+  /** Replaces the bounds within a range; it needs its own where their number has this parity. */
+  #assign(from: number, to: number, parity: 0 | 1): void {
+    const first = this.#boundsTo(from - 1);
+    const last = this.#boundsTo(to);
+    const needsFrom = first % 2 === parity;
+    const needsTo = last % 2 === parity;
+    if (needsFrom && needsTo) this.#bounds.splice(first, last - first, from, to);
+    else if (needsFrom || needsTo) this.#bounds.splice(first, last - first, needsFrom ? from : to);
+    else this.#bounds.splice(first, last - first);
   }
 
   /** How many bounds are `offset` or less: an odd number for a member. */

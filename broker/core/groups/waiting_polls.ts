@@ -59,8 +59,8 @@ export class WaitingPolls {
 
   /** Something was appended, returned, settled or handed out. */
   changed(): void {
-    const [first] = this.#wakes;
-    if (first !== undefined && this.#awaited.hasWork()) {
+    if (this.#wakes.size > 0 && this.#awaited.hasWork()) {
+      const first = this.#wakes.values().next().value!;
       this.#wakes.delete(first);
       first(true);
     }
