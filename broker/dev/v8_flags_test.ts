@@ -3,11 +3,13 @@
 import { assertEquals } from "@std/assert";
 import { brokerArguments } from "./child.ts";
 
-Deno.test("the task and the launchers give a broker's old space the same floor", async () => {
+Deno.test("the task and the launchers give a broker the same V8 flags", async () => {
   const manifest = await Deno.readTextFile(new URL("../../deno.json", import.meta.url));
   const task: string[] = JSON.parse(manifest).tasks.broker.command.split(" ");
   for (const words of [task, brokerArguments([], [])]) {
     const flags = words.filter((word) => word.startsWith("--v8-flags"));
-    assertEquals(flags, ["--v8-flags=--initial-old-space-size=64"]);
+    assertEquals(flags, [
+      "--v8-flags=--initial-old-space-size=64,--invocation-count-for-turbofan=600",
+    ]);
   }
 });

@@ -19,7 +19,8 @@ const SOURCES: Readonly<Record<Program, string>> = {
  * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
  * It cannot be set once the process runs. The task `broker` repeats it.
  */
-const BROKER_V8_FLAGS = "--v8-flags=--initial-old-space-size=64";
+const BROKER_V8_FLAGS =
+  "--v8-flags=--initial-old-space-size=64,--invocation-count-for-turbofan=600";
 
 /** The module of a program. */
 export function programUrl(program: Program): URL {
