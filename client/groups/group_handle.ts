@@ -239,7 +239,14 @@ export class FelixGroup implements GroupHandle {
   }
 
   consume(handler: ClaimHandler, options: GroupWorkerOptions = {}): GroupWorker {
-    return this.startWorker("group.consume", handler, options, false);
+    // The application gets a plain object, with a signal that is created on demand.
+    const run: WorkerHandler = (claim, job) =>
+      handler(claim, {
+        get signal() {
+          return job.signal;
+        },
+      });
+    return this.startWorker("group.consume", run, options, false);
   }
 
   /** With `startsLimited` it prefetches nothing until the broker has said that it may. */

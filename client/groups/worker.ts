@@ -251,11 +251,7 @@ export class ClaimWorker implements GroupWorker {
     const { retry } = this.#settings;
     let verdict: Verdict;
     try {
-      const result = await this.#handler(claim, {
-        get signal() {
-          return job.signal;
-        },
-      });
+      const result = await this.#handler(claim, job);
       if (result instanceof AckWith) job.result = result.result;
       verdict = isVerdict(result) ? result : "ack";
       this.#counts.handled++;
