@@ -1,11 +1,9 @@
 // Memory for small cache values and jobs: views of shared buffers, because a buffer of its own
 // costs more than its bytes do. The application may keep a value; it keeps at most one buffer.
 
-/** A buffer has room for this many values like its first one, and for 8 KiB or more. */
-const SLAB_VALUES = 8;
-const MIN_SLAB_BYTES = 8 * 1024;
-/** From this size on a value gets a buffer of its own. */
-const OWN_BYTES = 8 * 1024;
+const SLAB_BYTES = 8 * 1024;
+/** From this size on a value gets a buffer of its own; applications may rely on `value.buffer`. */
+const OWN_BYTES = 1024;
 
 /** Hands out memory that is never handed out again. */
 export class ValueSlab {
@@ -16,7 +14,7 @@ export class ValueSlab {
   take(bytes: number): Uint8Array<ArrayBuffer> {
     if (bytes >= OWN_BYTES) return new Uint8Array(bytes);
     if (this.#used + bytes > this.#buffer.length) {
-      this.#buffer = new Uint8Array(Math.max(MIN_SLAB_BYTES, SLAB_VALUES * bytes));
+      this.#buffer = new Uint8Array(SLAB_BYTES);
       this.#used = 0;
     }
     const view = this.#buffer.subarray(this.#used, this.#used + bytes);

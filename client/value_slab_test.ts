@@ -4,19 +4,20 @@ import { assertEquals, assertLessOrEqual } from "@std/assert";
 import fc from "fast-check";
 import { ValueSlab } from "./value_slab.ts";
 
-Deno.test("value slab: copies stay intact, and one pins less than 64 KiB beyond itself", () => {
-  fc.assert(fc.property(fc.array(fc.nat(20_000)), (sizes) => {
+Deno.test("value slab: copies stay intact, and one pins at most 8 KiB beyond itself", () => {
+  fc.assert(fc.property(fc.array(fc.nat(2000)), (sizes) => {
     const slab = new ValueSlab();
     const copies = sizes.map((size, mark) => slab.copy(new Uint8Array(size).fill(mark)));
     copies.forEach((copy, mark) => {
       assertEquals([copy.length, copy.every((byte) => byte === mark)], [sizes[mark], true]);
-      assertLessOrEqual(copy.buffer.byteLength, Math.max(copy.length, 65_536));
+      assertLessOrEqual(copy.buffer.byteLength, Math.max(copy.length, 8192));
     });
   }));
 });
 
-Deno.test("value slab: eight values of 4 KiB take one buffer", () => {
+Deno.test("value slab: a value of 1 KiB or more has a buffer of its own", () => {
   const slab = new ValueSlab();
-  const buffers = Array.from({ length: 16 }, () => slab.copy(new Uint8Array(4096)).buffer);
-  assertEquals(new Set(buffers).size, 2);
+  for (const size of [1024, 4096]) {
+    assertEquals(slab.copy(new Uint8Array(size)).buffer.byteLength, size);
+  }
 });
