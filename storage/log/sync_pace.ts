@@ -4,7 +4,7 @@
 
 /** A flush in the same turn is expected to take less. */
 const QUICK_MICROS = 2000;
-/** From here on the device is to blame; a shorter delay may come from a busy processor. */
+/** An fsync this long indicates a slow disk; a shorter delay may come from CPU scheduling. */
 const SLOW_MICROS = 8000;
 /** Quick flushes in a row that show that the device is; the more, the more often it was not. */
 const QUICK_FLUSHES = { least: 4, most: 128 };

@@ -1,6 +1,6 @@
 // Deno passes each TCP read to its TLS layer in a newly allocated buffer. At high rates these
-// buffers cause most full garbage collections. No public option avoids that, so this file uses the
-// socket's internal handle, and only on the runtime that it is tested with.
+// buffers are costly to collect. No public option avoids them, so this file uses the socket's
+// internal handle, and only on the runtime that it is tested with.
 
 import type { Socket } from "node:net";
 
