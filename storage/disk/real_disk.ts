@@ -279,7 +279,16 @@ export class RealDisk implements Disk {
       }
       file.truncateSync(0);
       file.writeSync(new TextEncoder().encode(owner));
-      return { release: () => file.close() };
+      return {
+        release(): void {
+          // Closing is not enough: a child that another thread has just forked shares the lock.
+          try {
+            file.unlockSync();
+          } finally {
+            file.close();
+          }
+        },
+      };
     });
   }
 

@@ -1,6 +1,6 @@
-// The disk of this machine in a process that may open no more files.
+// The real disk where the process matters: no free descriptors, child processes, Windows.
 
-import { assertEquals, assertRejects } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { StorageError } from "../storage_error.ts";
 import { RealDisk } from "./real_disk.ts";
@@ -19,6 +19,29 @@ Deno.test("the real disk: without free descriptors a file is used while it is sy
   });
   assertEquals([...await Deno.readFile(`${folder.path}/file`)], [1, 2, 3]);
   assertEquals((await Deno.stat(`${folder.path}/name`)).size, 0, "another file has that name now");
+});
+
+Deno.test("the real disk: a released lock is free while another thread forks", async () => {
+  await using folder = await temporaryFolder("felix-lock-");
+  const source = `for (let left = 200; left > 0; left--) new Deno.Command("true").outputSync();
+    postMessage("done");`;
+  const worker = new Worker(`data:text/javascript,${encodeURIComponent(source)}`, {
+    type: "module",
+  });
+  let done = false;
+  worker.onmessage = () => done = true;
+  try {
+    while (!done) {
+      for (let round = 0; round < 100; round++) {
+        const lock = new RealDisk().lock(`${folder.path}/LOCK`, "test");
+        assert(lock !== null, "the lock was still held after its release");
+        lock.release();
+      }
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  } finally {
+    worker.terminate();
+  }
 });
 
 Deno.test("on Windows a directory is not opened for an fsync", async () => {
