@@ -17,7 +17,8 @@ const SOURCES: Readonly<Record<Program, string>> = {
 /**
  * V8 counts buffers towards the limit at which it collects the whole heap, and derives that limit
  * from the broker's small heap. Without a floor, collections are half of the CPU time under load.
- * It cannot be set once the process runs. The task `broker` repeats it.
+ * The second flag makes V8 optimize sooner, which shortens the broker's warm-up. They have to be
+ * set when the process starts. The task `broker` repeats them.
  */
 const BROKER_V8_FLAGS =
   "--v8-flags=--initial-old-space-size=64,--invocation-count-for-turbofan=600";

@@ -65,6 +65,7 @@ export class Group {
   async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { nowMs, settings } = this.#on.environment;
     const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
+    // As `#operate`, without its closure and promises: this runs for every poll.
     this.#operations++;
     try {
       for (;;) {

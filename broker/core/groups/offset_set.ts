@@ -72,7 +72,10 @@ export class OffsetSet {
     return runs;
   }
 
-  /** Replaces the bounds within a range; it needs its own where their number has this parity. */
+  /**
+   * Adds (`parity` 0) or deletes (1) a range. The bounds inside it are removed, and each of its
+   * ends becomes a bound if membership changes there.
+   */
   #assign(from: number, to: number, parity: 0 | 1): void {
     const first = this.#boundsTo(from - 1);
     const last = this.#boundsTo(to);
