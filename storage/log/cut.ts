@@ -67,6 +67,7 @@ async function cutting(
       const firstMark = await work();
       const { active } = state;
       await state.mark.moveBack({ segment: active.id, syncedBytes: active.bytes });
+      state.commits.cut(cut);
       state.commits.move(active.next);
       if (state.producers !== null) await openProducers(state, firstMark);
       await openLandmarks(state, firstMark);

@@ -1,8 +1,9 @@
 // One flush for everything that was written before it began (spec/storage.md §8.2). Rules: at most
 // one flush runs at a time; the durable bound only rises; a failed flush is final, since what a
-// second one would say about the same bytes cannot be believed (§8.3).
+// second one would say about the same bytes cannot be believed (§8.3); every flush settles all who
+// waited when it began.
 
-import type { StorageError } from "../storage_error.ts";
+import { StorageError } from "../storage_error.ts";
 import type { SyncPace } from "./sync_pace.ts";
 
 interface Waiter {
@@ -44,7 +45,10 @@ export class GroupCommit {
     return this.#running;
   }
 
-  /** Resolves when everything below `target` is durable. `isUrgent`: somebody waits for it. */
+  /**
+   * Resolves when everything below `target` is durable. `isUrgent`: somebody waits for it.
+   * Rejects with `stale_generation` if a cut has removed some of those records.
+   */
   wait(target: number, isUrgent = false): Promise<void> {
     if (this.failure !== null) return Promise.reject(this.failure);
     if (this.durable >= target) return Promise.resolve();
@@ -54,10 +58,15 @@ export class GroupCommit {
     });
   }
 
-  /** The bound moves to `durable` by other means than a flush of this object: a seal, a cut. */
+  /** The bound moves to `durable` by other means than a flush of this object: a seal. */
   move(durable: number): void {
     this.durable = durable;
     this.#settle();
+  }
+
+  /** The records from `offset` on are being removed; other records will take their offsets. */
+  cut(offset: number): void {
+    this.#rejectBeyond(offset, this.#waiters);
   }
 
   /** Nothing becomes durable any more: every waiter, now and later, gets `failure`. */
@@ -74,10 +83,12 @@ export class GroupCommit {
       // Appends of this turn ride the same flush.
       await null;
       while (this.#waiters.length > 0 && this.failure === null) {
-        const [first, ...more] = this.#waiters;
-        const durable = await this.#flush(first!.isUrgent && more.length === 0);
+        const covered = [...this.#waiters];
+        const durable = await this.#flush(covered.length === 1 && covered[0]!.isUrgent);
         if (durable > this.durable) this.durable = durable;
         this.#settle();
+        // The flush covered the whole log, so these were staged before a cut.
+        if (this.#waiters.length > 0) this.#rejectBeyond(this.durable, covered);
       }
     } catch (error) {
       this.fail(error as StorageError);
@@ -85,6 +96,14 @@ export class GroupCommit {
       this.#running = null;
       this.#pace?.end();
     }
+  }
+
+  #rejectBeyond(offset: number, among: readonly Waiter[]): void {
+    const lost = new Set(among.filter(({ target }) => target > offset));
+    if (lost.size === 0) return;
+    this.#waiters = this.#waiters.filter((waiter) => !lost.has(waiter));
+    const message = `the log was truncated at offset ${offset} before the write was committed`;
+    for (const { reject } of lost) reject(new StorageError("stale_generation", message));
   }
 
   #settle(): void {

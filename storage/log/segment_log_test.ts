@@ -355,3 +355,25 @@ Deno.test("a change is heard by whoever asked before it", async () => {
     await closed;
   });
 });
+
+Deno.test("a commit of records that a cut removes is rejected, before or after the cut", () =>
+  withFolder(async (directory) => {
+    const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
+    const refused = (commit: Promise<void>) =>
+      assertRejects(() => commit, StorageError, "truncated");
+    await log.append([plain("kept")]);
+
+    const late = await log.stage([plain("a"), plain("b")]);
+    await log.truncate(1);
+    await refused(log.commit(late));
+
+    // Other records take the same offsets, and must not pass for the removed ones.
+    for (const cut of [() => log.truncate(1), () => log.reset(100)]) {
+      const staged = await log.stage([plain("a"), plain("b")]);
+      const cutting = cut();
+      const waiting = refused(log.commit(staged));
+      await Promise.all([cutting, log.append([plain("x"), plain("y"), plain("z")]), waiting]);
+    }
+    assertEquals(texts(await everything(log)), ["x", "y", "z"]);
+    await log.close();
+  }));
