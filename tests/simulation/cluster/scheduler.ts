@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers";
 import { EventQueue } from "../event_queue.ts";
 import { Random } from "../random.ts";
+import { beginEvent } from "./spin_watch.ts";
 
 const context = new AsyncLocalStorage<SimulatedProcess>();
 
@@ -105,6 +106,7 @@ export class SimulatedProcess implements MemoryHost {
         return void this.#backlog.push(() => this.after(0, task, isCancelled));
       }
       this.scheduler.lastProcess = this;
+      beginEvent(this.scheduler.events.count);
       try {
         context.run(this, task);
       } catch (error) {

@@ -29,6 +29,13 @@ Deno.test("a cluster keeps its promises under faults, and a seed replays exactly
   assertEquals(await simulator.run(task(8)), first);
 });
 
+Deno.test("a process that spins fails its seed, with the stack of the loop", async () => {
+  using simulator = new Simulator();
+  const module = import.meta.resolve("./spin_fixture.ts");
+  const { violations } = await simulator.run({ module, name: "spin", seed: 1, output: "none" });
+  assertMatch(violations.join(), /spins without yielding:\n.*spin .*spin_fixture\.ts/);
+});
+
 Deno.test("a lost write is excused only near a fault that its configuration does not cover", () => {
   const verdict = (fixed: Partial<Profile>, fault: FaultName, atMs: number): string => {
     const shard = { object: "history-0", shard: 0 };

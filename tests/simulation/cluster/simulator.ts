@@ -4,6 +4,10 @@
 import { within } from "../../support/poll.ts";
 import type { ScenarioTask } from "./scenario.ts";
 import type { Outcome, Task } from "./simulation.ts";
+import type { SpinWatch } from "./spin_watch.ts";
+
+/** An event that lasts this long is replayed. On a busy machine it may only be slow. */
+const SUSPECT_MS = 2000;
 
 /** One worker. */
 export class Simulator implements Disposable {
@@ -11,21 +15,31 @@ export class Simulator implements Disposable {
 
   /** Runs one task; call it again only when it has resolved. */
   async run(task: Task | ScenarioTask): Promise<Outcome> {
-    const { promise, resolve, reject } = Promise.withResolvers<Outcome>();
-    this.#worker?.postMessage(task);
-    const url = new URL("./worker.ts", import.meta.url);
-    const worker = this.#worker ??= new Worker(url, { type: "module" });
-    worker.onmessage = ({ data }) => data === "ready" ? worker.postMessage(task) : resolve(data);
-    worker.onerror = (event) => {
-      event.preventDefault();
-      reject(`${event.message} at ${event.filename}:${event.lineno}`);
-    };
+    const progress = newProgress();
+    const failure = Promise.withResolvers<never>();
+    let replay: Simulator | null = null;
+    let lastEvent = 0;
+    const timer = setInterval(() => {
+      const event = Atomics.load(progress, 0);
+      if (event !== lastEvent) {
+        replay?.[Symbol.dispose]();
+        [replay, lastEvent] = [null, event];
+      } else if (event > 0 && replay === null) {
+        replay = new Simulator();
+        replay.#send({ ...task, output: "none" }, { progress: newProgress(), suspect: event })
+          .catch(failure.reject);
+      }
+    }, SUSPECT_MS);
     try {
       const limitMs = 600_000 + ("seconds" in task ? 5000 * task.seconds : 0);
-      return await within(promise, "in real time, the seed", limitMs);
+      const outcome = Promise.race([this.#send(task, { progress }), failure.promise]);
+      return await within(outcome, "in real time, the seed", limitMs);
     } catch (error) {
       this[Symbol.dispose]();
       return { timeline: [], violations: [`${error}`], simulatedMs: 0, operations: 0, digest: "" };
+    } finally {
+      clearInterval(timer);
+      (replay as Simulator | null)?.[Symbol.dispose]();
     }
   }
 
@@ -33,4 +47,25 @@ export class Simulator implements Disposable {
     this.#worker?.terminate();
     this.#worker = null;
   }
+
+  #send(task: Task | ScenarioTask, watch: SpinWatch): Promise<Outcome> {
+    const { promise, resolve, reject } = Promise.withResolvers<Outcome>();
+    this.#worker?.postMessage({ task, watch });
+    const url = new URL("./worker.ts", import.meta.url);
+    const worker = this.#worker ??= new Worker(url, { type: "module" });
+    worker.onmessage = ({ data }) => {
+      if (data === "ready") worker.postMessage({ task, watch });
+      else if ("spinning" in data) reject(`a process spins without yielding:\n${data.spinning}`);
+      else resolve(data);
+    };
+    worker.onerror = (event) => {
+      event.preventDefault();
+      reject(`${event.message} at ${event.filename}:${event.lineno}`);
+    };
+    return promise;
+  }
+}
+
+function newProgress(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(4));
 }

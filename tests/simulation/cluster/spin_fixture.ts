@@ -1,0 +1,10 @@
+// A scenario that never yields to the event loop, for the test of `spin_watch.ts`.
+
+import type { Scenarios } from "./scenario.ts";
+
+async function spin(): Promise<void> {
+  for (;;) await Promise.resolve();
+}
+
+/** Found by the simulation's worker. */
+export const SCENARIOS: Scenarios = { spin: { run: spin } };

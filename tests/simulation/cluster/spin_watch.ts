@@ -1,0 +1,41 @@
+// Finds code that loops without yielding to the event loop, which stops virtual time. The worker
+// publishes the number of its current event. Promise hooks are too slow to leave on, so a stalled
+// seed is replayed with a hook from that event on.
+
+import v8 from "node:v8";
+
+/** No event of a healthy run creates this many promises. */
+const MAX_PROMISES = 200_000;
+
+/** How a worker is watched during one task. */
+export interface SpinWatch {
+  /** Shared with the caller; its only element is the number of the current event. */
+  readonly progress: Int32Array;
+  /** The event that is suspected of spinning, in a replay. */
+  readonly suspect?: number;
+}
+
+let observe = (_event: number): void => {};
+
+/** Called by the scheduler before it runs an event. */
+export function beginEvent(event: number): void {
+  observe(event);
+}
+
+/** Watches the next task of this thread. `report` gets the stack of the loop. */
+export function watchEvents(
+  { progress, suspect }: SpinWatch,
+  report: (stack: string) => void,
+): void {
+  let promises = 0;
+  observe = (event) => {
+    Atomics.store(progress, 0, event);
+    promises = 0;
+    if (event !== suspect) return;
+    v8.promiseHooks.onInit(() => {
+      if (++promises !== MAX_PROMISES) return;
+      const frames = new Error().stack!.split("\n").slice(2);
+      report(frames.filter((frame) => frame.includes("file:")).join("\n"));
+    });
+  };
+}
