@@ -32,7 +32,7 @@ function test(name: string, fn: () => Promise<void>): void {
 
 test("texts need no settings", async () => {
   const version = await run(MAIN, ["--version"]);
-  assertEquals([version.code, version.stdout], [0, "felix-broker 0.1.0\n"]);
+  assertEquals([version.code, version.stdout], [0, "felix-broker 0.3.0\n"]);
   const help = await run(MAIN, ["--help"]);
   assertEquals(help.code, 0);
   assertStringIncludes(help.stdout, "--print-config");

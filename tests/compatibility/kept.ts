@@ -16,3 +16,7 @@ export type Grown<Now, Then> = Then | Exclude<Now, Like<Then>>;
 type Like<Then> = Then extends { readonly type: infer Tag } ? { readonly type: Tag }
   : Then extends { readonly op: infer Tag } ? { readonly op: Tag }
   : Then;
+
+/** `Omit` for a parent type. If the parent's members are unknown (`any`), so is the result. */
+export type Without<Parent, Keys extends PropertyKey> = 0 extends 1 & Parent ? Parent
+  : Omit<Parent, Keys>;

@@ -51,8 +51,10 @@ export class TypeText {
       case "conditional":
       case "this":
         return "any";
-      case "typeQuery":
-        return `typeof ${this.#name(value, null)}`;
+      case "typeQuery": {
+        const name = this.#name(value, null);
+        return name === "any" ? name : `typeof ${name}`;
+      }
       case "indexedAccess":
         return `(${this.type(value.objType)})[${this.type(value.indexType)}]`;
       case "fnOrConstructor":
@@ -70,7 +72,9 @@ export class TypeText {
   signature({ typeParams, params, returnType }: Described, isConstructor = false): string {
     const args = params.map((param: Described, at: number) => this.#parameter(param, at));
     const start = isConstructor ? "new " : "";
-    return `${start}${this.generic(typeParams)}(${args.join(", ")}) => ${this.type(returnType)}`;
+    // `extends any` would require the function to accept every type, but the bound is unknown.
+    const generic = this.generic(typeParams).replaceAll(/ extends any(?=[,>])/g, " extends never");
+    return `${start}${generic}(${args.join(", ")}) => ${this.type(returnType)}`;
   }
 
   /** A function that is declared once or several times. */

@@ -12,13 +12,8 @@ const IMPLEMENTED = new Map([["@felix/transport", "Transport"], ["@felix/storage
   "@felix/client/tokens",
   "TokenProvider",
 ]]);
-/** Entry points that exist only for this repository's servers and tests. */
-const INTERNAL = new Set([
-  "@felix/service",
-  "@felix/broker/peers",
-  "@felix/broker/replication",
-  "@felix/controlplane/metadata",
-]);
+/** Only `package.json` exports it, so the records import it by path. */
+const TESTING = "@felix/felix/testing";
 
 /** Doors by name, from the rooms' `deno.json`, with their files. */
 async function doors(): Promise<[string, string][]> {
@@ -33,7 +28,8 @@ async function doors(): Promise<[string, string][]> {
       found.push([name + door.slice(1), room + file.slice(1)]);
     }
   }
-  return found.filter(([name]) => !INTERNAL.has(name));
+  // The other entry points of `package.json` are those of the client.
+  return [...found, [TESTING, "testing.ts"]];
 }
 
 async function symbolsOf(file: string): Promise<Described[]> {
@@ -64,10 +60,11 @@ class Door {
       ),
     );
     this.#text = new TypeText((name, resolution) => {
-      if (resolution === null) return names.has(name) ? `now.${name}` : name;
+      if (resolution === null) {
+        return names.has(name) ? `now.${name}` : name in globalThis ? name : "any";
+      }
       // What only Felix makes is what it makes today: another door's things, instances of classes.
       const { specifier } = resolution;
-      if (INTERNAL.has(specifier ?? "")) return "any";
       if (specifier?.startsWith("@felix/")) return `import("${specifier}").${name}`;
       if (!names.has(name)) return "any";
       return this.#classes.has(name) ? `now.${name}` : name;
@@ -83,7 +80,7 @@ class Door {
       const functions: Described[] = [];
       for (const { kind, def } of declarations) {
         if (kind === "function") functions.push(def);
-        else if (kind === "variable") constants.push(`${name}: ${this.#text.type(def.tsType)};`);
+        else if (kind === "variable") constants.push(`${name}: ${this.#constant(def)};`);
         else types.push(this.#type(name, kind, def));
         if (kind === "class" && this.#values.has(name)) {
           values.push(`  ${name}: ${this.#constructors(def)};`);
@@ -94,7 +91,12 @@ class Door {
     if (constants.length > 0) values.unshift(`  ${constants.join(" ")}`);
     return values.length === 0
       ? types
-      : [...types, "type Values = Kept<typeof now, {", ...values, "}>;"];
+      : [...types, "type ModuleValues = Kept<typeof now, {", ...values, "}>;"];
+  }
+
+  /** `deno doc` describes an array that is `as const` as a mutable one. */
+  #constant({ tsType }: Described): string {
+    return (tsType?.kind === "array" ? "readonly " : "") + this.#text.type(tsType);
   }
 
   #type(name: string, kind: string, def: Described): string {
@@ -114,9 +116,8 @@ class Door {
         : "";
       return `${start} Kept<${now}, ${parent}${text.members(instanceOf(def))}>;`;
     }
-    // The members of a parent that is not exported are unknown, and so is what `Omit` leaves.
     const parents = (def.extends ?? [])
-      .map((each: Described) => `${text.type(each).replace(/^Omit<any,.*/, "any")} & `).join("");
+      .map((each: Described) => `${text.type(each).replace(/^Omit</, "Without<")} & `).join("");
     // Where a door gives nothing but types, they are what a program reads.
     const how = this.#values.size === 0 ? "Kept" : "Named";
     return `${start} ${how}<${now}, ${parents}${text.members(def)}>;`;
@@ -179,8 +180,8 @@ async function main(release: string | undefined): Promise<void> {
       `// What ${door} gives to programs, as it was released. The type checker holds`,
       "// today's code to it (kept.ts). Written by write_surface.ts, which says when to do so.",
       "",
-      `import type * as now from "${door}";`,
-      `import type { Grown, Kept, Named } from "../../kept.ts";`,
+      `import type * as now from "${door === TESTING ? `../../../../${file}` : door}";`,
+      `import type { Grown, Kept, Named, Without } from "../../kept.ts";`,
       "",
       ...lines.map(wrapped),
       "",

@@ -17,5 +17,5 @@ Deno.test("images, chart and changelog are of this version", async () => {
     await found("deploy/chart/values.yaml", /image: \S+:(.+)$/gm),
     Array(3).fill(version),
   );
-  assertEquals((await found("CHANGELOG.md", /^## (?!Unreleased$)(.+)$/gm))[0], version);
+  assertEquals((await found("CHANGELOG.md", /^## (.+)$/gm))[0], version);
 });
