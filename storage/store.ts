@@ -71,7 +71,12 @@ const CLOSED_AT_ONCE = 64;
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
   /** Makes the guard that retention asks before it removes records of a log. */
-  guardOf: ((key: ShardKey, log: SegmentLog) => RetentionGuard) | null = null;
+  guardOf: ((key: ShardKey, log: SegmentLog, policy: RetentionPolicy) => RetentionGuard) | null =
+    null;
+  /** Gives a log's owner the chance to tighten its policy for one pass of retention. */
+  policyOf:
+    | ((key: ShardKey, log: SegmentLog, policy: RetentionPolicy) => Promise<RetentionPolicy>)
+    | null = null;
   /** Evidence of lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
   /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
@@ -298,7 +303,8 @@ export class LogStore {
     for (const { key, log, retention } of this.#slots.values()) {
       if (log === null || log.failure !== null) continue;
       try {
-        await log.retain(retention, now, this.guardOf?.(key, log));
+        const policy = await this.policyOf?.(key, log, retention) ?? retention;
+        await log.retain(policy, now, this.guardOf?.(key, log, policy));
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
       }

@@ -14,6 +14,8 @@ export const JOB_LIMITS = {
   /** Payload, key and headers of a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
+  /** UTF-16 units that are stored of an error with its stack and causes. */
+  errorLength: 4096,
   /** A delay, a de-duplication window or a Unix time: about 1,100 years. */
   timeMs: 35_000_000_000_000,
 } as const;

@@ -107,6 +107,8 @@ export interface GroupRecord {
   readonly schedule?: string;
   /** Unix time of that schedule's tick. */
   readonly tick_ms?: bigint;
+  /** Its last worker was lost; a worker reports the start before it calls the handler. */
+  readonly was_lost?: boolean;
 }
 
 /** Who a shard is assigned to. */

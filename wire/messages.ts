@@ -105,8 +105,11 @@ import type {
   JobGetMessage,
   JobListMessage,
   JobPageMessage,
+  JobPromoteMessage,
   QueueConfigureMessage,
   QueueDescribeMessage,
+  QueueDrainedMessage,
+  QueueDrainMessage,
   QueueInfoMessage,
   ScheduleDeleteMessage,
   ScheduleListMessage,
@@ -206,6 +209,9 @@ export type Message =
   | JobAddedMessage
   | JobAckMessage
   | JobCancelMessage
+  | JobPromoteMessage
+  | QueueDrainMessage
+  | QueueDrainedMessage
   | JobChangedMessage
   | JobGetMessage
   | JobListMessage

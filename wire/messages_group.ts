@@ -43,6 +43,12 @@ export interface GroupPollMessage {
   readonly tell_claim?: boolean;
   /** Asks for keys, headers and ids, and for `limited` (spec/jobs.md §6). */
   readonly tell_jobs?: boolean;
+  /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
+  readonly worker?: number;
+  /** With `worker`: records beyond this many are held in reserve; absent: none is. */
+  readonly free?: number;
+  /** With `worker`: the group is a job queue, so its claims and outcomes are journaled. */
+  readonly queue?: boolean;
 }
 
 /** Finishes a record. */
@@ -69,6 +75,10 @@ export interface GroupAckMessage {
   readonly attempts?: number;
   /** Stored as the job's result; at most 64 KiB. */
   readonly result?: Uint8Array;
+  /** This implementation only: why the job's result could not be sent. */
+  readonly result_error?: string;
+  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  readonly token?: number;
 }
 
 /** Gives a record back. */
@@ -99,6 +109,12 @@ export interface GroupNackMessage {
   readonly log_id?: string;
   /** This implementation only: the delivery does not count as an attempt. */
   readonly unstarted?: boolean;
+  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  readonly token?: number;
+  /** This implementation only: the error with its stack and causes, for the job's history. */
+  readonly detail?: string;
+  /** This implementation only: `delay_ms` is not shortened to the broker's maximum. */
+  readonly exact?: boolean;
 }
 
 /** Extends a claim. */
@@ -125,6 +141,10 @@ export interface GroupExtendMessage {
   readonly request_id: bigint;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
+  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  readonly token?: number;
+  /** This implementation only: the worker still holds the record in reserve. */
+  readonly unstarted?: boolean;
 }
 
 /** Sets a record aside. */
@@ -151,6 +171,10 @@ export interface GroupDeadLetterMessage {
   readonly log_id?: string;
   /** The delivery that is meant; with durable claims, a superseded one is refused. */
   readonly attempts?: number;
+  /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
+  readonly token?: number;
+  /** This implementation only: the error with its stack and causes, for the job's history. */
+  readonly detail?: string;
 }
 
 /** Asks for the dead letters. */
@@ -287,6 +311,8 @@ export interface GroupRecordsMessage {
   readonly visible_ms?: bigint;
   /** With `tell_jobs`: whether the group has limits or priorities, so that prefetching harms. */
   readonly limited?: boolean;
+  /** With `worker`: names these claims in the requests that settle or extend them. */
+  readonly token?: number;
 }
 
 /** A claim's new time. */

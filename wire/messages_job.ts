@@ -40,6 +40,18 @@ export interface JobReceipt {
   readonly offset?: bigint;
   /** The id was taken, and nothing was written. */
   readonly duplicate?: boolean;
+  /** Without an offset: tells the job from earlier and later ones with its id. */
+  readonly nonce?: number;
+}
+
+/** A failed attempt. */
+export interface JobFailure {
+  /** Its number, from 1. */
+  readonly attempt: number;
+  /** Unix time. */
+  readonly at_ms: bigint;
+  /** What the consumer reported; the first line is a summary. */
+  readonly text: string;
 }
 
 /** A job as one group sees it. */
@@ -56,14 +68,28 @@ export interface JobEntry {
   readonly block?: Uint8Array;
   /** 0 to 7. */
   readonly priority: number;
-  /** Deliveries of an unfinished or dead job. */
+  /** Attempts so far; 0 for a job that was finished by a broker of 0.2.0 or earlier. */
   readonly attempts: number;
   /** Unix time at which a delayed or retrying job is due. */
   readonly due_ms?: bigint;
   /** What its ack carried. */
   readonly result?: Uint8Array;
+  /** Why its ack carried no result. */
+  readonly result_error?: string;
   /** Why it is dead. */
   readonly reason?: string;
+  /** Without an offset: tells the job from earlier and later ones with its id. */
+  readonly nonce?: number;
+  /** `id` names a newer job by now. */
+  readonly superseded?: boolean;
+  /** Unix time at which it entered the stream. */
+  readonly added_ms?: bigint;
+  /** Unix time of its latest delivery. */
+  readonly started_ms?: bigint;
+  /** Unix time at which it was completed or cancelled, or died. */
+  readonly finished_ms?: bigint;
+  /** Its most recent failed attempts, oldest first. */
+  readonly errors?: readonly JobFailure[];
 }
 
 /** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
@@ -110,6 +136,10 @@ export interface GroupLimits {
   readonly rate_per_ms?: number;
   /** How long results are stored. */
   readonly result_ttl_ms?: number;
+  /** Age at which finished jobs are removed from the stream. */
+  readonly retention_ms?: bigint;
+  /** How long a job stays dead before it is discarded. */
+  readonly dead_retention_ms?: bigint;
 }
 
 /** Adds jobs to one shard; answered by `deno.job_added`. */
@@ -154,6 +184,10 @@ export interface JobAck {
   readonly attempts: number;
   /** At most 64 KiB. */
   readonly result?: Uint8Array;
+  /** Why the job's result could not be sent. */
+  readonly result_error?: string;
+  /** `token` of the poll's answer. */
+  readonly token?: number;
 }
 
 /** Several acks; answered by `cache_ok`. After an error, any of them may have taken effect. */
@@ -198,15 +232,75 @@ export interface JobCancelMessage {
   readonly id?: string;
   /** The job's record. */
   readonly offset?: bigint;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
 }
 
-/** Answers a cancel, or a change of a schedule. */
+/** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
+export interface JobPromoteMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_promote";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
+}
+
+/** Cancels some jobs that are not running; answered by `deno.queue_drained`. */
+export interface QueueDrainMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_drain";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** Cancels delayed jobs too. */
+  readonly delayed: boolean;
+  /** `next` of the previous answer. */
+  readonly before?: bigint;
+}
+
+/** Part of a drain is committed. */
+export interface QueueDrainedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_drained";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Jobs that were cancelled. */
+  readonly count: number;
+  /** The end of the stream when the drain began; absent: nothing is left to cancel. */
+  readonly next?: bigint;
+}
+
+/** Answers a cancel, a promote, or a change of a schedule. */
 export interface JobChangedMessage {
   /** Tells the messages apart. */
   readonly type: "deno.job_changed";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** The job is cancelled now, or the schedule existed before. */
+  /** The job is cancelled now or was promoted, or the schedule existed before. */
   readonly found: boolean;
 }
 
@@ -232,6 +326,8 @@ export interface JobGetMessage {
   readonly offset?: bigint;
   /** Waits this long for the job to finish, and leaves out its payload. */
   readonly wait_ms?: number;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
 }
 
 /** Asks for the jobs in one state; answered by `deno.job_page`. */
@@ -254,6 +350,8 @@ export interface JobListMessage {
   readonly state: JobState;
   /** `next` of the previous page. */
   readonly after?: string;
+  /** Starts at the highest offset or due time. The answer repeats it. */
+  readonly descending?: boolean;
 }
 
 /** Jobs, by offset or due time. */
@@ -266,6 +364,8 @@ export interface JobPageMessage {
   readonly jobs: readonly JobEntry[];
   /** Absent on the last page. */
   readonly next?: string;
+  /** The list is in descending order, as was asked. */
+  readonly descending?: boolean;
 }
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */
@@ -286,6 +386,8 @@ export interface QueueConfigureMessage {
   readonly group: string;
   /** What to change. */
   readonly settings: GroupLimits;
+  /** Changes only the settings that are not set. */
+  readonly if_unset?: boolean;
 }
 
 /** Asks for `deno.queue_info`. */

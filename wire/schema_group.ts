@@ -45,6 +45,9 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("max_attempts", U32),
     optional("tell_claim", BOOL),
     optional("tell_jobs", BOOL),
+    optional("worker", U32),
+    optional("free", U32),
+    optional("queue", BOOL),
   ),
   message(
     "group_ack",
@@ -58,6 +61,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("log_id", TEXT),
     optional("attempts", U32),
     optional("result", BYTES),
+    optional("result_error", TEXT),
+    optional("token", U32),
   ),
   message(
     "group_nack",
@@ -73,6 +78,9 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("reason", TEXT),
     optional("log_id", TEXT),
     optional("unstarted", BOOL),
+    optional("token", U32),
+    optional("detail", TEXT),
+    optional("exact", BOOL),
   ),
   message(
     "group_extend",
@@ -86,6 +94,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     required("extend_ms", U64),
     required("request_id", U64),
     optional("log_id", TEXT),
+    optional("token", U32),
+    optional("unstarted", BOOL),
   ),
   message(
     "group_dead_letter",
@@ -99,6 +109,8 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("reason", TEXT),
     optional("log_id", TEXT),
     optional("attempts", U32),
+    optional("token", U32),
+    optional("detail", TEXT),
   ),
   message(
     "group_dead_letters",
@@ -167,6 +179,7 @@ export const GROUP_MESSAGES: readonly MessageSchema[] = [
     optional("log_id", TEXT),
     optional("visible_ms", U64),
     optional("limited", BOOL),
+    optional("token", U32),
   ),
   message("group_extended", required("visible_ms", U64), required("request_id", U64)),
   message(

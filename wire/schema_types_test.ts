@@ -100,7 +100,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 22);
+  assertEquals(objects, 23);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

@@ -102,6 +102,7 @@ export const GROUP_RECORD: JsonShape = object(
   optional("job_id", TEXT),
   optional("schedule", TEXT),
   optional("tick_ms", U64),
+  optional("was_lost", BOOL),
 );
 /** `AckDurability`. */
 export const ACK_DURABILITY: JsonShape = object(
@@ -221,11 +222,20 @@ export const JOB_ACK: JsonShape = object(
   required("offset", U64),
   required("attempts", U32),
   optional("result", BYTES),
+  optional("result_error", TEXT),
+  optional("token", U32),
 );
 /** `JobReceipt`. */
 export const JOB_RECEIPT: JsonShape = object(
   optional("offset", U64),
   optional("duplicate", BOOL),
+  optional("nonce", U32),
+);
+/** `JobFailure`. */
+export const JOB_FAILURE: JsonShape = object(
+  required("attempt", U32),
+  required("at_ms", U64),
+  required("text", TEXT),
 );
 /** `JobEntry`. */
 export const JOB_ENTRY: JsonShape = object(
@@ -238,7 +248,14 @@ export const JOB_ENTRY: JsonShape = object(
   required("attempts", U32),
   optional("due_ms", U64),
   optional("result", BYTES),
+  optional("result_error", TEXT),
   optional("reason", TEXT),
+  optional("nonce", U32),
+  optional("superseded", BOOL),
+  optional("added_ms", U64),
+  optional("started_ms", U64),
+  optional("finished_ms", U64),
+  optional("errors", list(JOB_FAILURE)),
 );
 /** `ScheduleRule`. */
 export const SCHEDULE_RULE: JsonShape = object(
@@ -265,4 +282,6 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("rate_max", U32),
   optional("rate_per_ms", U32),
   optional("result_ttl_ms", U32),
+  optional("retention_ms", U64),
+  optional("dead_retention_ms", U64),
 );

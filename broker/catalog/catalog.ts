@@ -66,6 +66,8 @@ export interface CatalogOptions {
   readonly jobMemoryBytes?: number;
   /** Whether group journals may be converted to the unified format; absent: they may. */
   readonly mayConvertJournals?: () => boolean;
+  /** Whether journals may get the format that has a record of every job; default: they may. */
+  readonly mayRecordJobs?: () => boolean;
   /** What is kept of a durable stream's shard where the stream itself does not say. */
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
@@ -119,6 +121,7 @@ export class ListedCatalog implements Catalog {
         jobs: jobEnvironment(nextTick, options.jobMemoryBytes),
       },
       mayConvert: options.mayConvertJournals ?? (() => true),
+      mayRecord: options.mayRecordJobs ?? (() => true),
       isCopied: (shard) => this.#isCopied({ kind: "stream", ...shard }),
     });
   }

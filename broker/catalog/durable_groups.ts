@@ -4,8 +4,9 @@
 
 import { ownKeeper, shardLabel, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
-import { firstJobIn, floorIn, GroupJournal, ShardGroups } from "../core/mod.ts";
+import { GroupJournal, ShardGroups } from "../core/mod.ts";
 import type { GroupEnvironment, JournalLeader, JournalLogName, StreamShard } from "../core/mod.ts";
+import { guardJobs } from "./job_retention.ts";
 import { streamShardKey } from "./shard_keys.ts";
 
 /** What groups are kept by. */
@@ -18,6 +19,8 @@ export interface DurableGroupsOptions {
   readonly isCopied: (shard: ShardKey) => boolean;
   /** Whether journals may be converted to the unified format. */
   readonly mayConvert: () => boolean;
+  /** Whether journals may get the format that has a record of every job. */
+  readonly mayRecord: () => boolean;
 }
 
 /** Requests wait while their shard is handed over. */
@@ -50,14 +53,12 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
-    const { store, isCopied } = options;
-    store.guardOf = (key, log) => async (until, hasHeaders) => {
-      const journal = store.find("groups", key);
-      if (journal === null && store.has("groups", key)) return 0;
-      const floor = journal && await floorIn(journal);
-      // A follower may have received the jobs and not yet their journal.
-      return floor ?? (hasHeaders && isCopied(key) ? await firstJobIn(log, until) : until);
+    const { store, isCopied: isReplicated, groups: { after } } = options;
+    const groupsOf = (key: ShardKey): ShardGroups | undefined => {
+      const log = store.find("streams", key);
+      return this.open().find(([shard, groups]) => shard.active && groups.log === log)?.[1];
     };
+    guardJobs({ store, after, isReplicated, groupsOf });
   }
 
   /** Memory and counters of jobs. */
@@ -180,7 +181,7 @@ export class DurableGroups {
   }
 
   async #open(shard: StreamShard): Promise<ShardGroups> {
-    const { store, logs, groups, mayConvert } = this.#options;
+    const { store, logs, groups, mayConvert, mayRecord } = this.#options;
     const key = keyOf(shard);
     const replicated = this.#replicationOf(shard);
     const open = (name: JournalLogName): Promise<SegmentLog> =>
@@ -195,6 +196,7 @@ export class DurableGroups {
         environment: logs,
         hasDeadLetterLog: store.has("dead-letters", key),
         mayConvert,
+        mayRecord,
         open: async (name) => {
           const log = await open(name);
           return { log, keeper: keeperOf(replicated, name, log) };

@@ -67,6 +67,8 @@ export function makeParts(
     jobMemoryBytes: Math.floor(settings.jobMemoryBytes / settings.workers),
     cacheEnvironment: cacheEnvironment(settings, cacheMemoryBytes, log),
     mayConvertJournals: () => view?.features?.has("group_journal") ?? true,
+    mayRecordJobs: () =>
+      ["deno_jobs", "deno_job_records"].every((name) => view?.features?.has(name) ?? true),
     groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log),
   });
   return { settings, catalog, store, view, metrics, log };

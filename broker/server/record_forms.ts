@@ -21,6 +21,7 @@ export const RECORD_FORMS = [
   "record_headers",
   "publisher_principal",
   "deno_jobs",
+  "deno_job_records",
 ] as const;
 
 /** One of them. */
@@ -51,6 +52,7 @@ export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal 
 export function featureRefusal(context: FormContext, form: RecordForm | undefined): Refusal | null {
   if (form === undefined) return null;
   if (!writes(context, form)) return notEnabled(context, form);
+  if (form === "deno_job_records") return featureRefusal(context, "deno_jobs");
   return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;
 }
 

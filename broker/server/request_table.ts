@@ -32,6 +32,7 @@ const PRODUCE = {
   permissions: ["stream.publish"],
   feature: "deno_jobs",
 } as const;
+const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
 const LIST = { ...CONSUME, bytes: () => 1024 * 1024 } as const;
 
 const REQUESTS: RequestTable = {
@@ -53,9 +54,9 @@ const REQUESTS: RequestTable = {
 
   group_poll: { ...CONSUME, waits: true, handle: claims.poll },
   group_ack: { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
-  group_nack: { ...CONSUME, handle: claims.nack },
+  group_nack: { ...CONSUME, bytes: claims.reportBytes, handle: claims.nack },
   group_extend: { ...CONSUME, handle: claims.extend },
-  group_dead_letter: { ...CONSUME, handle: claims.deadLetter },
+  group_dead_letter: { ...CONSUME, bytes: claims.reportBytes, handle: claims.deadLetter },
   group_dead_letters: { ...CONSUME, handle: manageGroup },
   group_describe: { ...CONSUME, handle: manageGroup },
   group_discard: { ...MANAGE, handle: manageGroup },
@@ -66,14 +67,12 @@ const REQUESTS: RequestTable = {
 
   "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
   "deno.job_ack": { ...CONSUME, bytes: claims.ackBytes, handle: claims.ack },
-  "deno.job_cancel": {
-    ...PRODUCE,
-    permissions: ["stream.publish", "group.consume"],
-    handle: jobs.cancel,
-  },
+  "deno.job_cancel": { ...CHANGE_JOB, handle: jobs.cancel },
+  "deno.job_promote": { ...CHANGE_JOB, handle: jobs.promote },
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
+  "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
   "deno.queue_describe": { ...CONSUME, handle: jobs.describe },
   "deno.schedule_put": {
     ...PRODUCE,

@@ -44,6 +44,7 @@ export function repeatableRefusal(
     return { code: "leadership_lost", retry: "retry", message };
   }
   if (!(error instanceof GroupRefused)) return storageRefusal(context, operation, error);
-  const { code, retry } = error;
-  return { code, retry, message: `${operation} not served: ${error.message}` };
+  const { code, retry, reason } = error;
+  const message = `${operation} not served: ${error.message}`;
+  return { code, retry, message, ...reason !== undefined && { reason } };
 }

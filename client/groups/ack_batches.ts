@@ -2,6 +2,7 @@
 // that fails says nothing about its acks, and each of them is sent again by itself.
 
 import { JOB_LIMITS, type JobAck } from "@felix/wire";
+import type { AckOutcome } from "./claim_types.ts";
 import { groupFields, type GroupScope } from "./group_scope.ts";
 import { type Delivery, logField } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
@@ -33,13 +34,14 @@ export class AckBatches {
   }
 
   /** Resolves to whether the ack is known to be committed. */
-  add({ shard, offset, attempts, logId }: Delivery, result?: Uint8Array): Promise<boolean> {
+  add({ shard, offset, attempts, logId, token }: Delivery, outcome?: AckOutcome): Promise<boolean> {
     let batch = this.#open[shard];
     const isFull = batch === undefined || batch.acks.length === JOB_LIMITS.batch ||
       batch.resultBytes >= MAX_RESULT_BYTES;
     if (isFull || batch!.logId !== logId) batch = this.#open[shard] = this.#begin(shard, logId);
-    batch!.acks.push(result === undefined ? { offset, attempts } : { offset, attempts, result });
-    batch!.resultBytes += result?.length ?? 0;
+    const [result, result_error] = [outcome?.result, outcome?.resultError];
+    batch!.acks.push({ offset, attempts, result, result_error, token } as JobAck);
+    batch!.resultBytes += (result ?? result_error)?.length ?? 0;
     return batch!.isDone;
   }
 

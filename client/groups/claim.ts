@@ -12,7 +12,8 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
 import type { AckBatches } from "./ack_batches.ts";
-import type { HeldClaim } from "./claim_types.ts";
+import type { AckOutcome, HeldClaim } from "./claim_types.ts";
+import type { ErrorText } from "./describe_error.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import {
@@ -22,7 +23,7 @@ import {
   nackRequest,
   releaseRequest,
 } from "./settle_request.ts";
-import type { SettleRequest } from "./settle_request.ts";
+import type { SettleRequest, Why } from "./settle_request.ts";
 import type { Settles } from "./settles.ts";
 import type { GroupAnswer } from "./group_stream.ts";
 
@@ -39,6 +40,7 @@ export interface ClaimParts {
 interface Polled {
   readonly logId?: string | undefined;
   readonly isLimited?: boolean | undefined;
+  readonly token?: number | undefined;
 }
 
 /** Whether a repeated request was refused with `code` because the first one had done it. */
@@ -99,6 +101,14 @@ export class FelixClaim implements HeldClaim {
     return this.#poll.isLimited ?? false;
   }
 
+  get token(): number | undefined {
+    return this.#poll.token;
+  }
+
+  get wasLost(): boolean {
+    return this.#record.was_lost ?? false;
+  }
+
   /** The record as the broker sent it. */
   get record(): GroupRecord {
     return this.#record;
@@ -139,12 +149,20 @@ export class FelixClaim implements HeldClaim {
   ): Promise<void> {
     this.#parts.optionNames.check("group.ack", options, known.ACK);
     const result = options.result === undefined ? undefined : toBytes(options.result, "group.ack");
-    await this.#settle(ackRequest(this.#parts.scope, this, result), "acks", options);
+    await this.#settle(ackRequest(this.#parts.scope, this, { result }), "acks", options);
   }
 
-  async ackInBatch(result: Uint8Array | undefined): Promise<boolean> {
+  complete(outcome: AckOutcome | undefined): Promise<void> {
+    return this.#settle(ackRequest(this.#parts.scope, this, outcome), "acks", {});
+  }
+
+  fail(delayMs: number | null, failure: ErrorText | undefined): Promise<void> {
+    return delayMs === null ? this.#deadLetter(failure, {}) : this.#nack(delayMs, failure, {});
+  }
+
+  async ackInBatch(outcome: AckOutcome | undefined): Promise<boolean> {
     if (this.#poll.isLimited === undefined) return false;
-    if (!await this.#parts.acks.add(this, result)) return false;
+    if (!await this.#parts.acks.add(this, outcome)) return false;
     if (!this.#settled) this.#parts.counters.groups.acks++;
     return this.#settled = true;
   }
@@ -153,15 +171,7 @@ export class FelixClaim implements HeldClaim {
     options: CallOptions & { readonly delayMs?: number; readonly reason?: string | undefined } = {},
   ): Promise<void> {
     this.#parts.optionNames.check("group.nack", options, known.NACK);
-    const { delayMs = 0 } = options;
-    if (!(delayMs >= 0 && Number.isFinite(delayMs))) {
-      throw this.#invalid("group.nack", `delayMs must not be ${delayMs}`);
-    }
-    await this.#settle(
-      nackRequest(this.#parts.scope, this, delayMs, options.reason),
-      "nacks",
-      options,
-    );
+    await this.#nack(options.delayMs ?? 0, options, options);
   }
 
   async release(): Promise<void> {
@@ -170,11 +180,39 @@ export class FelixClaim implements HeldClaim {
 
   async extend(extendMs: number, options: CallOptions = {}): Promise<number> {
     this.#parts.optionNames.check("group.extend", options, known.CALL);
+    return await this.#extend(extendMs, true, options);
+  }
+
+  hold(extendMs: number): Promise<number> {
+    return this.#extend(extendMs, false, {});
+  }
+
+  async deadLetter(
+    options: CallOptions & { readonly reason?: string | undefined } = {},
+  ): Promise<void> {
+    this.#parts.optionNames.check("group.deadLetter", options, known.DEAD_LETTER);
+    await this.#deadLetter(options, options);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#settling?.catch(() => undefined);
+    // A claim that cannot be given back lapses by itself.
+    if (!this.#settled) await this.nack().catch(() => undefined);
+  }
+
+  async #nack(delayMs: number, why: Why | undefined, options: CallOptions): Promise<void> {
+    if (!(delayMs >= 0 && Number.isFinite(delayMs))) {
+      throw this.#invalid("group.nack", `delayMs must not be ${delayMs}`);
+    }
+    await this.#settle(nackRequest(this.#parts.scope, this, delayMs, why), "nacks", options);
+  }
+
+  async #extend(extendMs: number, hasStarted: boolean, options: CallOptions): Promise<number> {
     if (!(extendMs >= 1 && Number.isFinite(extendMs))) {
       throw this.#invalid("group.extend", `a claim cannot be extended by ${extendMs} ms`);
     }
     const sentAtMs = monotonicMs();
-    const request = extendRequest(this.#parts.scope, this, extendMs);
+    const request = extendRequest(this.#parts.scope, this, extendMs, hasStarted);
     const grantedMs = Number(
       (await this.#ask(request, options) as GroupExtendedMessage).visible_ms,
     );
@@ -182,12 +220,9 @@ export class FelixClaim implements HeldClaim {
     return grantedMs;
   }
 
-  async deadLetter(
-    options: CallOptions & { readonly reason?: string | undefined } = {},
-  ): Promise<void> {
-    this.#parts.optionNames.check("group.deadLetter", options, known.DEAD_LETTER);
-    // The message does not say which delivery is meant, so a late one must not leave at all.
-    if (!this.#settled && monotonicMs() >= this.#lapsesMs) {
+  async #deadLetter(why: Why | undefined, options: CallOptions): Promise<void> {
+    // Without a token a late one would take the record from its new holder.
+    if (this.token === undefined && !this.#settled && monotonicMs() >= this.#lapsesMs) {
       this.#parts.counters.groups.staleClaims++;
       throw new StaleClaimError({
         message: "the claim has expired",
@@ -195,13 +230,7 @@ export class FelixClaim implements HeldClaim {
         resource: groupResource(this.#parts.scope, this.shard),
       });
     }
-    await this.#settle(deadLetterRequest(this.#parts.scope, this, options.reason), null, options);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#settling?.catch(() => undefined);
-    // A claim that cannot be given back lapses by itself.
-    if (!this.#settled) await this.nack().catch(() => undefined);
+    await this.#settle(deadLetterRequest(this.#parts.scope, this, why), null, options);
   }
 
   async #settle(

@@ -1,6 +1,14 @@
 // A claimed record as the application sees it (spec/client.md §11).
 
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
+import type { ErrorText } from "./describe_error.ts";
+
+/** What the ack of a job carries. */
+export interface AckOutcome {
+  readonly result: Uint8Array | undefined;
+  /** Why the job has no result. */
+  readonly resultError?: string | undefined;
+}
 
 /** Names one record of a group. */
 export interface RecordReference {
@@ -54,8 +62,18 @@ export interface HeldClaim extends Claim {
   readonly lapsesMs: number;
   /** Its group has limits or priorities, so that a worker should not prefetch. */
   readonly isLimited?: boolean;
-  /** Acks it together with others of this turn; `false`: call `ack`, which is safe to repeat. */
-  ackInBatch?(result: Uint8Array | undefined): Promise<boolean>;
+  /** Names the claim, if the broker knows workers (spec/jobs.md §4). */
+  readonly token?: number | undefined;
+  /** Its last worker was lost: the start is reported before the handler is called. */
+  readonly wasLost?: boolean;
+  /** Acks it together with others of this turn; `false`: call `complete`, which is safe to repeat. */
+  ackInBatch?(outcome: AckOutcome | undefined): Promise<boolean>;
+  /** Acks it. */
+  complete(outcome: AckOutcome | undefined): Promise<void>;
+  /** Nacks it with a delay, or with `null` sets it aside. */
+  fail(delayMs: number | null, failure: ErrorText | undefined): Promise<void>;
+  /** Extends a claim whose handler has not started. */
+  hold(extendMs: number): Promise<number>;
   /** Gives the record back without using an attempt. */
   release(): Promise<void>;
 }

@@ -249,12 +249,12 @@ export class FelixGroup implements GroupHandle {
     return this.startWorker("group.consume", run, options, false);
   }
 
-  /** With `startsLimited` it prefetches nothing until the broker has said that it may. */
+  /** `isQueue`: the broker journals the worker's claims, and the history of its jobs. */
   startWorker(
     operation: string,
     handler: WorkerHandler,
     options: GroupWorkerOptions,
-    startsLimited: boolean,
+    isQueue: boolean,
   ): GroupWorker {
     this.#claims.optionNames.check(operation, options, known.CONSUME);
     this.#groups.checkOpen(operation);
@@ -266,20 +266,20 @@ export class FelixGroup implements GroupHandle {
         return { position: state!.answer.committed ?? null, broker: state!.broker };
       },
     );
+    const [id] = crypto.getRandomValues(new Uint32Array(1));
     const worker = new ClaimWorker(
       {
-        startsLimited,
         random: this.#groups.context.core.random,
         shards: async (signal) => {
           const { ensure } = this.#scope.route;
           if (ensure !== null) await ensure();
           return await this.#allShards({ signal, policy: ONCE });
         },
-        poll: (order, settings, signal, overdue) =>
-          removals.poll(
-            order.shard,
-            () => this.#pollForWorker(order, settings, signal, overdue),
-          ),
+        poll: (order, settings, signal, overdue) => {
+          const as = { id: id!, free: order.free, isQueue };
+          const poll = () => this.#pollForWorker(order, as, settings, signal, overdue);
+          return removals.poll(order.shard, poll);
+        },
         ended: (worker) => this.#groups.remove(worker),
       },
       handler,
@@ -291,7 +291,8 @@ export class FelixGroup implements GroupHandle {
   }
 
   #pollForWorker(
-    order: PollOrder,
+    { shard, maxRecords, mayWait }: PollOrder,
+    worker: NonNullable<PollRequest["worker"]>,
     settings: WorkerSettings,
     signal: AbortSignal,
     overdue: () => void,
@@ -300,9 +301,11 @@ export class FelixGroup implements GroupHandle {
     // What is known of a claim's life begins with the poll, so the wait must not use it up.
     const lifeMs = visibilityMs === 0 ? this.#visibilityMs : visibilityMs;
     return this.#poll({
-      ...order,
+      shard,
+      maxRecords,
+      worker,
       visibilityMs,
-      waitMs: Math.min(waitMs, lifeMs / 3),
+      waitMs: mayWait ? Math.min(waitMs, lifeMs / 3) : 0,
       reclaim: this.#consumer !== undefined,
       maxAttempts: settings.retry.maxAttempts,
       policy: ONCE,
@@ -317,8 +320,8 @@ export class FelixGroup implements GroupHandle {
     const { shard, visibilityMs } = request;
     const asked = Object.assign(request, { scope: this.#scope, consumer: this.#consumer });
     const answer = await this.#groups.polls.poll(asked, options);
-    const { records, claimedAtMs, logId, isLimited } = answer;
-    const polled = { logId, isLimited };
+    const { records, claimedAtMs, logId, isLimited, token } = answer;
+    const polled = { logId, isLimited, token };
     const lapsesMs = answer.lapsesMs ??
       claimedAtMs + (visibilityMs === 0 ? this.#visibilityMs : visibilityMs);
     return records.map((record) => new FelixClaim(this.#claims, shard, record, lapsesMs, polled));

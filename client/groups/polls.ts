@@ -43,6 +43,8 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Deliveries that the broker should allow; absent or infinite: its own limit. */
   readonly maxAttempts?: number;
+  /** Set by a worker, which reports when its handlers start (spec/jobs.md §4). */
+  readonly worker?: { readonly id: number; readonly free: number; readonly isQueue: boolean };
   /** Default: the client's policy. */
   readonly policy?: ResolvedPolicy;
   /** Told when the poll is overdue: another one would go another way. It may still be answered. */
@@ -60,6 +62,8 @@ export interface PollAnswer {
   readonly logId: string | undefined;
   /** The group has limits or priorities; `undefined`: the broker knows no jobs. */
   readonly isLimited: boolean | undefined;
+  /** Names the claims of a worker; `undefined`: the broker knows no workers. */
+  readonly token: number | undefined;
 }
 
 /** Polls of all groups. */
@@ -174,10 +178,11 @@ export class Polls {
 
   /** An answer that was under way for longer than this would have met a dead connection. */
   #answerOf(answer: GroupRecordsMessage, sentAtMs: number): PollAnswer {
-    const { records, visible_ms, log_id: logId, limited: isLimited } = answer;
+    const { records, visible_ms, log_id: logId, limited: isLimited, token } = answer;
     const leftAtMs = monotonicMs() - this.#context.core.settings.idleTimeoutMs;
     const lapsesMs = visible_ms === undefined ? undefined : sentAtMs + Number(visible_ms);
-    return { records, lapsesMs, logId, isLimited, claimedAtMs: Math.max(sentAtMs, leftAtMs) };
+    const claimedAtMs = Math.max(sentAtMs, leftAtMs);
+    return { records, lapsesMs, logId, isLimited, token, claimedAtMs };
   }
 
   async #ask(
@@ -243,9 +248,10 @@ export class Polls {
     return { stop, answered };
   }
 
-  #giveBack({ scope, shard }: PollRequest, { records, logId }: PollAnswer): void {
+  #giveBack({ scope, shard }: PollRequest, { records, logId, token }: PollAnswer): void {
     for (const { offset, attempts } of records) {
-      const back = this.#settles.settle(releaseRequest(scope, { shard, offset, attempts, logId }));
+      const delivery = { shard, offset, attempts, logId, token };
+      const back = this.#settles.settle(releaseRequest(scope, delivery));
       // Where even this fails, the claim lapses by itself.
       back.catch(() => undefined);
     }
@@ -258,7 +264,7 @@ function pollMessage(
   elapsedMs: number,
 ): GroupPollMessage {
   const { scope, shard, maxRecords, waitMs, visibilityMs, consumer, reclaim } = request;
-  const { maxAttempts = Infinity } = request;
+  const { maxAttempts = Infinity, worker } = request;
   // Without spreads, which cost as much as encoding it.
   return {
     type: "group_poll",
@@ -276,6 +282,9 @@ function pollMessage(
     tell_jobs: true,
     visibility_ms: BigInt(Math.round(visibilityMs)),
     max_attempts: maxAttempts === Infinity ? undefined : Math.min(maxAttempts, 2 ** 32 - 1),
+    worker: worker?.id,
+    free: worker?.free,
+    queue: worker?.isQueue || undefined,
   } as GroupPollMessage;
 }
 

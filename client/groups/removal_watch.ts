@@ -1,7 +1,8 @@
 // Notices that a group was removed while a worker works on it. The group then begins anew at the
-// oldest record, and the worker would handle everything once more. The rule: only a group that had
-// a position and has none was removed; one that was set back has one. Another broker may not have
-// the first position of a young group: what it says is no sign of a removal.
+// oldest record, and the worker would handle everything once more. The leader that deleted it says
+// so; with any other it is inferred: only a group that had a position and has none was removed; one
+// that was set back has one. Another broker may not have the first position of a young group: what
+// it says is no sign of a removal.
 
 import { AuthError, UnsupportedError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
@@ -55,7 +56,10 @@ export class RemovalWatch {
       this.#shards.set(shard, seen);
     }
     const { newest } = seen;
-    const claims = await run();
+    const claims = await run().catch((error) => {
+      const isRemoved = error instanceof FelixError && error.detail?.reason === "group_removed";
+      throw isRemoved ? this.#removed(shard) : error;
+    });
     for (const { offset } of claims) if (offset > seen.newest) seen.newest = offset;
     if (seen.position === null) this.#lookLater(shard, seen);
     else if (claims.some((claim) => isBehind(claim, seen.position!, newest))) {
@@ -83,7 +87,7 @@ export class RemovalWatch {
     } catch (error) {
       // Who may not ask, or cannot, works on.
       if (error instanceof AuthError || error instanceof UnsupportedError) return;
-      for (const claim of claims) claim.nack().catch(() => undefined);
+      for (const claim of claims) claim.release().catch(() => undefined);
       throw error;
     }
   }

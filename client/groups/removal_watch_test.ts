@@ -14,7 +14,7 @@ async function watching(later: ToldPosition): Promise<() => Promise<number>> {
     const claims = offsets.map((offset) => ({
       offset,
       attempts: 1,
-      nack: () => Promise.resolve(),
+      release: () => Promise.resolve(),
     }));
     return (await watch.poll(0, () => Promise.resolve(claims as unknown as HeldClaim[]))).length;
   };

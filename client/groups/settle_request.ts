@@ -3,6 +3,7 @@
 // of taking the record from its new holder.
 
 import type { GroupAckMessage, GroupNackMessage } from "@felix/wire";
+import type { AckOutcome } from "./claim_types.ts";
 import { groupFields } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import type { StreamRequest } from "./group_stream.ts";
@@ -22,13 +23,22 @@ export interface Delivery {
   readonly attempts: number;
   /** The log that it was claimed from, if the broker said. */
   readonly logId?: string | undefined;
+  /** Names the claim of a worker. */
+  readonly token?: number | undefined;
+}
+
+/** Why a delivery failed. */
+export interface Why {
+  readonly reason?: string | undefined;
+  /** With stack and causes. */
+  readonly detail?: string | undefined;
 }
 
 /** Finishes a record. */
 export function ackRequest(
   scope: GroupScope,
-  { shard, offset, attempts, logId }: Delivery,
-  result?: Uint8Array,
+  { shard, offset, attempts, logId, token }: Delivery,
+  outcome?: AckOutcome,
 ): SettleRequest {
   return {
     operation: "group.ack",
@@ -50,7 +60,9 @@ export function ackRequest(
         log_id: logId,
         request_id,
         attempts,
-        result,
+        result: outcome?.result,
+        result_error: outcome?.resultError,
+        token,
       }) as GroupAckMessage,
   };
 }
@@ -60,9 +72,9 @@ export function nackRequest(
   scope: GroupScope,
   delivery: Delivery,
   delayMs: number,
-  reason?: string,
+  why?: Why,
 ): SettleRequest {
-  const { shard, offset, attempts, logId } = delivery;
+  const { shard, offset, attempts, logId, token } = delivery;
   return {
     operation: "group.nack",
     scope,
@@ -78,7 +90,9 @@ export function nackRequest(
       request_id,
       delay_ms: BigInt(Math.round(delayMs)),
       attempts: named ? attempts : 0,
-      ...reasonField(reason),
+      ...whyFields(why),
+      ...tokenField(token),
+      ...delayMs > 0 && { exact: true },
     }),
   };
 }
@@ -100,8 +114,9 @@ export function logField(log_id: string | undefined): { readonly log_id?: string
 /** Makes a claim hold for `extendMs` from now. */
 export function extendRequest(
   scope: GroupScope,
-  { shard, offset, attempts, logId }: Delivery,
+  { shard, offset, attempts, logId, token }: Delivery,
   extendMs: number,
+  hasStarted = true,
 ): SettleRequest {
   return {
     operation: "group.extend",
@@ -117,6 +132,8 @@ export function extendRequest(
       ...logField(logId),
       attempts,
       extend_ms: BigInt(Math.round(extendMs)),
+      ...tokenField(token),
+      ...!hasStarted && { unstarted: true },
       request_id,
     }),
   };
@@ -125,15 +142,22 @@ export function extendRequest(
 /** What a broker keeps of a reason (spec/storage.md §13.4). */
 const MAX_REASON_LENGTH = 256;
 
-function reasonField(reason: string | undefined): { readonly reason?: string } {
-  return reason ? { reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() } : {};
+function whyFields({ reason, detail }: Why = {}): { reason?: string; detail?: string } {
+  return {
+    ...reason && { reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() },
+    ...detail && { detail },
+  };
+}
+
+function tokenField(token: number | undefined): { readonly token?: number } {
+  return token === undefined ? {} : { token };
 }
 
 /** Sets a record aside. */
 export function deadLetterRequest(
   scope: GroupScope,
-  { shard, offset, attempts, logId }: Delivery,
-  reason?: string,
+  { shard, offset, attempts, logId, token }: Delivery,
+  why?: Why,
 ): SettleRequest {
   return {
     operation: "group.deadLetter",
@@ -145,7 +169,8 @@ export function deadLetterRequest(
     message: (request_id) => ({
       type: "group_dead_letter",
       ...groupFields(scope, shard),
-      ...reasonField(reason),
+      ...whyFields(why),
+      ...tokenField(token),
       offset,
       attempts,
       ...logField(logId),

@@ -7,6 +7,7 @@ import { ClosedError, StaleClaimError } from "../failure/classes.ts";
 import { afterWrites, monotonicMs } from "../runtime/runtime.ts";
 import { startTimeout } from "../timeout.ts";
 import type { Claim, HeldClaim } from "./claim_types.ts";
+import { describeError } from "./describe_error.ts";
 import { WorkerJob } from "./worker_job.ts";
 import type { WorkerSettings } from "./worker_options.ts";
 import { WorkerPlan } from "./worker_plan.ts";
@@ -27,6 +28,10 @@ const TICK_MS = 100;
 const SETTLE_MS = 2000;
 /** From this many records on, handling them takes long enough to send the next poll first. */
 const MANY_RECORDS = 128;
+/** A record that has not started by then is given back. Brokers rely on it (spec/jobs.md §4). */
+const RESERVE_MS = 200;
+
+const RELEASE: Settlement = { kind: "release" };
 
 /** A `ClaimHandler` that may also return an `AckWith`. */
 export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
@@ -34,8 +39,6 @@ export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
 /** Where a worker's records come from. */
 export interface WorkerSource {
   readonly random: () => number;
-  /** The group counts as limited until a poll says otherwise. */
-  readonly startsLimited?: boolean;
   /** Shards of the group; one attempt. */
   shards(signal: AbortSignal): Promise<readonly number[]>;
   /**
@@ -74,6 +77,7 @@ export class ClaimWorker implements GroupWorker {
   /** Records that are not settled. */
   #open = 0;
   #hurried = false;
+  #hasEnded = false;
   /** No handler starts until the polls that were made have been sent. */
   #isSendingPolls = false;
   #quiet: (() => void) | null = null;
@@ -134,16 +138,23 @@ export class ClaimWorker implements GroupWorker {
     const nowMs = monotonicMs();
     const plan = this.#plan;
     for (const job of [...this.#waiting]) {
-      // A claim that lapses would count as an attempt.
-      if (job.isStale(nowMs + TICK_MS) && this.#waiting.remove(job)) this.#release(plan!, job);
+      const isLate = job.isStale(nowMs + TICK_MS) || this.#hasWaitedTooLong(job, nowMs);
+      if (isLate && this.#waiting.remove(job)) this.#release(plan!, job);
     }
-    if (plan !== null && this.#settings.heartbeat) {
-      for (const job of this.#jobs.values()) {
-        if (job.state !== "waiting" && job.state !== "running") continue;
-        void job.keepAlive(nowMs).then((kept) => kept || this.#lose(plan, job));
+    const { heartbeat } = this.#settings;
+    for (const job of this.#jobs.values()) {
+      if (job.state === "running" && job.isLapsing(nowMs)) {
+        job.abort(lostClaim("the claim could not be extended in time"));
       }
+      if (!job.needsExtension(nowMs, heartbeat)) continue;
+      void job.extend(nowMs, heartbeat).then((how) => how === "stale" && this.#lose(plan!, job));
     }
     this.#pump();
+  }
+
+  /** An application that sets `prefetch` holds its records until their turn. */
+  #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
+    return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
   }
 
   /** Starts whatever may start. */
@@ -166,7 +177,6 @@ export class ClaimWorker implements GroupWorker {
     try {
       const shards = await this.#source.shards(this.#polling.signal);
       this.#plan = new WorkerPlan(concurrency, prefetch, shards);
-      this.#plan.isLimited = this.#source.startsLimited ?? false;
       this.#pump();
     } catch (error) {
       this.#failed(this.#search, 0, error);
@@ -195,7 +205,7 @@ export class ClaimWorker implements GroupWorker {
       if (late) plan.arrivedLate(shard, fresh);
       else if (plan.answered(shard, fresh)) this.#reconnects++;
       if (this.#stopping !== null) this.#returnWaiting(plan);
-      else if (fresh >= MANY_RECORDS) this.#sendPollsFirst();
+      else if (fresh >= MANY_RECORDS && fresh > this.#settings.concurrency) this.#sendPollsFirst();
     } catch (error) {
       // Another poll took the place of a late one: what that one meets counts.
       if (!late) this.#failed(plan, shard, error);
@@ -218,11 +228,12 @@ export class ClaimWorker implements GroupWorker {
     const key = keyOf(claim);
     const known = this.#jobs.get(key);
     // After a lossy failover or in a recreated stream, the offset may hold another record.
-    if (known !== undefined && !hasSamePayload(known.claim, claim)) this.#lose(this.#plan!, known);
-    if (known !== undefined && known.state !== "returning" && !known.isAborted) {
+    const isSame = known !== undefined && hasSamePayload(known.claim, claim);
+    if (isSame && known.state !== "returning" && !known.isAborted) {
       known.adopt(claim, nowMs);
       return false;
     }
+    if (known !== undefined && !isSame) this.#lose(this.#plan!, known);
     const job = new WorkerJob(claim, nowMs);
     this.#jobs.set(key, job);
     this.#open++;
@@ -232,17 +243,29 @@ export class ClaimWorker implements GroupWorker {
 
   async #run(plan: WorkerPlan, job: WorkerJob): Promise<void> {
     const { shard } = job.claim;
-    if (job.isStale(monotonicMs())) return this.#release(plan, job);
-    job.state = "running";
+    const startMs = monotonicMs();
+    if (job.isStale(startMs) || this.#hasWaitedTooLong(job, startMs)) {
+      return this.#release(plan, job);
+    }
+    job.start(startMs);
     plan.running++;
-    const settlement = await this.#handle(job);
+    const mayRun = !job.claim.wasLost || await this.#confirm(job, startMs);
+    const settlement = mayRun ? await this.#handle(job) : RELEASE;
     const nowMs = monotonicMs();
     plan.ended(nowMs);
     plan.released(shard);
+    // A worker that stopped waiting has given it back.
+    if (job.state !== "running") return;
     if (settlement === null) return this.#over(job);
     void this.#settle(plan, job, settlement);
     // The next handler does not wait for the answer.
     this.#pump(nowMs);
+  }
+
+  /** The job may have killed its last worker, so its attempt has to count before it starts. */
+  async #confirm(job: WorkerJob, nowMs: number): Promise<boolean> {
+    const how = await job.extend(nowMs, this.#settings.heartbeat);
+    return how === "extended" && this.#stopping === null;
   }
 
   /** Runs the handler; `null` = there is nothing left to settle. */
@@ -252,15 +275,19 @@ export class ClaimWorker implements GroupWorker {
     let verdict: Verdict;
     try {
       const result = await this.#handler(claim, job);
-      if (result instanceof AckWith) job.result = result.result;
+      if (result instanceof AckWith) job.outcome = result;
       verdict = isVerdict(result) ? result : "ack";
       this.#counts.handled++;
     } catch (error) {
       this.#counts.failed++;
-      if (error instanceof Error || typeof error === "string") job.failure = String(error);
+      job.failure = describeError(error);
       verdict = await this.#judge(error, claim);
     }
-    if (job.isAborted || claim.settled) return null;
+    if (claim.settled || (job.isRefused && !job.isFenced)) return null;
+    if (job.isAborted) {
+      // If the claim still stands, the handler was interrupted by an outage of the broker.
+      return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASE : null;
+    }
     return settlementOf(verdict, retry, claim.attempts, this.#source.random());
   }
 
@@ -277,22 +304,21 @@ export class ClaimWorker implements GroupWorker {
   async #settle(plan: WorkerPlan, job: WorkerJob, settlement: Settlement): Promise<void> {
     job.state = settlement.kind === "ack" ? "acking" : "returning";
     plan.settling++;
-    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(job.result);
-    const done = isAcked ? "ack" : await job.settle(settlement);
+    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(job.outcome);
+    const done = isAcked ? "ack" : await job.settle(settlement, () => this.#hasEnded);
     plan.settling--;
     if (done === "nack" || done === "release") this.#counts.nacked++;
     else if (done === "deadLetter") this.#counts.deadLettered++;
-    else if (done === "stale") this.#counts.staleClaims++;
+    else if (done === "stale" && !job.isRefused) this.#counts.staleClaims++;
     this.#over(job);
   }
 
   /** A claim has a new holder. */
   #lose(plan: WorkerPlan, job: WorkerJob): void {
-    if (job.isAborted) return;
+    if (job.isRefused) return;
+    job.isRefused = true;
     this.#counts.staleClaims++;
-    job.abort(
-      new StaleClaimError({ message: "the claim was lost", operation: "group.consume" }),
-    );
+    job.abort(lostClaim("the claim was lost"));
     if (job.state !== "waiting" || !this.#waiting.remove(job)) return;
     plan.released(job.claim.shard);
     this.#over(job);
@@ -314,7 +340,7 @@ export class ClaimWorker implements GroupWorker {
   /** Returns a job whose handler never started. */
   #release(plan: WorkerPlan, job: WorkerJob): void {
     plan.released(job.claim.shard);
-    void this.#settle(plan, job, { kind: "release" });
+    void this.#settle(plan, job, RELEASE);
   }
 
   async #drain(): Promise<void> {
@@ -332,10 +358,11 @@ export class ClaimWorker implements GroupWorker {
       for (const job of this.#jobs.values()) {
         if (job.state !== "running") continue;
         job.abort(reason);
-        void this.#settle(plan, job, { kind: "nack", delayMs: 0 });
+        void this.#settle(plan, job, RELEASE);
       }
       await this.#settledWithin(SETTLE_MS);
     }
+    this.#hasEnded = true;
     clearInterval(this.#tick);
     this.#stopSignal?.removeEventListener("abort", this.#onAbort);
     this.#source.ended(this);
@@ -351,6 +378,10 @@ export class ClaimWorker implements GroupWorker {
     stopTimer?.();
     this.#quiet = null;
   }
+}
+
+function lostClaim(message: string): StaleClaimError {
+  return new StaleClaimError({ message, operation: "group.consume" });
 }
 
 /** A number where that is unambiguous: it is much cheaper as a key. */

@@ -37,6 +37,7 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
   const time = { least: 0, most: Number.MAX_SAFE_INTEGER };
   const concurrency = checkNumber(options.concurrency, "concurrency", 8, count);
   const { retry = {} } = options;
+  const baseMs = checkNumber(retry.baseMs, "retry.baseMs", 1000, time);
   return {
     concurrency,
     prefetch: options.prefetch === undefined
@@ -45,10 +46,10 @@ export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
     waitMs: checkNumber(options.waitMs, "waitMs", 1000, time),
     visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, { ...time, least: 1 }),
     heartbeat: options.heartbeat ?? true,
-    drainMs: checkNumber(options.drainMs, "drainMs", 25_000, time),
+    drainMs: checkNumber(options.drainMs, "drainMs", 25_000, { least: 0 }),
     retry: {
-      baseMs: checkNumber(retry.baseMs, "retry.baseMs", 1000, time),
-      maxMs: checkNumber(retry.maxMs, "retry.maxMs", 300_000, time),
+      baseMs,
+      maxMs: checkNumber(retry.maxMs, "retry.maxMs", Math.max(baseMs, 300_000), time),
       maxAttempts: retry.maxAttempts === undefined
         ? Infinity
         : checkNumber(retry.maxAttempts, "retry.maxAttempts", Infinity, count),

@@ -1,7 +1,7 @@
 // What a worker does next: which shards it polls, for how many records, and when again after a
-// failure. Pure: time and chance are arguments. The rule: every shard may always hold one record,
-// the rest of the room goes to whoever has a backlog, and no failure silences a shard for more than
-// a second.
+// failure. Pure: time and chance are arguments. Rules: a worker without room polls nothing;
+// shards with a backlog take turns at the room, and the others are watched beside them; no failure
+// silences a shard for more than a second.
 
 import { NotFoundError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
@@ -14,8 +14,9 @@ const MAX_POLL_RECORDS = 256;
 const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
 /** Records whose settling is under way, from which on no more are claimed. */
 const MAX_SETTLING = 1024;
-/** A worker holds what it finishes in this time, where it is not told how much. */
-const AHEAD_MS = 100;
+/** The pace of the handlers is measured over this time. By default, half its work is prefetched. */
+const PACE_MS = 100;
+const NO_POLLS: readonly PollOrder[] = [];
 /** How long a shard is left alone after a failed poll. */
 const BACKOFF: ResolvedPolicy = {
   attempts: 1,
@@ -28,6 +29,10 @@ const BACKOFF: ResolvedPolicy = {
 export interface PollOrder {
   readonly shard: number;
   readonly maxRecords: number;
+  /** Of those, how many could start at once. */
+  readonly free: number;
+  /** False if other shards may have use for the room. */
+  readonly mayWait: boolean;
 }
 
 interface ShardPlan {
@@ -55,8 +60,9 @@ export class WorkerPlan {
   isLimited = false;
   readonly #concurrency: number;
   readonly #fixedPrefetch: number | null;
-  readonly #shards: ReadonlyMap<number, ShardPlan>;
-  /** Handlers that ended in the present and in the last span of `AHEAD_MS`. */
+  /** The one that was polled longest ago comes first. */
+  readonly #shards: Map<number, ShardPlan>;
+  /** Handlers that ended in the present and in the last span of `PACE_MS`. */
   #ended = 0;
   #endedBefore = 0;
   #spanEndMs = -Infinity;
@@ -91,23 +97,46 @@ export class WorkerPlan {
   ended(nowMs: number): void {
     this.running--;
     if (nowMs >= this.#spanEndMs) {
-      this.#endedBefore = nowMs < this.#spanEndMs + AHEAD_MS ? this.#ended : 0;
+      this.#endedBefore = nowMs < this.#spanEndMs + PACE_MS ? this.#ended : 0;
       this.#ended = 0;
-      this.#spanEndMs = nowMs + AHEAD_MS;
+      this.#spanEndMs = nowMs + PACE_MS;
     }
     this.#ended++;
   }
 
   /** Polls to send now; each is under way until `answered` or `failed`. */
-  polls(nowMs: number): PollOrder[] {
-    if (this.settling >= MAX_SETTLING) return [];
+  polls(nowMs: number): readonly PollOrder[] {
+    if (this.settling >= MAX_SETTLING) return NO_POLLS;
+    const { size } = this.#shards;
+    const prefetch = this.#prefetchAt(nowMs);
+    let [held, promised, due, busy] = [0, 0, 0, 0];
+    for (const plan of this.#shards.values()) {
+      held += plan.held;
+      if (plan.busy) promised += plan.asked;
+      if (plan.asked > 0 || nowMs < plan.dueMs) continue;
+      due++;
+      if (plan.busy) busy++;
+    }
+    const room = this.#concurrency + prefetch - held;
+    // A poll for each record that was finished would cost a round trip a record: let some gather,
+    // as long as there is something to do meanwhile.
+    const mayGather = held - Math.max(this.running, this.#concurrency) > prefetch / 2;
+    if (due === 0 || room <= 0 || mayGather) return NO_POLLS;
     const orders: PollOrder[] = [];
     for (const [shard, plan] of this.#shards) {
       if (plan.asked > 0 || nowMs < plan.dueMs) continue;
-      const maxRecords = this.#room(plan);
-      if (maxRecords === 0) continue;
-      plan.asked = maxRecords;
-      orders.push({ shard, maxRecords });
+      // An idle shard's poll mostly brings nothing, so it takes no room from the others.
+      const share = plan.busy ? (room - promised) / busy-- : room / size;
+      if (share <= 0) continue;
+      const maxRecords = plan.asked = Math.min(MAX_POLL_RECORDS, Math.ceil(share));
+      const free = Math.max(0, this.#concurrency - held - (plan.busy ? promised : 0));
+      if (plan.busy) promised += maxRecords;
+      orders.push({ shard, maxRecords, free, mayWait: size === 1 || !plan.busy });
+    }
+    for (const { shard } of size === 1 ? NO_POLLS : orders) {
+      const plan = this.#shards.get(shard)!;
+      this.#shards.delete(shard);
+      this.#shards.set(shard, plan);
     }
     return orders;
   }
@@ -128,6 +157,7 @@ export class WorkerPlan {
   overdue(shard: number): void {
     const plan = this.#shards.get(shard)!;
     plan.asked = 0;
+    plan.busy = false;
     plan.failures++;
   }
 
@@ -140,6 +170,7 @@ export class WorkerPlan {
   failed(shard: number, error: unknown, nowMs: number, random: number): boolean {
     const plan = this.#shards.get(shard)!;
     plan.asked = 0;
+    plan.busy = false;
     plan.dueMs = nowMs + backoffDelayMs(BACKOFF, plan.failures, random);
     plan.failures++;
     if (!(error instanceof NotFoundError)) {
@@ -159,28 +190,12 @@ export class WorkerPlan {
    * Records to hold beyond those being handled. Fast handlers would wait for a round trip with few;
    * slow ones would keep many from other workers.
    */
-  get #prefetch(): number {
+  #prefetchAt(nowMs: number): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
-    if (this.isLimited) return 0;
-    const pace = Math.max(this.#ended, this.#endedBefore);
-    return Math.max(this.#concurrency, Math.min(pace, MAX_PREFETCH));
-  }
-
-  #room(wanting: ShardPlan): number {
-    const prefetch = this.#prefetch;
-    let free = Math.max(this.#concurrency + prefetch, this.#shards.size);
-    let held = 0;
-    for (const { asked, held: own } of this.#shards.values()) {
-      free -= Math.max(1, asked + own);
-      held += own;
-    }
-    const reserved = wanting.held === 0 ? 1 : 0;
-    const share = wanting.busy ? free : Math.floor(free / this.#shards.size);
-    const room = Math.min(MAX_POLL_RECORDS, reserved + Math.max(0, share));
-    // A poll for each record that was finished would cost a round trip a record: let some gather,
-    // as long as there is something to do meanwhile.
-    const idle = held - this.running <= prefetch / 2;
-    return idle || wanting.held === 0 ? room : 0;
+    if (this.isLimited || nowMs >= this.#spanEndMs + PACE_MS) return 0;
+    // Slow handlers too may all end together.
+    const pace = Math.max(this.#ended, this.#endedBefore) - this.#concurrency;
+    return Math.min(Math.max(0, Math.floor(pace / 2)), MAX_PREFETCH);
   }
 }
 

@@ -11,7 +11,7 @@ const lost = new ConnectionError("request", about);
 
 Deno.test("one shard is asked for all there is room for, and only once at a time", () => {
   const plan = new WorkerPlan(4, 4, [0]);
-  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 8 }]);
+  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 8, free: 4, mayWait: true }]);
   assertEquals(plan.polls(0), []);
   plan.answered(0, 8);
   assertEquals(plan.polls(0), [], "no room");
@@ -26,15 +26,15 @@ Deno.test("room is gathered before the next poll unless handlers would run dry",
   plan.released(0);
   assertEquals(plan.polls(0), [], "3 wait");
   plan.released(0);
-  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2 }]);
+  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2, free: 0, mayWait: true }]);
 });
 
 Deno.test("fast handlers get more records ahead, slow ones do not", () => {
   const askedAfter = (handlerMs: number): number => {
     const plan = new WorkerPlan(2, null, [0]);
     let nowMs = 0;
-    assertEquals(plan.polls(nowMs), [{ shard: 0, maxRecords: 4 }]);
-    plan.answered(0, 4);
+    assertEquals(plan.polls(nowMs), [{ shard: 0, maxRecords: 2, free: 2, mayWait: true }]);
+    plan.answered(0, 2);
     for (let done = 0; done < 60; done++) {
       plan.running++;
       nowMs += handlerMs;
@@ -44,19 +44,38 @@ Deno.test("fast handlers get more records ahead, slow ones do not", () => {
     }
     return plan.held;
   };
-  assert(askedAfter(1) > 40, `${askedAfter(1)} records ahead of handlers of a millisecond`);
-  assert(askedAfter(200) <= 4, `${askedAfter(200)} records ahead of slow handlers`);
+  assert(askedAfter(1) > 20, `${askedAfter(1)} records ahead of handlers of a millisecond`);
+  assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("every shard may hold a record, the rest goes to those with a backlog", () => {
+Deno.test("handlers that were fast a while ago get nothing ahead", () => {
+  const plan = new WorkerPlan(1, null, [0]);
+  for (plan.running = 50; plan.running > 0;) plan.ended(0);
+  assertEquals(plan.polls(1000).map(({ maxRecords }) => maxRecords), [1]);
+});
+
+Deno.test("idle shards are watched, and all the room goes to those with a backlog", () => {
   const plan = new WorkerPlan(6, 6, [0, 1, 2]);
-  const first = plan.polls(0).map(({ maxRecords }) => maxRecords);
-  assert(first.every((records) => records >= 1));
-  assert(first.reduce((sum, records) => sum + records, 0) <= 12);
-  plan.answered(0, first[0]!);
-  for (let taken = first[0]!; taken > 0; taken--) plan.released(0);
-  const [again] = plan.polls(0);
-  assertEquals([again!.shard, again!.maxRecords], [0, 12 - first[1]! - first[2]!]);
+  assertEquals(plan.polls(0).map(({ maxRecords }) => maxRecords), [4, 4, 4]);
+  plan.answered(0, 4);
+  for (let taken = 4; taken > 0; taken--) plan.released(0);
+  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 12, free: 6, mayWait: false }]);
+});
+
+Deno.test("a worker without room polls nothing, and shards with a backlog take turns", () => {
+  const plan = new WorkerPlan(1, null, [0, 1, 2]);
+  for (const { shard } of plan.polls(0)) plan.answered(shard, 1);
+  plan.released(1);
+  plan.released(2);
+  assertEquals(plan.polls(0), []);
+  plan.released(0);
+  const turns = Array.from({ length: 6 }, () => {
+    const shards = plan.polls(0).map(({ shard }) => shard);
+    for (const shard of shards) plan.answered(shard, 1);
+    for (const shard of shards) plan.released(shard);
+    return shards;
+  });
+  assertEquals(turns, [[0], [1], [2], [0], [1], [2]]);
 });
 
 Deno.test("more shards than room: each is still polled", () => {
@@ -113,7 +132,7 @@ Deno.test("an overdue poll makes way for another and may still bring records", (
   const plan = new WorkerPlan(2, 0, [0]);
   plan.polls(0);
   plan.overdue(0);
-  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2 }]);
+  assertEquals(plan.polls(0), [{ shard: 0, maxRecords: 2, free: 2, mayWait: true }]);
   assert(plan.answered(0, 2), "recovered");
   plan.arrivedLate(0, 2);
   assertEquals([plan.held, plan.polls(0)], [4, []]);

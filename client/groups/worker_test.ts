@@ -110,7 +110,8 @@ networkTest("a broker that lets go of claims early is asked to hold them in time
   broker.memory.groups.visibilityMs = 2000;
   await using client = await connectTo(broker);
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
-  await using _worker = client.group("orders", "g").consume(() => released, { concurrency: 1 });
+  const options = { concurrency: 1, prefetch: 1 };
+  await using _worker = client.group("orders", "g").consume(() => released, options);
   // The one that runs and the one that waits for its turn.
   const isHeld = (offset: number): boolean =>
     (group.standing.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;

@@ -9,7 +9,7 @@ export type Verdict = "ack" | "nack" | "deadLetter" | {
 
 /** What a handler is told besides the record. */
 export interface HandlerContext {
-  /** Fires when the claim was lost to another member, or when the worker gives up waiting. */
+  /** Fires when another member may get the record, or when the worker gives up waiting. */
   readonly signal: AbortSignal;
 }
 
@@ -23,7 +23,7 @@ export type ClaimHandler = (
 export interface WorkerRetry {
   /** Milliseconds that the first delay is drawn below; doubles each time. Default 1000. */
   readonly baseMs?: number;
-  /** Milliseconds that no delay exceeds; default 300 000. */
+  /** Milliseconds that no delay exceeds; default 300 000, or `baseMs` if that is more. */
   readonly maxMs?: number;
   /**
    * Deliveries after which a failed record becomes a dead letter; default the broker's. A higher
@@ -37,8 +37,8 @@ export interface GroupWorkerOptions {
   /** Handlers at once, over all shards; default 8. */
   readonly concurrency?: number;
   /**
-   * Records held beyond those being handled. Default: as many as the handlers finish in 100 ms, up
-   * to 512, and at least `concurrency`.
+   * Records held beyond those being handled, for however long that takes. Default: what the
+   * handlers were measured to finish in 50 ms, up to 512, and for at most 200 ms.
    */
   readonly prefetch?: number;
   /**
@@ -56,7 +56,10 @@ export interface GroupWorkerOptions {
   readonly onError?: (error: unknown, claim: Claim) => Verdict | void;
   /** Stops the worker. */
   readonly signal?: AbortSignal;
-  /** Milliseconds that a stopping worker waits for running handlers; default 25 000. */
+  /**
+   * Milliseconds that a stopping worker waits for running handlers, or `Infinity`; default 25 000.
+   * Then their signals fire, and their records are given back without using an attempt.
+   */
   readonly drainMs?: number;
 }
 
@@ -89,7 +92,7 @@ export interface GroupWorker extends AsyncDisposable {
    */
   readonly done: Promise<void>;
   /**
-   * Takes nothing new, waits for running handlers and gives back what was not begun. Never
+   * Takes nothing new, waits for running handlers and gives back what was not finished. Never
    * rejects.
    */
   stop(): Promise<void>;

@@ -12,9 +12,9 @@ export type Settlement =
   | { readonly kind: "ack" | "deadLetter" | "release" }
   | { readonly kind: "nack"; readonly delayMs: number };
 
-/** What a job's handler returns to ack with a result. */
+/** What a job's handler returns to ack with a result, or with why it could not be encoded. */
 export class AckWith {
-  constructor(readonly result: Uint8Array) {}
+  constructor(readonly result: Uint8Array | undefined, readonly resultError?: string) {}
 }
 
 /** Milliseconds until a record comes again: uniform below a bound that doubles each time. */

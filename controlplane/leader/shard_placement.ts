@@ -39,6 +39,7 @@ const FROM_THE_START = [
   "record_headers",
   "group_journal",
   "deno_jobs",
+  "deno_job_records",
 ];
 /** Assignments of one command. */
 export const WRITES_AT_ONCE = 500;

@@ -26,6 +26,10 @@ export interface ClaimRequest {
   readonly holder: Holder;
   /** Whether the holder takes back what its name holds on older connections. */
   readonly reclaim: boolean;
+  /** Names the claims of a worker, which reports when their handlers start. */
+  readonly token?: number | undefined;
+  /** Claims beyond this many are held in reserve. */
+  readonly free?: number | undefined;
 }
 
 /** What a poll gets. */

@@ -3,17 +3,19 @@
 // answer comes after what it says is kept.
 
 import { TrimmedError } from "@felix/storage";
-import { encodeOutcome, type Outcome } from "../jobs/job_format.ts";
+import { EventKind } from "../jobs/history_format.ts";
 import { attemptsIn } from "../jobs/job_stamp.ts";
 import { GroupJobs } from "./group_jobs.ts";
 import { GroupPolicy } from "./group_policy.ts";
-import { GroupProgress } from "./group_progress.ts";
+import { GroupProgress, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "./group_journal.ts";
-import { invalid, notHandedOut, stale } from "./group_refused.ts";
+import { invalid, notHandedOut, removed, stale } from "./group_refused.ts";
 import type { GroupTracker } from "./group_tracker.ts";
 import type { Claim, Claimed } from "./claim.ts";
 import type { GroupRecord, GroupShard, GroupStart, GroupView, PollRequest } from "./group_types.ts";
+import type { Report, WorkerPoll } from "./group_types.ts";
 import type { Position } from "./journal_format.ts";
+import { KnownWorkers } from "./known_workers.ts";
 import { readClaims } from "./read_claims.ts";
 import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
@@ -21,8 +23,10 @@ import { WaitingPolls } from "./waiting_polls.ts";
 
 /** Most records of one answer (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
-const DEFAULT_RESULT_TTL_MS = 3_600_000;
-const NO_RESULT = new Uint8Array(0);
+/** By then a worker has started a job that it held in reserve, or has stopped holding it. */
+const RESERVE_MS = 250;
+/** By then it has also said which, with its first extension or by returning the job. */
+const REPORTED_MS = 750;
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
 /** One group on one shard; made by `ShardGroups`. */
@@ -37,10 +41,18 @@ export class Group {
   #operations = 0;
   /** Where the log began when dead letters were last held against it. */
   #trimmedTo = 0;
+  readonly #workers = new KnownWorkers();
+  #lastToken: number;
+  /** When a worker last got a job. */
+  #deliveredMs = -Infinity;
+  /** Wakes the cancels that wait for a worker to return a job. */
+  readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
 
   constructor(name: string, on: GroupShard) {
     this.#name = name;
     this.#on = on;
+    // Another leader, or this group's next life in memory, starts elsewhere.
+    this.#lastToken = Math.imul(on.environment.wallMs() % 2 ** 32, 0x9e3779b1) >>> 0;
     const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
       hasWork: () => this.#hasWork(),
@@ -61,7 +73,12 @@ export class Group {
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
-  /** Hands out records, and waits for some if there are none. @throws {StorageError} */
+  /** A name for the claims of one poll of a worker; never 0. */
+  nextToken(): number {
+    return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
+  }
+
+  /** Hands out records, or waits for some. @throws {GroupRefused | StorageError} */
   async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { nowMs, settings } = this.#on.environment;
     const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
@@ -80,15 +97,21 @@ export class Group {
   }
 
   /**
-   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise. `attempts`,
-   * unless 0, names the delivery. A result needs `ShardJobs.enable`. @throws {GroupRefused}
+   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise. `attempts`
+   * and `token`, unless 0, name the delivery. A result needs `ShardJobs.enable`; a string in its
+   * place says why there is none. @throws {GroupRefused}
    */
-  ack(offset: number, attempts = 0, result?: Uint8Array): Promise<void> {
+  ack(offset: number, attempts = 0, result?: Uint8Array | string, token = 0): Promise<void> {
     const state = this.#current();
-    const isOpen = this.#isOpen(state.tracker, offset);
-    this.#checkHolder(state.tracker, offset, attempts);
+    const { tracker } = state;
+    const isOpen = this.#isOpen(tracker, offset);
+    const held = tracker.held.get(offset);
+    if (token !== 0 && (!isOpen || held?.state === "buried")) {
+      return this.#operate(() => this.#ackLate(state, offset, attempts, result));
+    }
+    this.#checkHolder(tracker, offset, attempts, token);
     if (this.#needsOutcome(state, offset, isOpen, result !== undefined)) {
-      this.#setOutcome(state, offset, result ?? NO_RESULT);
+      state.completed(offset, attempts || held?.attempts || 1, held, result);
     }
     return this.#finish(state, offset, isOpen);
   }
@@ -99,15 +122,46 @@ export class Group {
    */
   cancel(offset: number): Promise<boolean> {
     return this.#operate(async () => {
-      const state = this.#current();
+      await this.#untilReturned(offset);
       const was = this.jobs.stateOf(offset);
-      if (was === "active") return false;
       if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
-      this.#setOutcome(state, offset, "cancelled");
-      await (was === "dead" ? this.#discard(offset) : this.#finish(state, offset, true));
-      await this.#on.journal.sync();
+      if (was !== "dead") return (await this.cancelAll([offset])).length > 0;
+      this.#current().record(EventKind.cancelled, offset, this.#letters.get(offset)!.attempts);
+      await this.#discard(offset);
       return true;
     });
+  }
+
+  /** Cancels those of `offsets` that are open and unclaimed, and resolves to them. */
+  cancelAll(offsets: readonly number[]): Promise<number[]> {
+    return this.#operate(async () => {
+      const [state, { jobs }] = [this.#current(), this];
+      const { tracker } = state;
+      const idle = offsets.filter((offset) =>
+        ["waiting", "retrying"].includes(jobs.stateOf(offset)) &&
+        !tracker.held.get(offset)?.isPrefetched
+      );
+      const commits = new Set(idle.map((offset) => this.#cancel(state, offset)));
+      await Promise.all(commits);
+      if (idle.length > 0) await this.#on.journal.sync();
+      return idle;
+    });
+  }
+
+  /** Ends a job's back-off; resolves to whether it had one. @throws {StorageError} */
+  async promote(offset: number): Promise<boolean> {
+    const state = this.#current();
+    const wasRetrying = state.tracker.promote(offset);
+    this.#waiting.changed();
+    await state.commit();
+    return wasRetrying;
+  }
+
+  /** Resolves when no worker will start a job that was delivered before the call. */
+  reservesEnded(): Promise<void> {
+    const { nowMs, after } = this.#on.environment;
+    const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
+    return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
   }
 
   /** Applies changed settings; resolves when standing claims are as durable as they ask. */
@@ -124,11 +178,6 @@ export class Group {
     return state.commit();
   }
 
-  /** Resolves when every change so far is committed. @throws {StorageError} */
-  committed(): Promise<void> {
-    return this.#current().commit();
-  }
-
   /** Its jobs by state, as of now. */
   get jobs(): GroupJobs {
     const state = this.#current();
@@ -142,27 +191,37 @@ export class Group {
    * delivery. After its last one it becomes a dead letter. Resolves when committed, or
    * rejects with a `StorageError`. @throws {GroupRefused}
    */
-  nack(offset: number, attempts: number, delayMs: number, reason?: string): Promise<void> {
+  nack(offset: number, attempts: number, delayMs: number, report: Report = {}): Promise<void> {
     const state = this.#current();
     const { tracker } = state;
     if (!this.#isOpen(tracker, offset)) return state.commit();
     const { nowMs, settings } = this.#on.environment;
-    const delay = Math.min(delayMs, settings.maxVisibilityMs);
-    const released = tracker.release(offset, attempts, delay, nowMs());
+    const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
+    const claim = tracker.held.get(offset);
+    const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
     // A client that repeats a nack takes this refusal to mean that the first one is committed.
     if (released === "stale") {
       return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
     }
+    const text = report.detail ?? report.reason;
+    if (text && claim?.state !== "buried") {
+      state.failed(offset, tracker.attemptsOf(offset), claim, text);
+    }
     this.#waiting.changed();
     return released === "spent"
-      ? this.#operate(() => this.#setAside(state, [offset], reason))
+      ? this.#operate(() => this.#setAside(state, [offset], report.reason))
       : state.commitWithLetter(offset);
   }
 
   /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */
-  refund(offset: number, attempts: number): Promise<void> | null {
+  refund(offset: number, attempts: number, token = 0): Promise<void> | null {
     const state = this.#current();
-    if (!state.tracker.refund(offset, attempts)) throw stale(offset, attempts);
+    // A worker whose claims keep lapsing must not undo that.
+    if (token !== 0) this.#expire(this.#on.environment.nowMs());
+    if (!state.tracker.refund(offset, attempts, token)) throw stale(offset, attempts);
+    const cancel = this.#cancels.get(offset);
+    cancel?.resolve();
+    if (cancel !== undefined) return this.#cancel(state, offset);
     state.unclaimed(offset);
     this.#waiting.changed();
     return state.commit();
@@ -174,18 +233,29 @@ export class Group {
     return Math.min(wantedMs || visibilityMs, maxVisibilityMs);
   }
 
-  /** Lets a claim hold `extendMs` from now; answers what was granted. @throws {GroupRefused} */
-  extend(offset: number, attempts: number, extendMs: number): number {
+  /**
+   * Lets a claim hold `extendMs` from now; answers what was granted. `hasStarted`: the handler of a
+   * worker's claim is running. Await `claimCommitted` before answering. @throws {GroupRefused}
+   */
+  extend(offset: number, attempts: number, extendMs: number, token = 0, hasStarted = true): number {
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
-    const { tracker } = this.#current();
+    const state = this.#current();
+    const { tracker } = state;
     const { nowMs, settings } = this.#on.environment;
     const granted = Math.min(extendMs, settings.maxVisibilityMs);
     const stands = this.#isOpen(tracker, offset) &&
-      tracker.extend(offset, attempts, granted, nowMs());
+      tracker.extend(offset, attempts, granted, nowMs(), token);
     if (!stands) throw stale(offset, attempts);
-    if (this.policy.isDurable) this.#current().claimed(offset, granted);
+    if (hasStarted) tracker.start(offset, nowMs());
+    if (this.#isJournaled(state, offset)) state.claimed(offset, granted);
     this.#waiting.changed();
     return granted;
+  }
+
+  /** Resolves when the claim on `offset` is committed, if it is durable. @throws {StorageError} */
+  claimCommitted(offset: number): Promise<void> | null {
+    const state = this.#current();
+    return this.#isJournaled(state, offset) ? state.commit() : null;
   }
 
   /** Sets a record aside. @throws {GroupRefused} @throws {StorageError} */
@@ -193,11 +263,15 @@ export class Group {
     offset: number,
     reason = "set aside by a consumer",
     attempts = 0,
+    { token = 0, detail = reason }: Report = {},
   ): Promise<void> {
     const state = this.#current();
-    if (!this.#isOpen(state.tracker, offset)) throw invalid(`offset ${offset} is already finished`);
-    this.#checkHolder(state.tracker, offset, attempts);
-    state.tracker.bury(offset);
+    const { tracker } = state;
+    if (!this.#isOpen(tracker, offset)) throw invalid(`offset ${offset} is already finished`);
+    this.#checkHolder(tracker, offset, attempts, token);
+    const claim = tracker.held.get(offset);
+    tracker.bury(offset);
+    if (claim?.state !== "buried") state.failed(offset, tracker.attemptsOf(offset), claim, detail);
     await this.#operate(() => this.#setAside(state, [offset], reason));
   }
 
@@ -216,7 +290,8 @@ export class Group {
   async discard(offset: number): Promise<void> {
     this.#checkDead(offset);
     // Without an outcome, the job would be reported as completed.
-    if (this.policy.isConfigured && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
+    const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
+    if (hasOutcomes && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
     else await this.#operate(() => this.#discard(offset));
   }
 
@@ -252,6 +327,8 @@ export class Group {
       throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
     }
     const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
+    // Jobs that are skipped, or whose outcomes the new epoch hides, must not pass for completed.
+    if (this.policy.isConfigured && journal.hasRecords) journal.jobs.expireBelow(offset);
     await this.#beginAt({ ...epochs, cursor: offset }, async () => {
       await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
       await journal.sync();
@@ -283,6 +360,7 @@ export class Group {
   async delete(): Promise<boolean> {
     const used = this.#state?.tracker.used ?? false;
     const { journal } = this.#on;
+    if (used || journal.groups.has(this.#name)) this.#workers.removeAll();
     const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
       const existed = await journal.forget(this.#name);
       await journal.sync();
@@ -333,6 +411,49 @@ export class Group {
     });
   }
 
+  #cancel(state: GroupProgress, offset: number): Promise<void> {
+    state.record(EventKind.cancelled, offset, state.tracker.attemptsOf(offset));
+    return this.#finish(state, offset, true);
+  }
+
+  /** If a worker holds a job in reserve, waits until it has started it or `refund` cancels it. */
+  async #untilReturned(offset: number): Promise<void> {
+    const held = this.#current().tracker.held.get(offset);
+    if (!held?.isPrefetched) return;
+    const { nowMs, after } = this.#on.environment;
+    const cancel = this.#cancels.get(offset) ?? Promise.withResolvers<void>();
+    this.#cancels.set(offset, cancel);
+    const stop = after(Math.max(0, held.sinceMs + REPORTED_MS - nowMs()), cancel.resolve);
+    await cancel.promise;
+    stop();
+    this.#cancels.delete(offset);
+  }
+
+  /** A job that died because its worker seemed lost is completed when that worker reports. */
+  async #ackLate(
+    state: GroupProgress,
+    offset: number,
+    attempts: number,
+    result: Uint8Array | string | undefined,
+  ): Promise<void> {
+    await state.commitWithLetter(offset);
+    const letter = this.#letters.get(offset);
+    if (letter?.state === "redriven" && state.tracker.stateOf(offset) === "finished") {
+      return await this.#finish(state, offset, false);
+    }
+    if (letter?.reason !== WORKER_LOST || letter.attempts !== attempts) return;
+    if (this.#needsOutcome(state, offset, true, result !== undefined)) {
+      state.completed(offset, attempts, undefined, result);
+    }
+    await state.commit();
+    if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
+  }
+
+  #isJournaled(state: GroupProgress, offset: number): boolean {
+    return this.policy.isDurable || (state.tracker.held.get(offset)?.token !== 0 &&
+      state.isJournaled(offset));
+  }
+
   /** Whether an ack must store an outcome. */
   #needsOutcome(
     state: GroupProgress,
@@ -340,22 +461,17 @@ export class Group {
     isOpen: boolean,
     hasResult: boolean,
   ): boolean {
+    if (this.#on.journal.hasRecords) return isOpen;
     // A finished job keeps its first outcome. An open one has one if a crash tore the append.
-    if (!isOpen) return hasResult && !state.hasOutcome(offset);
+    if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
     const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
-    return hasResult || mayLookExpired || state.hasOutcome(offset);
-  }
-
-  #setOutcome(state: GroupProgress, offset: number, outcome: Outcome): void {
-    const ttlMs = this.policy.settings.result_ttl_ms ?? DEFAULT_RESULT_TTL_MS;
-    state.setOutcome(offset, encodeOutcome(outcome), ttlMs);
+    return hasResult || mayLookExpired || state.hasOldOutcome(offset);
   }
 
   /** A late settle must not free a key or a slot that a newer delivery occupies. */
-  #checkHolder(tracker: GroupTracker, offset: number, attempts: number): void {
-    if (attempts === 0 || !this.policy.isDurable) return;
-    const held = tracker.held.get(offset);
-    if (held?.state === "claimed" && held.attempts !== attempts) throw stale(offset, attempts);
+  #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
+    if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
+    if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
   }
 
   #hasWork(): boolean {
@@ -425,7 +541,12 @@ export class Group {
   async #claim(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { shard, log, environment: { counters, nowMs } } = this.#on;
     const { policy } = this;
+    const { worker } = request;
     while (!request.gone.aborted) {
+      if (worker !== undefined && !this.#workers.admit(worker.id)) {
+        this.#waiting.changed();
+        throw removed(this.#name);
+      }
       const state = this.#current();
       const { tracker } = state;
       tracker.allowAttempts(request.maxAttempts ?? 0);
@@ -437,7 +558,7 @@ export class Group {
         await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {
           this.#scanning = null;
         }));
-        if (state !== this.#current()) continue;
+        if (state !== this.#current() || shard.base > base) continue;
       }
       const visibilityMs = this.visibilityFor(request.visibilityMs);
       const isShared = shard.log?.isShared ?? false;
@@ -449,6 +570,8 @@ export class Group {
         visibilityMs: Infinity,
         holder: request.holder,
         reclaim: request.reclaim,
+        token: worker?.token,
+        free: worker?.free,
       });
       if (claimed.capped) counters.capped++;
       const spent = policy.spend(claimed.claims.length);
@@ -465,22 +588,24 @@ export class Group {
           if (claimed.claims.length > 0 || mayFindMore) continue;
           return records;
         }
-        const stored = this.#storeClaims(state, records, visibilityMs);
+        const stored = this.#storeClaims(state, records, visibilityMs, worker);
         // Another broker may have begun to hand out the same.
         if (isShared) await shard.log!.confirm(stored);
         // The settings may have changed meanwhile.
-        await (stored ?? this.#storeClaims(state, records, visibilityMs));
+        await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
         const startMs = nowMs();
         for (const { offset, attempts } of records) {
           tracker.extend(offset, attempts, visibilityMs, startMs);
         }
-        if (!request.gone.aborted) return records;
+        if (worker !== undefined) this.#deliveredMs = startMs;
+        if (!request.gone.aborted && !policy.settings.paused) return records;
         this.#takeBack(state, records);
         return [];
       } catch (error) {
         this.#takeBack(state, claimed.claims);
         // Retention was faster: what it removed is settled before the next look.
         if (!(error instanceof TrimmedError) || log.failure !== null) throw error;
+        this.#trimmedTo = 0;
       } finally {
         this.#waiting.changed();
       }
@@ -488,14 +613,18 @@ export class Group {
     return [];
   }
 
-  /** Journals claims and the rate that they used, if the group's claims are durable. */
+  /** Journals claims and the rate that they used, if the group's or the worker's are durable. */
   #storeClaims(
     state: GroupProgress,
     claims: readonly Claim[],
     visibilityMs: number,
+    worker: WorkerPoll | undefined,
   ): Promise<unknown> | undefined {
-    if (!this.policy.isDurable) return undefined;
-    for (const { offset } of claims) state.claimed(offset, visibilityMs);
+    const { isDurable } = this.policy;
+    if (worker !== undefined && (isDurable || worker.isDurable) && this.#on.journal.hasRecords) {
+      state.claimedByWorker(claims, worker.token, visibilityMs);
+    } else if (isDurable) { for (const { offset } of claims) state.claimed(offset, visibilityMs); }
+    else return undefined;
     const stored = Promise.all([state.commit(), this.policy.storeRate()]);
     stored.catch(() => {});
     return stored;
@@ -520,7 +649,9 @@ export class Group {
       if (attempts > 1) counters.redeliveries++;
       const limit = attemptsIn(block);
       if (limit > 0) tracker.setLimit(offset, limit);
-      return { offset, attempts, payload, block, skippedBefore: tracker.skippedBefore(offset) };
+      const skippedBefore = tracker.skippedBefore(offset);
+      const wasLost = tracker.held.get(offset)?.wasLost ?? false;
+      return { offset, attempts, payload, block, skippedBefore, wasLost };
     });
   }
 
@@ -539,13 +670,16 @@ export class Group {
   async #setAside(
     state: GroupProgress,
     offsets: readonly number[],
-    reason = "out of attempts",
+    reason?: string,
   ): Promise<void> {
     const { tracker } = state;
     const current = this.#current();
+    // The last error goes into the same append as the letter.
+    void state.commit();
     try {
       await Promise.all(offsets.map((offset) => {
-        const cause = { attempts: tracker.attemptsOf(offset), reason };
+        const otherwise = tracker.held.get(offset)?.wasLost ? WORKER_LOST : "out of attempts";
+        const cause = { attempts: tracker.attemptsOf(offset), reason: reason ?? otherwise };
         return current.setLetter(offset, { ...cause, state: "dead", finishes: state === current });
       }));
     } catch (error) {
@@ -567,11 +701,12 @@ export class Group {
   /** Settles what retention removed from the log, and takes it off the dead letters. */
   async #trim(state: GroupProgress): Promise<void> {
     const { tracker } = state;
-    const { shard: { base }, environment: { counters } } = this.#on;
+    const { shard: { base }, journal: { jobs: { moved } }, environment: { counters } } = this.#on;
     this.#trimmedTo = base;
-    const letters = [...this.#letters].filter(([offset]) => offset < base);
+    const spared = this.policy.settings.keep ? moved : new Map<number, number>();
+    const letters = [...this.#letters].filter(([offset]) => offset < base && !spared.has(offset));
     const dead = letters.filter(([, { state }]) => state === "dead");
-    counters.trimmed += tracker.trim(base) + dead.length;
+    counters.trimmed += tracker.trim(base, spared.keys()) + dead.length;
     await Promise.all([
       ...letters.map(([offset]) => this.#on.journal.setLetter(this.#name, offset, null)),
       state.commit(),

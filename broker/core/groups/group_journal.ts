@@ -4,9 +4,11 @@
 
 import { CacheLog, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, SegmentLog, WriteResult } from "@felix/storage";
+import { parseOwner } from "../jobs/history_format.ts";
 import { StoredJobs } from "../jobs/stored_jobs.ts";
 import { transientBytes } from "../slab.ts";
 import {
+  encodeClaims,
   encodeLetter,
   encodePage,
   encodePosition,
@@ -16,10 +18,10 @@ import {
   Version,
   VERSION_KEY,
 } from "./journal_format.ts";
-import type { Epochs, Letter, Position, Retry } from "./journal_format.ts";
+import type { ClaimBatch, Epochs, Letter, Position, Retry } from "./journal_format.ts";
 import { JournalState, type StoredGroup } from "./journal_state.ts";
 import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
-import type { OffsetSet } from "./offset_set.ts";
+import { OffsetSet } from "./offset_set.ts";
 
 /** The logs of a journal; only the legacy format uses the second. */
 export type JournalLogName = "group_cursors" | "group_dead_letters";
@@ -45,6 +47,8 @@ export interface JournalStorage {
   opened?(name: JournalLogName, pause: () => () => void): void;
   /** Whether every broker that may get this journal reads the unified format. */
   mayConvert(): boolean;
+  /** Whether every such broker reads version 4; default: they do. */
+  mayRecord?(): boolean;
 }
 
 type Replay = (label: string, key: string, value: Uint8Array | null, version: number) => void;
@@ -98,6 +102,10 @@ export class GroupJournal {
     const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
     cache.observe((key, value) => journal.jobs.apply(key, value) || state.apply(key, value));
     state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
+    // A new group must not inherit the history of a deleted one that is not swept yet.
+    for (const owner of journal.jobs.history.owners.keys()) {
+      state.lastEpoch = Math.max(state.lastEpoch, parseOwner(owner).created);
+    }
     journal.#isUnified = state.version !== Version.legacy;
     if (state.version >= Version.unified || !storage.hasDeadLetterLog) return journal;
     await journal.#openLegacy().catch(async (error) => {
@@ -112,6 +120,16 @@ export class GroupJournal {
     return this.#isUnified ||= this.#storage.mayConvert();
   }
 
+  /** Whether it has version 4, and so a history of every job. */
+  get hasRecords(): boolean {
+    return this.#state.version >= Version.records;
+  }
+
+  /** Whether `enableJobs` would give it version 4, or has. */
+  get mayRecord(): boolean {
+    return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
+  }
+
   /** The groups that have any entry. Not to be changed. */
   get groups(): ReadonlyMap<string, StoredGroup> {
     return this.#state.groups;
@@ -122,8 +140,9 @@ export class GroupJournal {
     return this.#main.cache;
   }
 
-  /** The lowest offset that is unfinished or dead in a group with `keep`, or `Infinity`. */
+  /** The lowest record that the stream has to hold for a group with `keep`, or `Infinity`. */
   get oldestKept(): number {
+    if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
     let oldest = Infinity;
     for (const [name, { keep }] of this.jobs.settings) {
       if (!keep) continue;
@@ -131,6 +150,36 @@ export class GroupJournal {
       for (const offset of this.deadLetters(name).keys()) oldest = Math.min(oldest, offset);
     }
     return oldest;
+  }
+
+  /** The offsets in [from, to) that are unfinished or dead in a group with `keep`, and not moved. */
+  needed(from: number, to: number): OffsetSet {
+    const needed = new OffsetSet();
+    const { settings, moved } = this.jobs;
+    const add = (start: number, end: number): void => {
+      [start, end] = [Math.max(start, from), Math.min(end, to)];
+      for (; start < end && moved.has(start);) start++;
+      if (start < end) needed.add(start, end);
+    };
+    for (const [name, { keep }] of settings) {
+      if (!keep) continue;
+      let start = this.cursor(name) ?? 0;
+      for (const [gapEnd, next] of this.groups.get(name)?.finished().runs(start) ?? []) {
+        add(start, gapEnd);
+        start = next;
+      }
+      add(start, to);
+      for (const offset of this.deadLetters(name).keys()) add(offset, offset + 1);
+    }
+    return needed;
+  }
+
+  /** Whether the record at `offset` is unfinished or dead in a group with `keep`. */
+  isNeeded(offset: number): boolean {
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (keep && this.deadLetters(name).has(offset)) return true;
+    }
+    return this.isOpen(offset);
   }
 
   /** Whether a group with `keep` has yet to finish the record at `offset`. */
@@ -141,11 +190,11 @@ export class GroupJournal {
     return false;
   }
 
-  /** Raises the version to the one that has job entries. @throws {StorageError} */
+  /** Raises the version to the newest one with job entries that it may have. @throws {StorageError} */
   async enableJobs(): Promise<void> {
     this.#isUnified = true;
-    if (this.#state.version === Version.jobs) return;
-    await this.write(VERSION_KEY, Uint8Array.of(Version.jobs));
+    const version = this.mayRecord ? Version.records : Version.jobs;
+    if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
   }
 
   /** Writes an entry that expires. Needs `enableJobs`. @throws {StorageError} */
@@ -197,6 +246,11 @@ export class GroupJournal {
   /** Writes or deletes a retry. Needs `isUnified`. @throws {StorageError} */
   setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
     return this.write(entryKey("retry", group, offset), retry && encodeRetry(retry));
+  }
+
+  /** Writes or deletes a batch of claims. Needs `hasRecords`. @throws {StorageError} */
+  setClaims(group: string, first: number, batch: ClaimBatch | null): Promise<unknown> {
+    return this.write(entryKey("claims", group, first), batch && encodeClaims(batch));
   }
 
   /** Writes or deletes a dead letter. @throws {StorageError} */

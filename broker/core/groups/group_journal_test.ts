@@ -237,6 +237,6 @@ Deno.test("an open journal converts with what was in memory or in flight", async
 Deno.test("a journal of a later version is refused", async () => {
   const world = await GroupWorld.open(1);
   const newer = await CacheLog.open(world.journalLog, journalEnvironment());
-  await newer.put(VERSION_KEY, Uint8Array.of(4), null, 0);
+  await newer.put(VERSION_KEY, Uint8Array.of(5), null, 0);
   await assertRejects(() => world.restart(), StorageError, "newer release");
 });

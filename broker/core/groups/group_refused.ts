@@ -10,6 +10,7 @@ export class GroupRefused extends Error {
     readonly code: "invalid_request" | "stale_claim" | "limit_exceeded" | "overloaded",
     readonly retry: "fatal" | "retry",
     message: string,
+    readonly reason?: string,
   ) {
     super(message);
   }
@@ -30,4 +31,10 @@ export function stale(offset: number, attempts: number): GroupRefused {
 export function notHandedOut(offset: number): GroupRefused {
   const message = `offset ${offset} has not been delivered yet`;
   return new GroupRefused("stale_claim", "retry", message);
+}
+
+/** The group was deleted after this worker had polled it. */
+export function removed(group: string): GroupRefused {
+  const message = `the group ${group} was deleted while this worker was running`;
+  return new GroupRefused("invalid_request", "fatal", message, "group_removed");
 }

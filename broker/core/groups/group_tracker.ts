@@ -5,21 +5,39 @@
 
 import type { Claim, Claimed, ClaimRequest, Holder } from "./claim.ts";
 import { Lanes } from "./lanes.ts";
+import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "./offset_set.ts";
 
 /** A record that is not to be handed out now. */
 interface Held {
   /** Deliveries so far. */
   readonly attempts: number;
-  /** `claimed`: a holder works on it; `delayed`: returned for later; `buried`: being set aside. */
-  readonly state: "claimed" | "delayed" | "buried";
+  /**
+   * `claimed`: a holder works on it; `delayed`: returned for later; `lost`: waits in `LostJobs`;
+   * `buried`: being set aside.
+   */
+  readonly state: "claimed" | "delayed" | "lost" | "buried";
   readonly sinceMs: number;
   /** When it is owed again. */
   untilMs: number;
   readonly holder: Holder | null;
   /** Connection that took it back by name and gets it next; -1: none. */
   reservedFor: number;
+  /** Names a worker's claim, also after it was lost; 0: the holder is no worker. */
+  readonly token: number;
+  /** Whether the claim counts as an attempt. A worker's does once its handler has started. */
+  started: boolean;
+  /** The worker had no free handler for it, and has not reported a start. */
+  isPrefetched: boolean;
+  /** Its last worker was lost. */
+  readonly wasLost: boolean;
 }
+
+/** What others may see of a `Held`. */
+export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
+
+/** The token of a restored claim whose journal had no room for one. It matches every token. */
+export const ANY_TOKEN = -1;
 
 /** Members whose last reclaim is remembered. */
 const MAX_RECLAIMS = 1024;
@@ -35,7 +53,9 @@ export interface TrackerObserver {
   finished(offset: number, isAhead: boolean): void;
   /** A delivery failed, and the record is due again after `delayMs`. */
   returned(offset: number, attempts: number, delayMs: number): void;
-  /** The records below `base` were removed. */
+  /** A claim that counted as an attempt has lapsed. */
+  lapsed(offset: number, claim: HeldView): void;
+  /** The records below `base` were removed, except those that are still open. */
   trimmed(base: number): void;
 }
 
@@ -78,6 +98,9 @@ export class GroupTracker {
   #reserved = 0;
   /** Records in `#held` that were returned for later: nobody has them, so they take no place. */
   #delayed = 0;
+  readonly #lost = new LostJobs();
+  /** What is still open below was spared by `trim`. */
+  #trimmedTo = 0;
   /** Records in `#held` whose last delivery lapsed: to be set aside. */
   #spent: number[] = [];
   /** Nothing in `#held` is owed again before. */
@@ -116,12 +139,12 @@ export class GroupTracker {
 
   /** Records that are claimed, delayed or being set aside. */
   get inFlight(): number {
-    return this.#held.size;
+    return this.#held.size - this.#lost.size;
   }
 
   /** Records to be handed out again. */
   get owed(): number {
-    return this.#owed.size;
+    return this.#owed.size + this.#lost.size;
   }
 
   /** Most deliveries of a record that is not finished. */
@@ -148,7 +171,7 @@ export class GroupTracker {
 
   /** A time before which no record in flight is owed again; `Infinity`: none is in flight. */
   get nextLapseMs(): number {
-    return this.#held.size === 0 ? Infinity : this.#nextLapseMs;
+    return this.#held.size === 0 ? Infinity : Math.min(this.#nextLapseMs, this.#lost.dueMs);
   }
 
   /** A time before which no last delivery lapses; `Infinity`: there is none. */
@@ -159,6 +182,7 @@ export class GroupTracker {
   /** Whether a poll might get something. */
   hasWork(tail: number): boolean {
     if (this.#room <= 0) return false;
+    if (this.#lost.next !== undefined) return true;
     if (this.#lanes === null) {
       return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
     }
@@ -184,8 +208,8 @@ export class GroupTracker {
     this.#highWater = this.committed;
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     for (const offset of this.#held.keys()) lanes?.held(offset);
-    // The scan finds what is owed from the cursor on.
-    for (const [from, to] of this.#owed.runs(0, this.committed)) {
+    // The scan finds what is owed from the cursor and the start of the log on.
+    for (const [from, to] of this.#owed.runs(0, Math.max(this.committed, this.#trimmedTo))) {
       for (let offset = from; offset < to; offset++) lanes?.owed(offset);
     }
   }
@@ -203,7 +227,7 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /** What has become of a record. */
+  /** What has become of a record; `active` if it is held other than for a back-off. */
   stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
     const held = this.#held.get(offset);
     if (held !== undefined) return held.state === "delayed" ? "retrying" : "active";
@@ -211,8 +235,8 @@ export class GroupTracker {
     return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
   }
 
-  /** Claimed, delayed and buried records, in no order. */
-  get held(): ReadonlyMap<number, Readonly<Pick<Held, "attempts" | "state" | "untilMs">>> {
+  /** Claimed, delayed, lost and buried records, in no order. */
+  get held(): ReadonlyMap<number, HeldView> {
     return this.#held;
   }
 
@@ -228,14 +252,21 @@ export class GroupTracker {
   }
 
   /** Honours a claim that a predecessor journaled. */
-  restoreClaim(offset: number, attempts: number, claimMs: number, nowMs: number): void {
+  restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched">): void {
     this.#drop(offset);
-    const [untilMs, holder] = [nowMs + claimMs, { connection: -1, member: null }];
-    this.#hold(offset, { attempts, state: "claimed", sinceMs: nowMs, untilMs, holder });
+    const holder = { connection: -1, member: null };
+    this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder });
+  }
+
+  /** Queues an open record whose worker was lost after it had used `attempts`. */
+  lose(offset: number, attempts: number, token: number): void {
+    this.#drop(offset);
+    this.#hold(offset, { ...unheld("lost", attempts), token, wasLost: true });
+    this.#lost.add(offset);
   }
 
   get #room(): number {
-    return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.#held.size + this.#delayed;
+    return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.inFlight + this.#delayed;
   }
 
   #limitOf(offset: number): number {
@@ -253,22 +284,29 @@ export class GroupTracker {
 
   /** Lets go of everything whose time is up. */
   expire(nowMs: number): void {
+    this.#lost.expire(nowMs);
     if (nowMs < this.#nextLapseMs) return;
     let next = Infinity;
     let nextSpent = Infinity;
-    for (const [offset, { attempts, untilMs, state }] of this.#held) {
+    for (const [offset, held] of this.#held) {
+      const { attempts, untilMs, state, started, token } = held;
       // A restored delay may exceed the limit until a poll raises that again.
       const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
       if (untilMs > nowMs) {
         next = Math.min(next, untilMs);
         if (isLast) nextSpent = Math.min(nextSpent, untilMs);
-      } else if (isLast) {
-        this.bury(offset);
-        this.#spent.push(offset);
-      } else {
-        this.#owe(offset, attempts);
-        if (state === "claimed") this.#observer?.returned(offset, attempts, 0);
+        continue;
       }
+      if (state === "claimed" && started) this.#observer?.lapsed(offset, held);
+      if (isLast && started) {
+        this.bury(offset, token > 0);
+        this.#spent.push(offset);
+        continue;
+      }
+      const used = state === "claimed" && !started ? attempts - 1 : attempts;
+      if (token > 0) this.lose(offset, used, token);
+      else this.#owe(offset, used);
+      if (state === "claimed") this.#observer?.returned(offset, used, 0);
     }
     // A look at very many is not taken for each of them.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
@@ -283,23 +321,33 @@ export class GroupTracker {
     return spent;
   }
 
-  /** Hands out records: reserved ones, then those owed, then new ones. */
+  /** Hands out records: reclaimed ones, then a lost one, then those owed, then new ones. */
   claim(request: ClaimRequest): Claimed {
-    const { nowMs, tail, max, holder } = request;
+    const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
     this.expire(nowMs);
     if (request.reclaim && holder.member !== null) this.#reserve(holder.member, holder.connection);
     const claims: Claim[] = [];
     const exhausted = this.takeSpent();
-    const give = (offset: number, attempts: number): void => {
+    const give = (offset: number, attempts: number, wasLost = false): void => {
       this.#drop(offset);
       if (attempts >= this.#limitOf(offset)) {
-        this.#hold(offset, buried(attempts));
+        this.#hold(offset, unheld("buried", attempts));
         exhausted.push(offset);
         return;
       }
-      const untilMs = nowMs + request.visibilityMs;
-      const state = "claimed";
-      this.#hold(offset, { attempts: attempts + 1, state, sinceMs: nowMs, untilMs, holder });
+      this.#hold(offset, {
+        attempts: attempts + 1,
+        state: "claimed",
+        sinceMs: nowMs,
+        untilMs: nowMs + request.visibilityMs,
+        holder,
+        reservedFor: -1,
+        token,
+        started: token === 0,
+        isPrefetched: claims.length >= free,
+        wasLost,
+      });
+      if (wasLost) this.#lost.delivered(offset, attempts, nowMs);
       claims.push({ offset, attempts: attempts + 1 });
     };
     for (const offset of this.#reservedFor(holder.connection)) {
@@ -311,9 +359,10 @@ export class GroupTracker {
     // What is being set aside takes nobody's place.
     const hasRoom = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
     while (hasRoom()) {
-      const offset = this.#next(tail);
+      const lost = this.#lost.next;
+      const offset = lost ?? this.#next(tail);
       if (offset === undefined) break;
-      give(offset, this.#attempts.get(offset) ?? 0);
+      give(offset, this.attemptsOf(offset), lost !== undefined);
     }
     const left = this.#lanes?.hasReady ?? (!this.#owed.empty || this.#highWater < tail);
     claims.sort((one, other) => one.offset - other.offset);
@@ -341,17 +390,43 @@ export class GroupTracker {
   /** Takes back claims that never reached their holder: no attempt is counted. */
   takeBack(claims: readonly Claim[]): void {
     for (const { offset, attempts } of claims) {
-      if (this.#held.get(offset)?.attempts === attempts) this.#owe(offset, attempts - 1);
+      if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, attempts);
     }
   }
 
-  /** Undoes a record's latest delivery, lapsed or not; `false` if `attempts` names another. */
-  refund(offset: number, attempts: number): boolean {
-    const state = this.#held.get(offset)?.state ?? "claimed";
-    if (state !== "claimed" || attempts === 0 || this.attemptsOf(offset) !== attempts) return false;
+  /** Undoes a record's latest delivery, unless a worker lost it; `false` if another is named. */
+  refund(offset: number, attempts: number, token = 0): boolean {
+    const held = this.#held.get(offset);
+    const isLatest = held === undefined
+      ? this.attemptsOf(offset) === attempts
+      : isClaim(held, attempts, token);
+    if (attempts === 0 || !isLatest) return false;
+    this.#undo(offset, attempts);
     // The lapse was journaled as a failed delivery.
-    if (this.#owed.has(offset)) this.#observer?.returned(offset, attempts - 1, 0);
-    this.#owe(offset, attempts - 1);
+    if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
+    return true;
+  }
+
+  /** Whether a record is claimed by another delivery than the one that is named. */
+  isClaimedByOther(offset: number, attempts: number, token: number): boolean {
+    const held = this.#held.get(offset);
+    return held?.state === "claimed" && !isClaim(held, attempts, token);
+  }
+
+  /** The handler of a claim has started, so the claim counts as an attempt. */
+  start(offset: number, nowMs: number): void {
+    const held = this.#held.get(offset);
+    if (held?.state !== "claimed" || held.started) return;
+    [held.started, held.isPrefetched] = [true, false];
+    this.#lost.started(offset, nowMs);
+  }
+
+  /** Ends a back-off now; returns whether there was one. */
+  promote(offset: number): boolean {
+    const held = this.#held.get(offset);
+    if (held?.state !== "delayed") return false;
+    this.#owe(offset, held.attempts);
+    this.#observer?.returned(offset, held.attempts, 0);
     return true;
   }
 
@@ -371,7 +446,7 @@ export class GroupTracker {
 
   /** Whether `trim` would find anything. */
   reachesBelow(base: number): boolean {
-    return this.committed < base || (this.#owed.first ?? base) < base;
+    return this.#trimmedTo < base && Math.min(this.committed, this.#owed.first ?? base) < base;
   }
 
   /** A record is done with, whoever holds it. */
@@ -394,26 +469,43 @@ export class GroupTracker {
     this.#skippedBefore.set(offset + 1, before + 1);
   }
 
-  /** Everything below `base` was removed from the log; answers how much of it was not finished. */
-  trim(base: number): number {
-    this.#observer?.trimmed(base);
+  /**
+   * Everything below `base` was removed from the log, but `spared` can still be read. Answers how
+   * much of the rest was not finished.
+   */
+  trim(base: number, spared: Iterable<number> = []): number {
+    const removed = new OffsetSet();
+    if (base > 0) removed.add(0, base);
+    for (const offset of spared) {
+      const state = offset < base ? this.stateOf(offset) : "finished";
+      if (state !== "finished") removed.delete(offset);
+      // No scan will come to it.
+      if (state === "waiting" && !this.#owed.has(offset)) this.#owe(offset, 0);
+    }
+    this.#trimmedTo = base;
+    const { committed } = this;
     let trimmed = 0;
     for (const offset of this.#held.keys()) {
-      if (offset >= base) continue;
-      if (offset < this.committed) trimmed++;
+      if (!removed.has(offset)) continue;
+      if (offset < committed) trimmed++;
       this.#lanes?.finished(offset);
       this.#drop(offset);
     }
-    trimmed += this.#owed.sizeBelow(Math.min(base, this.committed));
-    this.#owed.delete(0, base);
-    for (const offset of this.#attempts.keys()) if (offset < base) this.#attempts.delete(offset);
-    for (const offset of this.#limits.keys()) if (offset < base) this.#limits.delete(offset);
-    if (base <= this.committed) return trimmed;
-    const skippedFrom = Math.max(this.committed, this.#finished.lastEnd(base));
-    trimmed += base - this.committed - this.#finished.sizeBelow(base);
-    if (skippedFrom < base) this.#skippedBefore.set(base, base - skippedFrom);
-    this.#finished.add(this.committed, base);
+    for (const known of [this.#attempts, this.#limits]) {
+      for (const offset of known.keys()) if (removed.has(offset)) known.delete(offset);
+    }
+    const skippedFrom = Math.max(committed, this.#finished.lastEnd(base));
+    if (skippedFrom < base && removed.gapFrom(skippedFrom) === base) {
+      this.#skippedBefore.set(base, base - skippedFrom);
+    }
+    trimmed += this.#owed.sizeBelow(committed) - this.#finished.size;
+    for (const [from, to] of removed.runs()) {
+      this.#owed.delete(from, to);
+      if (to > committed) this.#finished.add(Math.max(from, committed), to);
+    }
+    trimmed += this.#finished.size - this.#owed.sizeBelow(committed);
     this.#advance();
+    this.#observer?.trimmed(base);
     return trimmed;
   }
 
@@ -426,14 +518,17 @@ export class GroupTracker {
     attempts: number,
     delayMs: number,
     nowMs: number,
+    token = 0,
   ): "owed" | "stale" | "spent" {
     const held = this.#held.get(offset);
-    const isCurrent = stands(held, attempts, nowMs) || this.#isInherited(offset, attempts);
+    const isCurrent = stands(held, attempts, token, nowMs) || wasLostBy(held, token) ||
+      this.#isInherited(offset, attempts);
     if (attempts !== 0 && !isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
     const deliveries = attempts || this.attemptsOf(offset);
     if (deliveries >= this.#limitOf(offset)) {
-      this.bury(offset);
+      this.#drop(offset);
+      this.#hold(offset, unheld("buried", deliveries));
       return "spent";
     }
     this.schedule(offset, deliveries, delayMs, nowMs);
@@ -445,15 +540,17 @@ export class GroupTracker {
   schedule(offset: number, attempts: number, delayMs: number, nowMs: number): void {
     if (delayMs === 0) return this.#owe(offset, attempts);
     this.#drop(offset);
-    const untilMs = nowMs + delayMs;
-    const state = "delayed";
-    this.#hold(offset, { attempts, state, sinceMs: nowMs, untilMs, holder: null });
+    this.#hold(offset, {
+      ...unheld("delayed", attempts),
+      sinceMs: nowMs,
+      untilMs: nowMs + delayMs,
+    });
   }
 
   /** Lets a delivery that stands stand until `extendMs` from now; `false` when it does not. */
-  extend(offset: number, attempts: number, extendMs: number, nowMs: number): boolean {
+  extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
     const held = this.#held.get(offset);
-    if (!stands(held, attempts, nowMs)) return false;
+    if (!stands(held, attempts, token, nowMs)) return false;
     held!.untilMs = nowMs + extendMs;
     this.#lapsesAt(offset, held!);
     return true;
@@ -464,10 +561,10 @@ export class GroupTracker {
   }
 
   /** Keeps an open record from everybody while it is being set aside. */
-  bury(offset: number): void {
+  bury(offset: number, wasLost = false): void {
     const attempts = this.attemptsOf(offset);
     this.#drop(offset);
-    this.#hold(offset, buried(attempts));
+    this.#hold(offset, { ...unheld("buried", attempts), wasLost });
   }
 
   /** Records could not be set aside: they are owed again, as they were. */
@@ -482,6 +579,7 @@ export class GroupTracker {
   redrive(offset: number): void {
     this.#finished.delete(offset);
     this.#owe(offset, 0);
+    if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
   /** Whether a predecessor may have made this delivery, and the record has had none since. */
@@ -497,9 +595,14 @@ export class GroupTracker {
     if (attempts > 0) this.#attempts.set(offset, attempts);
   }
 
-  #hold(offset: number, held: Omit<Held, "reservedFor">): void {
-    const { attempts, state, sinceMs, untilMs, holder } = held;
-    this.#held.set(offset, { attempts, state, sinceMs, untilMs, holder, reservedFor: -1 });
+  /** Makes a record wait as it did before delivery number `attempts`. */
+  #undo(offset: number, attempts: number): void {
+    if (this.#held.get(offset)?.wasLost) this.lose(offset, attempts - 1, 0);
+    else this.#owe(offset, attempts - 1);
+  }
+
+  #hold(offset: number, held: Held): void {
+    this.#held.set(offset, held);
     if (held.state === "delayed") this.#delayed++;
     this.#lanes?.held(offset);
     this.#lapsesAt(offset, held);
@@ -517,6 +620,7 @@ export class GroupTracker {
       this.#held.delete(offset);
       if (held.reservedFor >= 0) this.#reserved--;
       if (held.state === "delayed") this.#delayed--;
+      if (held.wasLost) this.#lost.delete(offset);
       return;
     }
     if (!this.#owed.empty) this.#owed.delete(offset);
@@ -559,11 +663,35 @@ export class GroupTracker {
   }
 }
 
-function buried(attempts: number): Omit<Held, "reservedFor"> {
-  return { attempts, state: "buried", sinceMs: 0, untilMs: Infinity, holder: null };
+/** A record that has no holder and does not lapse. */
+function unheld(state: Held["state"], attempts: number): Held {
+  return {
+    attempts,
+    state,
+    sinceMs: 0,
+    untilMs: Infinity,
+    holder: null,
+    reservedFor: -1,
+    token: 0,
+    started: true,
+    isPrefetched: false,
+    wasLost: false,
+  };
 }
 
-/** Whether a delivery is the one that holds a record now. */
-function stands(held: Held | undefined, attempts: number, nowMs: number): boolean {
-  return held?.state === "claimed" && held.attempts === attempts && held.untilMs > nowMs;
+/** Whether a record is claimed by the delivery that is named. Token 0 names none. */
+function isClaim(held: Held, attempts: number, token: number): boolean {
+  return held.state === "claimed" && held.attempts === attempts &&
+    (token === 0 || held.token === token || held.token === ANY_TOKEN);
+}
+
+/** Whether a delivery holds a record now. A worker's does until another may have got the record. */
+function stands(held: Held | undefined, attempts: number, token: number, nowMs: number): boolean {
+  if (held === undefined || !isClaim(held, attempts, token)) return false;
+  return token !== 0 || held.untilMs > nowMs;
+}
+
+/** Whether the claim of `token` has lapsed, and the record was not delivered since. */
+function wasLostBy(held: Held | undefined, token: number): boolean {
+  return held?.state === "lost" && token !== 0 && held.token === token;
 }

@@ -1,6 +1,7 @@
 // What a consumer group is asked for and answers, and what the groups of one shard share.
 
 import type { SegmentLog } from "@felix/storage";
+import type { JobHistory } from "../jobs/job_history.ts";
 import type { StreamShard } from "../stream_shard.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
 import type { GroupJournal } from "./group_journal.ts";
@@ -22,16 +23,52 @@ export interface PollRequest {
   readonly reclaim: boolean;
   /** Raises the group's delivery limit. */
   readonly maxAttempts?: number | undefined;
+  /** Set if the consumer reports when its handlers start. */
+  readonly worker?: WorkerPoll | undefined;
   /** Fires when the consumer waits no longer, at the latest with `gone`. */
   readonly hurry: AbortSignal;
   /** Fires when nobody is there any more to get the records. */
   readonly gone: AbortSignal;
 }
 
+/** What the poll of a worker adds (spec/jobs.md §4). */
+export interface WorkerPoll {
+  /** Random; the same in all polls of one worker. */
+  readonly id: number;
+  /** From `Group.nextToken`; it names the claims of this poll. */
+  readonly token: number;
+  /** Records for which it has a free handler; it holds further ones in reserve. */
+  readonly free: number;
+  /** Whether its claims are journaled, as far as the journal has the format. */
+  readonly isDurable: boolean;
+}
+
+/** What a consumer says with a nack or a dead letter. */
+export interface Report {
+  /** Names a worker's claim. */
+  readonly token?: number | undefined;
+  /** The delay must not be shortened to the broker's maximum. */
+  readonly isExact?: boolean | undefined;
+  /** One line, for the dead letter. */
+  readonly reason?: string | undefined;
+  /** With stack and causes, for the job's history. */
+  readonly detail?: string | undefined;
+}
+
+/** A failed attempt. */
+export interface FailedAttempt {
+  readonly attempt: number;
+  /** Unix time. */
+  readonly atMs: number;
+  readonly text: string;
+}
+
 /** A record that a group hands out. */
 export interface GroupRecord extends ClaimedRecord {
   /** Offsets directly below that hold nothing for this group. */
   readonly skippedBefore: number;
+  /** Its last worker was lost, so this one reports the start before it calls the handler. */
+  readonly wasLost: boolean;
 }
 
 /** Where a group stands. */
@@ -71,7 +108,14 @@ export interface JobStatus {
   /** Unix time. */
   readonly dueMs?: number;
   readonly result?: Uint8Array;
+  /** Why a completed job has no result. */
+  readonly resultError?: string;
   readonly reason?: string;
+  /** Unix times: of its latest delivery, and of its end. */
+  readonly startedMs?: number;
+  readonly finishedMs?: number;
+  /** The most recent ones, oldest first. */
+  readonly errors?: readonly FailedAttempt[];
 }
 
 /** Where to move a group. */
@@ -92,6 +136,7 @@ export interface GroupShard {
   readonly log: SegmentLog;
   readonly pages: RecordPages;
   readonly journal: GroupJournal;
+  readonly history: JobHistory;
   readonly environment: GroupEnvironment;
   /** Groups with a poll that waits: an append is told to these. */
   readonly waiting: Set<Appendable>;

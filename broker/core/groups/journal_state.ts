@@ -3,6 +3,7 @@
 
 import {
   addPage,
+  decodeClaims,
   decodeLetter,
   decodePage,
   decodePosition,
@@ -14,7 +15,7 @@ import {
   Version,
   VERSION_KEY,
 } from "./journal_format.ts";
-import type { EntryType, Letter, Page, Position, Retry } from "./journal_format.ts";
+import type { ClaimBatch, EntryType, Letter, Page, Position, Retry } from "./journal_format.ts";
 import { OffsetSet } from "./offset_set.ts";
 
 /** The entries of one group. */
@@ -23,6 +24,7 @@ export class StoredGroup {
   readonly pages = new Map<number, Page>();
   readonly retries = new Map<number, Retry>();
   readonly letters = new Map<number, Letter>();
+  readonly claims = new Map<number, ClaimBatch>();
 
   /** Whether the record at `offset` is finished. */
   isFinished(offset: number): boolean {
@@ -56,7 +58,7 @@ export class JournalState {
   apply(key: string, value: Uint8Array | null): boolean {
     if (key === VERSION_KEY) {
       this.version = value?.length === 1 ? value[0]! : Infinity;
-      return this.version <= Version.jobs;
+      return this.version <= Version.records;
     }
     if (!key.startsWith(SEPARATOR)) return this.#applyPosition(key, value);
     const [, type, name, digits] = key.split(SEPARATOR);
@@ -67,6 +69,8 @@ export class JournalState {
       ? this.#set(group.pages, index, value, decodePage)
       : type === "retry"
       ? this.#set(group.retries, index, value, decodeRetry)
+      : type === "claims"
+      ? this.#set(group.claims, index, value, decodeClaims)
       : type === "letter" && this.#set(group.letters, index, value, decodeLetter);
     if (type === "page") this.#dropCovered(name, group, index);
     this.#dropIfEmpty(name, group);
@@ -124,19 +128,22 @@ export class JournalState {
     return group;
   }
 
-  #dropIfEmpty(name: string, { position, pages, retries, letters }: StoredGroup): void {
-    const entries = pages.size + retries.size + letters.size;
+  #dropIfEmpty(name: string, { position, pages, retries, letters, claims }: StoredGroup): void {
+    const entries = pages.size + retries.size + letters.size + claims.size;
     if (position === null && entries === 0) this.groups.delete(name);
   }
 
   /** Drops what a seek or a delete has voided. */
-  #dropVoided(name: string, { position, pages, retries, letters }: StoredGroup): void {
+  #dropVoided(name: string, { position, pages, retries, letters, claims }: StoredGroup): void {
     if (this.#onObsolete === null || this.version < Version.unified) return;
     for (const [index, { epoch }] of pages) {
       if (epoch !== position?.epoch) this.#drop("page", name, pages, index);
     }
     for (const [offset, { epoch }] of retries) {
       if (epoch !== position?.epoch) this.#drop("retry", name, retries, offset);
+    }
+    for (const [first, { epoch }] of claims) {
+      if (epoch !== position?.epoch) this.#drop("claims", name, claims, first);
     }
     for (const [offset, { epoch }] of letters) {
       if (epoch < (position?.created ?? Infinity)) this.#drop("letter", name, letters, offset);

@@ -72,6 +72,19 @@ export class OffsetSet {
     return runs;
   }
 
+  /** The members from `from` on: upwards, or downwards. The set must not change meanwhile. */
+  *members(from: number, isDescending = false): Generator<number> {
+    if (!isDescending) {
+      for (const [start, end] of this.runs(from)) {
+        for (let at = Math.max(start, from); at < end; at++) yield at;
+      }
+      return;
+    }
+    for (const [start, end] of this.runs(0, from + 1).reverse()) {
+      for (let at = Math.min(end - 1, from); at >= start; at--) yield at;
+    }
+  }
+
   /**
    * Adds (`parity` 0) or deletes (1) a range. The bounds inside it are removed, and each of its
    * ends becomes a bound if membership changes there.

@@ -17,7 +17,7 @@ export async function readDeadLetters(
   group: string,
   offsets: readonly number[],
 ): Promise<DeadLetter[]> {
-  const held = offsets.filter((offset) => offset >= shard.base && offset < shard.tail).slice(
+  const held = offsets.filter((offset) => pages.has(offset) && offset < shard.tail).slice(
     0,
     MAX_RECORDS,
   );

@@ -1,13 +1,16 @@
 // The records of one shard for its groups. Rules: what was published lately comes from memory;
-// older records are read a page at a time, and a page serves the polls that follow.
+// older records are read a page at a time, and a page serves the polls that follow; a job that
+// retention has passed comes from its copy in the journal.
 
-import { StorageError } from "@felix/storage";
+import { StorageError, TrimmedError } from "@felix/storage";
 import type { LogRecord, SegmentLog } from "@felix/storage";
 import { blockOf, eventOf, originOf } from "../event_of.ts";
 import type { RecordOrigin } from "../event_of.ts";
+import { decodeMoved, PREFIX } from "../jobs/job_format.ts";
 import type { RecentRecords } from "../recent_envelopes.ts";
 import { NO_BLOCK } from "../record_batch.ts";
 import type { StreamShard } from "../stream_shard.ts";
+import type { GroupJournal } from "./group_journal.ts";
 
 /** Payload bytes that one read brings, or one record. */
 const PAGE_BYTES = 64 * 1024;
@@ -19,11 +22,13 @@ const NEAR_RECORDS = 1024;
 const MAX_KEPT_BYTES = 512 * 1024;
 
 /** Consecutive records: of one append, or as the log has them. */
-export type RecordPage = (RecentRecords | { readonly stored: readonly LogRecord[] }) & {
-  readonly first: number;
-  /** Not to be changed; `null`: the offset holds nothing for a group. */
-  readonly payloads: readonly (Uint8Array | null)[];
-};
+export type RecordPage =
+  & (Omit<RecentRecords, "payloads"> | { readonly stored: readonly LogRecord[] })
+  & {
+    readonly first: number;
+    /** Not to be changed; `null`: the offset holds nothing for a group. */
+    readonly payloads: readonly (Uint8Array | null)[];
+  };
 
 /** The key and headers of a page's record at `offset`. */
 export function blockAt(page: RecordPage, offset: number): Uint8Array {
@@ -35,15 +40,22 @@ export function blockAt(page: RecordPage, offset: number): Uint8Array {
 export class RecordPages {
   readonly #shard: StreamShard;
   readonly #log: SegmentLog;
+  readonly #journal: GroupJournal;
   /** The one that was used last comes first. */
   #pages: RecordPage[] = [];
   /** The read that began last, while it runs. */
   #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
 
   /** `log` is the one under `shard`. */
-  constructor(shard: StreamShard, log: SegmentLog) {
+  constructor(shard: StreamShard, log: SegmentLog, journal: GroupJournal) {
     this.#shard = shard;
     this.#log = log;
+    this.#journal = journal;
+  }
+
+  /** Whether the record at `offset` is still stored, in the stream or as a copy. */
+  has(offset: number): boolean {
+    return offset >= this.#shard.base || this.#journal.jobs.moved.has(offset);
   }
 
   /** A page that holds `offset`, which readers may see. @throws {StorageError} */
@@ -51,6 +63,7 @@ export class RecordPages {
     const known = this.#pages.findIndex((page) => holds(page, offset));
     if (known === 0) return this.#pages[0]!;
     if (known > 0) return this.#keep(this.#pages.splice(known, 1)[0]!);
+    if (this.#journal.jobs.moved.has(offset)) return this.#readMoved(offset);
     const recent = this.#shard.recent(offset);
     return recent === null ? this.#readOnce(offset) : this.#keep(recent);
   }
@@ -88,6 +101,14 @@ export class RecordPages {
       0,
     );
     return bytes > MAX_KEPT_BYTES ? page : this.#keep(page);
+  }
+
+  async #readMoved(first: number): Promise<RecordPage> {
+    const key = PREFIX.moved + first;
+    const value = (await this.#journal.cache.valuesOf([key])).get(key);
+    if (value === undefined) throw new TrimmedError(this.#log.label, first, this.#shard.base);
+    const { payload, block, publisher, timestampMicros } = decodeMoved(value);
+    return { first, payloads: [payload], blocks: [block], publisher, timestampMicros };
   }
 
   #keep(page: RecordPage): RecordPage {

@@ -5,12 +5,15 @@
 import { TrimmedError } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import type { RecordOrigin } from "../event_of.ts";
+import { JobActions } from "../jobs/job_actions.ts";
 import type { QueueSettings } from "../jobs/job_format.ts";
+import { JobHistory } from "../jobs/job_history.ts";
 import { JobQueries } from "../jobs/job_queries.ts";
 import { ShardJobs } from "../jobs/shard_jobs.ts";
 import type { StreamShard } from "../stream_shard.ts";
 import type { GroupEnvironment } from "./group_environment.ts";
 import { Group } from "./group.ts";
+import { GroupRefused } from "./group_refused.ts";
 import type { GroupRecord, GroupShard } from "./group_types.ts";
 import type { GroupJournal } from "./group_journal.ts";
 import { pageOf } from "./journal_format.ts";
@@ -25,6 +28,8 @@ const SWEEP_MS = 60_000;
 const MAX_GROUPS = 4096;
 /** Groups that are looked at each time to find those: the others are in use. */
 const MAX_LOOKS = 16;
+/** Dead jobs of a group that expire in one second. */
+const MAX_EXPIRED = 1024;
 
 interface Slot {
   readonly group: Group;
@@ -35,18 +40,26 @@ interface Slot {
 export class ShardGroups {
   readonly jobs: ShardJobs;
   readonly queries: JobQueries;
+  readonly actions: JobActions;
   readonly #on: GroupShard;
   /** Least recently used first. */
   readonly #slots = new Map<string, Slot>();
   #newest: Slot | null = null;
   #sweptMs: number;
+  /** Dead letters from before version 4 have no time; their retention counts from this one. */
+  readonly #openedWallMs: number;
   /** The oldest job that waits in a configured group that is not paused, and its Unix time. */
   #oldest = { offset: Infinity, timeMs: Infinity };
 
   private constructor(on: GroupShard) {
     this.#on = on;
-    this.jobs = new ShardJobs(on, () => this.#findOldest());
+    this.jobs = new ShardJobs(on, async () => {
+      await this.#expireDead();
+      await this.#findOldest();
+    });
     this.queries = new JobQueries(on, this.jobs.ledger);
+    this.actions = new JobActions(on, this.jobs, this.queries);
+    this.#openedWallMs = on.environment.wallMs();
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {
       for (const group of on.waiting) group.appended();
@@ -65,18 +78,23 @@ export class ShardGroups {
     secureStream: () => Promise<unknown> = () => log.flush(),
   ): Promise<ShardGroups> {
     await clamp(log, journal, environment);
-    const pages = new RecordPages(shard, log);
+    const pages = new RecordPages(shard, log, journal);
     const watchers = new Watchers(environment.after);
     const on = { shard, log, pages, journal, environment, watchers, secureStream };
-    const groups = new ShardGroups({ ...on, waiting: new Set() });
+    const groups = new ShardGroups({ ...on, history: new JobHistory(journal), waiting: new Set() });
     const { jobs } = groups;
-    await jobs.ledger.recover().catch((error) => {
+    await jobs.recover().catch((error) => {
       jobs.close();
       throw error;
     });
     if (shard.active) jobs.start();
     else jobs.close();
     return groups;
+  }
+
+  /** The log of the stream. */
+  get log(): SegmentLog {
+    return this.#on.log;
   }
 
   /** The lowest offset that retention and trims must spare, or `Infinity`. */
@@ -126,9 +144,10 @@ export class ShardGroups {
   }
 
   /** Changes a group's settings; see `ShardJobs.configure`. */
-  async configure(name: string, change: QueueSettings): Promise<void> {
-    await this.jobs.configure(name, change);
+  async configure(name: string, change: QueueSettings, areDefaults = false): Promise<void> {
+    await this.jobs.configure(name, change, areDefaults);
     await this.group(name).reconfigured();
+    if (change.paused) await this.group(name).reservesEnded();
   }
 
   /** Deletes a group with its settings; resolves to whether it existed. */
@@ -168,6 +187,26 @@ export class ShardGroups {
     this.#on.watchers.end();
     for (const { group } of this.#slots.values()) group.close();
     await this.#on.journal.close();
+  }
+
+  /** Discards the dead jobs that are older than their group's `dead_retention_ms`. */
+  async #expireDead(): Promise<void> {
+    const { journal, environment } = this.#on;
+    for (const [name, { dead_retention_ms: keptMs }] of journal.jobs.settings) {
+      if (keptMs === undefined) continue;
+      const horizonMs = environment.wallMs() - keptMs;
+      const old = journal.deadLetters(name).entries().filter(([, { state, sinceMs }]) =>
+        state === "dead" && (sinceMs ?? this.#openedWallMs) <= horizonMs
+      ).take(MAX_EXPIRED).toArray();
+      const group = this.group(name);
+      const discards = old.map(([offset]) => group.discard(offset));
+      for (const result of await Promise.allSettled(discards)) {
+        // A job that was retried meanwhile is refused.
+        if (result.status === "rejected" && !(result.reason instanceof GroupRefused)) {
+          throw result.reason;
+        }
+      }
+    }
   }
 
   async #findOldest(): Promise<void> {
@@ -232,6 +271,13 @@ async function clamp(
     const retries = past(group.retries);
     if (retries.length > 0) report(`group ${name} had retries past the end of the log at ${tail}`);
     await Promise.all(retries.map((offset) => journal.setRetry(name, offset, null)));
+    for (const [first, batch] of [...group.claims]) {
+      if (batch.runs.at(-1)![1] <= tail) continue;
+      report(`group ${name} had claims past the end of the log at ${tail}`);
+      const runs = batch.runs.filter(([from]) => from < tail)
+        .map(([from, to]) => [from, Math.min(to, tail)] as const);
+      await journal.setClaims(name, first, runs.length === 0 ? null : { ...batch, runs });
+    }
     await Promise.all(
       past(group.letters).map((offset) => {
         report(`a dead letter of group ${name} is past the end of the log: ${offset}`);

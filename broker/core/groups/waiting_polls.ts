@@ -4,6 +4,9 @@
 
 import type { GroupEnvironment } from "./group_environment.ts";
 
+/** A back-off may be longer than a timer can wait. */
+const MAX_TIMER_MS = 86_400_000;
+
 /** What polls wait for. */
 export interface Awaited {
   /** Whether a poll might get something now. */
@@ -92,7 +95,7 @@ export class WaitingPolls {
     if (this.#closed || atMs >= (this.#lapse?.atMs ?? Infinity)) return;
     this.#lapse?.cancel();
     const { nowMs, after } = this.#environment;
-    const cancel = after(Math.max(0, atMs - nowMs()), () => {
+    const cancel = after(Math.min(Math.max(0, atMs - nowMs()), MAX_TIMER_MS), () => {
       this.#lapse = null;
       this.#awaited.expire(nowMs());
       this.changed();

@@ -4,8 +4,9 @@
 import { crc32 } from "@felix/storage";
 import { invalid } from "../groups/group_refused.ts";
 import type { GroupShard } from "../groups/group_types.ts";
+import type { ArchivedId } from "./id_block.ts";
 import type { StampedJob } from "./job_appender.ts";
-import { decodeTimer, type JobBody, PREFIX, type Timer } from "./job_format.ts";
+import { decodeTimer, type IdEntry, type JobBody, PREFIX, type Timer } from "./job_format.ts";
 import { chargeOf, type JobLedger } from "./job_ledger.ts";
 import { StampKind } from "./job_stamp.ts";
 import { allEnded } from "./key_locks.ts";
@@ -32,6 +33,8 @@ export interface AddedJob {
   /** `null`: it is not in the stream. */
   readonly offset: number | null;
   readonly isDuplicate: boolean;
+  /** Without an offset: tells it from other jobs with its id. */
+  readonly request?: number;
 }
 
 /** Producers may use more of the budget, so that plain jobs are accepted when timers are not. */
@@ -67,6 +70,9 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const appends: StampedJob[] = [];
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
+    const replaced: ArchivedId[] = [];
+    /** By id of a duplicate, the request that added the original. */
+    const requests = new Map<string, number>();
     let present = plainOffsets().length;
     let newBytes = 0;
 
@@ -87,9 +93,15 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       const isRepeated = owner !== undefined && "request" in owner && owner.request === request;
       const isTaken = value !== undefined ||
         entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset));
-      if (!isRepeated && isTaken && !body.replace) return true;
+      if (!isRepeated && isTaken && !body.replace) {
+        requests.set(key, (owner as Timer | IdEntry).request);
+        return true;
+      }
       seen.add(key);
       if (isRepeated) return false;
+      if (value !== undefined) {
+        replaced.push({ type: "cancelled", id, offset: 0, request: (owner as Timer).request });
+      }
       if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
       else timers.set(key, { dueMs, request, dedupeMs, body });
@@ -102,6 +114,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
     if (appends.length > 0) writes.push(ledger.appender.append(appends));
     await allEnded(writes);
+    for (const id of replaced) ledger.archive.add(id);
     if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();
     counters.added += appends.length + timers.size;
 
@@ -110,7 +123,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       if (isDuplicate) counters.duplicates++;
       if (keys[at] === producerKey) return { offset: offsets.pop()!, isDuplicate };
       const entry = entries.get(keys[at]!);
-      return { offset: entry?.type === "placed" ? entry.offset : null, isDuplicate };
+      if (entry?.type === "placed") return { offset: entry.offset, isDuplicate };
+      return { offset: null, isDuplicate, request: requests.get(keys[at]!) ?? request };
     });
   });
 }

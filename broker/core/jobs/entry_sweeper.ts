@@ -1,14 +1,15 @@
 // Deletes ids, producers and outcomes that are no longer needed, a part each second. Rule: an entry
-// outlives every retry of its request, measured on the monotonic clock.
+// outlives every retry of its request, measured on the monotonic clock; an id is archived before its
+// entry is deleted.
 
 import type { GroupShard } from "../groups/group_types.ts";
-import { type Entry, outcomeKey } from "./job_format.ts";
+import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "./job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { allEnded } from "./key_locks.ts";
 
 /** An entry is deleted when two passes this far apart have found it unneeded and unchanged. */
 export const PASS_MS = 60_000;
-/** Outcomes per shard, beyond which those closest to their expiry go first. */
+/** Outcomes of version 3 per shard, beyond which those closest to their expiry go first. */
 export const MAX_OUTCOMES = 100_000;
 /** Entries that one step looks at, and deletes in one turn. */
 const STEP_ENTRIES = 32_768;
@@ -32,23 +33,36 @@ export class EntrySweeper {
 
   /** One call at a time. @throws {StorageError} */
   async step(): Promise<void> {
-    const { journal: { cache, jobs: { entries, outcomes } }, environment } = this.#on;
+    const { journal: { cache, jobs: { entries, outcomes, settings } }, environment } = this.#on;
     const expired = cache.sweep(environment.wallMs(), STEP_ENTRIES);
     cache.sweep(Infinity, outcomes.size - expired - MAX_OUTCOMES);
     await cache.projection.writes.settled();
+    const { archive } = this.#ledger;
+    await archive.flush(environment.wallMs());
     if (environment.nowMs() < this.#nextPassMs) return;
     if (this.#pass === null) [this.#pass, this.#left] = [entries.keys(), entries.size];
     for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += TURN_ENTRIES) {
       const keys = this.#pass.take(Math.min(TURN_ENTRIES, this.#left)).toArray();
       this.#left -= TURN_ENTRIES;
       const doomed = keys.filter((key) => !this.#ledger.locks.has(key) && this.#isDoomed(key));
-      const remove = (): Promise<void> =>
-        allEnded(doomed.map((key) => this.#ledger.put(key, null)));
-      await this.#ledger.locks.run(doomed, remove);
+      await this.#ledger.locks.run(doomed, () => this.#remove(doomed));
     }
     if (this.#left > 0) return;
+    const ttlMs = Math.max(...[...settings.values()].map(resultTtlMsOf), 0) || resultTtlMsOf({});
+    await archive.remove(({ writtenMs }) => writtenMs + ttlMs <= environment.wallMs());
     [this.#pass, this.#marked, this.#marking] = [null, this.#marking, new Set()];
     this.#nextPassMs = environment.nowMs() + PASS_MS;
+  }
+
+  async #remove(keys: readonly string[]): Promise<void> {
+    const { journal, environment } = this.#on;
+    const { archive } = this.#ledger;
+    for (const key of keys) {
+      const entry = journal.jobs.entries.get(key)!;
+      if ("request" in entry) archive.add({ ...entry, id: key.slice(PREFIX.id.length) });
+    }
+    await archive.flush(environment.wallMs());
+    await allEnded(keys.map((key) => this.#ledger.put(key, null)));
   }
 
   #isDoomed(key: string): boolean {

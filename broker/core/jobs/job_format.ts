@@ -11,6 +11,9 @@ export const PREFIX = {
   settings: `${SEPARATOR}settings${SEPARATOR}`,
   rate: `${SEPARATOR}rate${SEPARATOR}`,
   outcome: `${SEPARATOR}outcome${SEPARATOR}`,
+  history: `${SEPARATOR}history${SEPARATOR}`,
+  ids: `${SEPARATOR}ids${SEPARATOR}`,
+  moved: `${SEPARATOR}moved${SEPARATOR}`,
 } as const;
 /** Holds a `Checkpoint`. */
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
@@ -85,6 +88,17 @@ export interface QueueSettings {
   readonly rate_max?: number;
   readonly rate_per_ms?: number;
   readonly result_ttl_ms?: number;
+  readonly retention_ms?: number;
+  readonly dead_retention_ms?: number;
+}
+
+/** A record of the stream that was copied into the journal. */
+export interface MovedJob {
+  /** `null`: the record holds nothing for a group. */
+  readonly payload: Uint8Array | null;
+  readonly block: Uint8Array;
+  readonly publisher: string | null;
+  readonly timestampMicros: number;
 }
 
 /** How far the journal has followed the stream. */
@@ -97,13 +111,18 @@ export interface Checkpoint {
   readonly expired: number;
   /** Whether any job has had a priority. */
   readonly priorities: boolean;
+  /** A job from this offset on gets an outcome whenever it finishes. Needs version 4. */
+  readonly recorded?: number;
+  /** Records below the floor are removed at this age. Needs version 4. */
+  readonly retention_ms?: number;
 }
 
-/** What is stored about a finished job: its result, or that it was cancelled. */
+/** What version 3 stores about a finished job: its result, or that it was cancelled. */
 export type Outcome = Uint8Array | "cancelled";
 
 const Tag = { timer: 0, placed: 1, cancelled: 2 } as const;
 const HEAD_BYTES = 17;
+const DEFAULT_RESULT_TTL_MS = 3_600_000;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
@@ -117,7 +136,41 @@ export function hasLimits({ concurrency, key_concurrency, rate_max }: QueueSetti
   return (concurrency ?? key_concurrency ?? rate_max) !== undefined;
 }
 
-/** The key of a job's outcome. It ends with the offset. */
+/** How long a group's outcomes are stored. */
+export function resultTtlMsOf(settings: QueueSettings | undefined): number {
+  return settings?.result_ttl_ms ?? settings?.retention_ms ?? DEFAULT_RESULT_TTL_MS;
+}
+
+/** The age at which finished jobs go: the longest that any group with `keep` asks for. */
+export function retentionMsOf(groups: Iterable<QueueSettings>): number {
+  const asked = [...groups].filter(({ keep, retention_ms }) => keep || retention_ms !== undefined);
+  if (asked.length === 0) return Infinity;
+  return Math.max(...asked.map(({ retention_ms }) => retention_ms ?? Infinity));
+}
+
+/** The value of a `moved` key. */
+export function encodeMoved({ payload, block, publisher, timestampMicros }: MovedJob): Uint8Array {
+  const body = {
+    payload: payload ?? new Uint8Array(0),
+    block,
+    publisher,
+    priority: 0,
+    attempts: 0,
+  };
+  const out = new FieldWriter(9 + bodyBytes(body)).uint(1, payload === null ? 0 : 1);
+  out.uint(6, Math.floor(timestampMicros / 1000)).uint(2, timestampMicros % 1000);
+  return writeBody(out, body);
+}
+
+/** The job consists of views of `value`. */
+export function decodeMoved(value: Uint8Array): MovedJob {
+  const fields = new FieldReader(value, 1);
+  const timestampMicros = 1000 * fields.uint(6) + fields.uint(2);
+  const { payload, block, publisher } = readBody(fields);
+  return { payload: value[0] === 0 ? null : payload, block, publisher, timestampMicros };
+}
+
+/** The key of a job's outcome in version 3. It ends with the offset. */
 export function outcomeKey(group: string, epoch: number, offset: number): string {
   return PREFIX.outcome + [group, epoch, offset].join(SEPARATOR);
 }

@@ -7,9 +7,17 @@ import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
 import { blockOf } from "../event_of.ts";
 import { GroupRefused } from "../groups/group_refused.ts";
 import type { GroupShard } from "../groups/group_types.ts";
+import { IdArchive } from "./id_archive.ts";
 import { JobAppender } from "./job_appender.ts";
 import { bodyBytes, CHECKPOINT_KEY, encodeEntry, encodeJson, encodeTimer } from "./job_format.ts";
-import { type Checkpoint, type Entry, PREFIX, type Timer } from "./job_format.ts";
+import {
+  type Checkpoint,
+  type Entry,
+  type IdEntry,
+  PREFIX,
+  retentionMsOf,
+  type Timer,
+} from "./job_format.ts";
 import { type Stamp, stampIn, StampKind } from "./job_stamp.ts";
 import { allEnded, KeyLocks } from "./key_locks.ts";
 import type { StoredJobs } from "./stored_jobs.ts";
@@ -31,6 +39,7 @@ export function chargeOf(entry?: Entry): number {
 export class JobLedger {
   readonly locks: KeyLocks = new KeyLocks();
   readonly appender: JobAppender;
+  readonly archive: IdArchive;
   readonly #on: GroupShard;
   readonly #stored: StoredJobs;
   /** Entries that stamps changed since the last checkpoint began. */
@@ -45,6 +54,7 @@ export class JobLedger {
   constructor(on: GroupShard) {
     this.#on = on;
     this.#stored = on.journal.jobs;
+    this.archive = new IdArchive(on.journal);
     this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
     this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
       // The key is locked, so it has a timer only if that is what fired.
@@ -112,7 +122,7 @@ export class JobLedger {
   putTimer(key: string, timer: Timer, hadTimer: boolean): Promise<void> {
     const { dueMs } = timer;
     return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
-      this.#written(key, null, hadTimer);
+      this.#written(key, null, hadTimer, true);
       this.#timerCount++;
       this.#charge(chargeOf());
       const { timers } = this.#stored;
@@ -150,8 +160,17 @@ export class JobLedger {
       const { checkpoint: before, expiredBelow: expired, hasPriorities: priorities } = this.#stored;
       if (before === null) this.#applied = this.#on.shard.tail;
       const applied = this.#applied;
-      const floor = Math.min(applied, this.#on.journal.oldestKept);
-      const checkpoint: Checkpoint = { applied, floor, expired, priorities };
+      const { journal, shard: { tail } } = this.#on;
+      const floor = Math.min(applied, journal.oldestKept);
+      const retentionMs = retentionMsOf(this.#stored.settings.values());
+      const checkpoint: Checkpoint = {
+        applied,
+        floor,
+        expired,
+        priorities,
+        ...journal.hasRecords && { recorded: Math.min(this.#stored.recordedFrom, tail) },
+        ...retentionMs !== Infinity && { retention_ms: retentionMs },
+      };
       if (JSON.stringify(checkpoint) === JSON.stringify(before)) return;
       await this.#on.journal.write(CHECKPOINT_KEY, encodeJson(checkpoint));
     });
@@ -192,16 +211,21 @@ export class JobLedger {
     this.#dirty.set(key, entry);
   }
 
-  #written(key: string, entry: Entry | null, hadTimer: boolean): void {
+  #written(key: string, entry: Entry | null, hadTimer: boolean, isTimer = false): void {
     this.#dirty.delete(key);
     this.#flushing.delete(key);
-    this.#set(key, entry, hadTimer);
+    this.#set(key, entry, hadTimer, isTimer);
   }
 
-  #set(key: string, entry: Entry | null, hadTimer: boolean): void {
+  /** `isTimer`: a timer takes the key, which so has no entry. */
+  #set(key: string, entry: Entry | null, hadTimer: boolean, isTimer = false): void {
     const before = this.#stored.entries.get(key);
     if (hadTimer || before !== undefined) this.#charge(-chargeOf(before));
     if (entry !== null) this.#charge(chargeOf(entry));
+    // The handle of the id's previous job must still find it.
+    if (before !== undefined && "request" in before && isReused(before, entry, isTimer)) {
+      this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
+    }
     this.#stored.setEntry(key, entry);
     if (!hadTimer) return;
     this.#timerCount--;
@@ -213,6 +237,11 @@ export class JobLedger {
     this.#bytes += bytes;
     this.#on.environment.jobs.usedBytes += bytes;
   }
+}
+
+/** Whether another job takes the id of `before`. */
+function isReused(before: IdEntry, entry: Entry | null, isTimer: boolean): boolean {
+  return isTimer || (entry !== null && "request" in entry && entry.request !== before.request);
 }
 
 /** The entry reflects no record from this offset on. */

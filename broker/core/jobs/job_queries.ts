@@ -6,7 +6,7 @@ import { invalid } from "../groups/group_refused.ts";
 import type { GroupShard, JobState, JobStatus } from "../groups/group_types.ts";
 import { blockAt } from "../groups/record_pages.ts";
 import { Smallest } from "../smallest.ts";
-import { decodeTimer, PREFIX, type Schedule } from "./job_format.ts";
+import { decodeTimer, type IdEntry, PREFIX, type Schedule } from "./job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { stampIn, StampKind, withoutStamp } from "./job_stamp.ts";
 import { compareTimers, type TimerSlot } from "./timer_heap.ts";
@@ -14,11 +14,23 @@ import { compareTimers, type TimerSlot } from "./timer_heap.ts";
 /** A job; what is absent does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
   readonly id?: string;
+  /** The id names a newer job by now. */
+  readonly isSuperseded?: boolean;
+  /** Tells a job that is not in the stream from others with its id. */
+  readonly request?: number;
   readonly offset?: number;
   readonly payload?: Uint8Array;
   readonly block?: Uint8Array;
   readonly priority?: number;
+  /** Unix time at which it entered the stream. */
+  readonly addedMs?: number;
 }
+
+/** An offset, or an id: its newest job, or the one that `request` added. */
+export type JobReference = number | { readonly id: string; readonly request?: number | undefined };
+
+/** An offset, or the state of a job that has none; `null`: it is unknown. */
+export type JobPlace = number | "delayed" | "cancelled" | null;
 
 /** Part of a list. */
 export interface ListPage<Item> {
@@ -30,7 +42,15 @@ export interface ListPage<Item> {
 /** A page ends at either bound. */
 export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 
-const FINAL = [null, "cancelled", "dead", "finished"];
+/** Offsets that one page looks at. */
+const MAX_LOOKS = 1024;
+const FINAL = ["dead", "finished"];
+
+/** Where a job is; one that is not in the stream comes with all that is known of it. */
+type Found = { readonly place: number } | {
+  readonly place: "delayed" | "cancelled";
+  readonly view: JobView;
+};
 
 /** Reads the jobs of one shard. */
 export class JobQueries {
@@ -42,57 +62,69 @@ export class JobQueries {
     this.#ledger = ledger;
   }
 
-  /** The offset of a job that is named by id or offset; else its state, or `null` if unknown. */
-  locate(job: string | number): number | "delayed" | "cancelled" | null {
-    if (typeof job === "number") return job < this.#on.shard.tail ? job : null;
-    const entry = this.#on.journal.jobs.entries.get(PREFIX.id + job);
-    if (entry !== undefined) return entry.type === "placed" ? entry.offset : "cancelled";
-    return this.#ledger.hasTimer(PREFIX.id + job) ? "delayed" : null;
+  /** Where a job is. @throws {StorageError} */
+  async locate(job: JobReference): Promise<JobPlace> {
+    return (await this.#find(job))?.place ?? null;
   }
 
   /** A job with its payload. @throws {StorageError} */
-  async get(group: Group, job: string | number): Promise<JobView | null> {
-    const place = this.locate(job);
-    if (typeof place === "number") return await this.#inStream(group, place);
-    if (place === "delayed") return (await this.#delayed([PREFIX.id + job]))[0]!;
-    return place && { state: place, id: `${job}` };
+  async get(group: Group, job: JobReference): Promise<JobView | null> {
+    const found = await this.#find(job);
+    return found && ("view" in found ? found.view : await this.#inStream(group, found.place));
   }
 
   /** The status of a job once it has finished, `waitMs` have passed or `hurry` fires. */
   async wait(
     group: Group,
-    job: string | number,
+    job: JobReference,
     waitMs: number,
     hurry: AbortSignal,
   ): Promise<JobView | null> {
     const { watchers, environment: { nowMs, settings } } = this.#on;
     const endMs = nowMs() + Math.min(waitMs, settings.maxWaitMs);
     for (let mayWait = true;;) {
-      const place = this.locate(job);
-      const isOffset = typeof place === "number";
-      const state = isOffset ? group.jobs.stateOf(place) : place;
-      if (!mayWait || FINAL.includes(state)) {
-        if (!isOffset) return place && { state: place };
-        return { ...await group.jobs.statusOf(place), offset: place };
+      const found = await this.#find(job);
+      if (found === null) return null;
+      if (!("view" in found)) {
+        const offset = job = found.place;
+        if (!mayWait || FINAL.includes(group.jobs.stateOf(offset))) {
+          return { ...await group.jobs.statusOf(offset), offset };
+        }
+        mayWait = await watchers.wait(offset, endMs - nowMs(), hurry);
+        continue;
       }
-      mayWait = await watchers.wait(isOffset ? place : PREFIX.id + job, endMs - nowMs(), hurry);
+      const { state, id, request } = found.view;
+      if (!mayWait || state === "cancelled") return { state, request: request! };
+      // It may have fired while it was read.
+      if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
+      mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), hurry);
     }
   }
 
   /** Jobs in one state, by offset or due time. @throws {GroupRefused | StorageError} */
-  async list(group: Group, state: JobState, after = "0"): Promise<ListPage<JobView>> {
-    if (!/^\d{1,15}(\.\d{1,15})?$/.test(after)) throw invalid("`after` is not a valid cursor");
-    const [from = 0, version = -1] = after.split(".").map(Number);
-    if (state === "delayed") return await this.#listDelayed({ dueMs: from, version });
+  async list(
+    group: Group,
+    state: JobState,
+    after: string | undefined,
+    isDescending = false,
+  ): Promise<ListPage<JobView>> {
+    if (after !== undefined && !/^\d{1,15}(\.\d{1,15})?$/.test(after)) {
+      throw invalid("`after` is not a valid cursor");
+    }
+    const start = isDescending ? Infinity : 0;
+    const [from = start, version = -1] = after?.split(".").map(Number) ?? [];
+    if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
     const items: JobView[] = [];
     let bytes = 0;
-    const offsets = group.jobs.candidates(state, from).take(PAGE.items + 1).toArray();
+    const offsets = group.jobs.candidates(state, from, isDescending).take(MAX_LOOKS + 1).toArray();
     for (const [index, offset] of offsets.entries()) {
-      if (index === PAGE.items || bytes >= PAGE.bytes) return { items, next: `${offset}` };
-      const job = await this.#inStream(group, offset);
-      if (job?.state !== state) continue;
+      const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
+      if (isFull || index === MAX_LOOKS) return { items, next: `${offset}` };
+      const job = await this.#inStream(group, offset, state);
+      if (job === null) continue;
       items.push(job);
       for (const part of [job.payload, job.block, job.result]) bytes += part?.length ?? 0;
+      for (const { text } of job.errors ?? []) bytes += text.length;
     }
     return { items, next: null };
   }
@@ -112,12 +144,36 @@ export class JobQueries {
     return { items, next: null };
   }
 
-  async #listDelayed(after: Omit<TimerSlot, "hash">): Promise<ListPage<JobView>> {
+  async #find(job: JobReference): Promise<Found | null> {
+    if (typeof job === "number") return job < this.#on.shard.tail ? { place: job } : null;
+    const { id, request } = job;
+    const key = PREFIX.id + id;
+    const isMeant = (other: number | undefined): boolean => (request ?? other) === other;
+    if (this.#ledger.hasTimer(key)) {
+      const [view] = await this.#delayed([key]);
+      if (isMeant(view!.request)) return { place: "delayed", view: view! };
+    }
+    const live = this.#on.journal.jobs.entries.get(key) as IdEntry | undefined;
+    const entry = live && isMeant(live.request)
+      ? live
+      : await this.#ledger.archive.find(id, request);
+    if (entry === undefined) return null;
+    if (entry.type === "placed") return { place: entry.offset };
+    return { place: "cancelled", view: { state: "cancelled", id, request: entry.request } };
+  }
+
+  async #listDelayed(
+    after: Omit<TimerSlot, "hash">,
+    isDescending: boolean,
+  ): Promise<ListPage<JobView>> {
     const { timers } = this.#on.journal.jobs;
-    const first = new Smallest<TimerSlot>(PAGE.items + 1, compareTimers);
+    const compare: typeof compareTimers = isDescending
+      ? (one, other) => compareTimers(other, one)
+      : compareTimers;
+    const first = new Smallest<TimerSlot>(PAGE.items + 1, compare);
     for (let at = 0; at < timers.size; at++) {
       const timer = timers.at(at);
-      const isWanted = compareTimers(timer, after) > 0 && first.wants(timer);
+      const isWanted = compare(timer, after) > 0 && first.wants(timer);
       if (isWanted && this.#ledger.entryOf(timer) !== undefined) first.offer(timer);
     }
     const found = first.sorted();
@@ -134,23 +190,29 @@ export class JobQueries {
   async #delayed(keys: readonly string[]): Promise<JobView[]> {
     const values = await this.#on.journal.cache.valuesOf(keys);
     return keys.map((key) => {
-      const { dueMs, body: { payload, block, priority } } = decodeTimer(values.get(key)!);
-      return { state: "delayed", id: key.slice(PREFIX.id.length), dueMs, payload, block, priority };
+      const { dueMs, request, body: { payload, block, priority } } = decodeTimer(values.get(key)!);
+      const id = key.slice(PREFIX.id.length);
+      return { state: "delayed", id, request, dueMs, payload, block, priority };
     });
   }
 
-  async #inStream(group: Group, offset: number): Promise<JobView | null> {
+  /** `null` if the offset holds no job, or one that is not in the `wanted` state. */
+  async #inStream(group: Group, offset: number, wanted?: JobState): Promise<JobView | null> {
     const job = { ...await group.jobs.statusOf(offset), offset };
+    if (job.state !== (wanted ?? job.state)) return null;
     const { shard, pages } = this.#on;
-    if (offset < shard.base || offset >= shard.tail) return job;
+    if (!pages.has(offset) || offset >= shard.tail) return job;
     try {
       const page = await pages.at(offset);
       const payload = page.payloads[offset - page.first];
       if (!payload) return null;
       const block = blockAt(page, offset);
       const stamp = stampIn(block);
-      const id = stamp?.kind === StampKind.id && { id: stamp.name };
-      return { ...job, ...id, payload, block: withoutStamp(block), priority: stamp?.priority ?? 0 };
+      const addedMs = Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
+      const view = { ...job, payload, block: withoutStamp(block), priority: stamp?.priority ?? 0 };
+      if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
+      const isSuperseded = await this.locate({ id: stamp.name }) !== offset;
+      return { ...view, addedMs, id: stamp.name, isSuperseded };
     } catch (error) {
       if (error instanceof TrimmedError) return job;
       throw error;

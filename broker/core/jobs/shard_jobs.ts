@@ -6,10 +6,14 @@ import type { GroupShard } from "../groups/group_types.ts";
 import { NotReadyError } from "../keeper.ts";
 import { type AddedJob, addJobs, type AddRequest } from "./add_jobs.ts";
 import { EntrySweeper } from "./entry_sweeper.ts";
+import { HistorySweeper } from "./history_sweeper.ts";
 import { JobClock } from "./job_clock.ts";
 import { bodyBytes, decodeTimer, encodeJson, NEVER_MS, PREFIX } from "./job_format.ts";
-import type { JobBody, QueueSettings, Schedule, TickRule } from "./job_format.ts";
+import type { JobBody, QueueSettings, Schedule, TickRule, Timer } from "./job_format.ts";
 import { chargeOf, JobLedger } from "./job_ledger.ts";
+import { JobMover } from "./job_mover.ts";
+import { allEnded } from "./key_locks.ts";
+import type { TimerSlot } from "./timer_heap.ts";
 
 /** Time between checkpoints. It bounds what a new leader reads of the stream. */
 const UPKEEP_MS = 1000;
@@ -20,6 +24,8 @@ const MAX_PENDING_BYTES = 64 * 1024 * 1024;
 const JOB_BYTES = 512;
 const MAX_SCHEDULES = 10_000;
 const MAX_CONFIGURED_GROUPS = 256;
+/** Timers that one `cancelTimers` takes, and their bytes, which it reads. */
+const CANCELLED = { timers: 1024, bytes: 4 * 1024 * 1024 };
 
 /** The jobs of one shard; made by `ShardGroups`. */
 export class ShardJobs {
@@ -27,6 +33,9 @@ export class ShardJobs {
   readonly #on: GroupShard;
   readonly #clock: JobClock;
   readonly #sweeper: EntrySweeper;
+  readonly #history: HistorySweeper;
+  readonly #mover: JobMover;
+  #moving: Promise<void> | null = null;
   readonly #onUpkeep: () => Promise<void>;
   #pendingBytes = 0;
   #isStarted = false;
@@ -41,11 +50,32 @@ export class ShardJobs {
     this.ledger = new JobLedger(on);
     this.#clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
     this.#sweeper = new EntrySweeper(on, this.ledger);
+    this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
+    this.#mover = new JobMover(on);
   }
 
-  /** Whether the journal is prepared for jobs. */
+  /** Whether the journal is prepared for jobs, in the newest format that it may have. */
   get isEnabled(): boolean {
-    return this.#isStarted;
+    const { journal } = this.#on;
+    return this.#isStarted && (journal.jobs.recordedFrom !== Infinity || !journal.mayRecord);
+  }
+
+  /** Whether the journal has version 4, or gets it with `enable`. */
+  get mayRecord(): boolean {
+    return this.#on.journal.mayRecord;
+  }
+
+  /** Forgets what lies past the end of the stream, then recovers the ledger. */
+  async recover(): Promise<void> {
+    const { journal, log: { tail } } = this.#on;
+    const { moved, idBlocks } = journal.jobs;
+    const lost = [...moved.keys()].filter((offset) => offset >= tail);
+    const blocks = idBlocks.size;
+    await allEnded(lost.map((offset) => journal.write(PREFIX.moved + offset, null)));
+    await this.ledger.archive.remove(({ end }) => end > tail);
+    await this.ledger.recover();
+    const wasAhead = await this.#history.clamp(tail);
+    if (wasAhead || lost.length > 0 || idBlocks.size < blocks) await journal.secure();
   }
 
   /** How long ago the earliest timer or tick that has not fired was due. */
@@ -53,7 +83,7 @@ export class ShardJobs {
     return this.#isStarted ? Math.max(0, this.#on.environment.wallMs() - this.#clock.nextMs) : 0;
   }
 
-  /** Starts timers and upkeep if the shard has jobs. Call after `ledger.recover`. */
+  /** Starts timers and upkeep if the shard has jobs. Call after `recover`. */
   start(): void {
     if (this.#isStarted || this.#on.journal.jobs.checkpoint === null) return;
     this.#isStarted = true;
@@ -64,7 +94,7 @@ export class ShardJobs {
   /** Prepares the journal. Retention then waits for `group`, unless some group has decided that. */
   async enable(group: string | null = null): Promise<void> {
     const { journal } = this.#on;
-    if (!this.#isStarted) {
+    if (!this.isEnabled) {
       await journal.enableJobs();
       await this.ledger.writeCheckpoint();
       // A stamp in a stream whose journal has no checkpoint would never be applied.
@@ -89,22 +119,69 @@ export class ShardJobs {
     });
   }
 
-  /** Cancels the delayed job with this id, if there is one. */
-  cancelTimer(id: string): Promise<void> {
-    const key = PREFIX.id + id;
-    return this.#change(key, JOB_BYTES, async () => {
-      if (!this.ledger.hasTimer(key)) return;
-      const { request } = decodeTimer((await this.#on.journal.cache.valuesOf([key])).get(key)!);
-      const offset = this.#on.log.tail;
-      await this.ledger.put(key, { type: "cancelled", offset, request, takenUntilMs: 0 });
+  /** Cancels the delayed job with this id, if there is one and `request` added it. */
+  async cancelTimer(id: string, request?: number): Promise<void> {
+    await this.#changeTimer(id, request, (key, timer) => this.#cancelled(key, timer));
+  }
+
+  /** Cancels some delayed jobs; resolves to their number. */
+  async cancelTimers(): Promise<number> {
+    const { ledger } = this;
+    const { cache, jobs: { timers } } = this.#on.journal;
+    const taken = new Map<string, TimerSlot>();
+    for (let bytes = 0; timers.size > 0 && taken.size < CANCELLED.timers;) {
+      const timer = timers.pop();
+      const entry = ledger.entryOf(timer);
+      if (entry !== undefined) taken.set(entry.key, timer);
+      if ((bytes += entry?.bytes ?? 0) >= CANCELLED.bytes) break;
+    }
+    try {
+      return await this.#change([...taken.keys()], JOB_BYTES, async () => {
+        const values = await cache.valuesOf(
+          [...taken.keys()].filter((key) => ledger.hasTimer(key)),
+        );
+        await allEnded([...values].map(([key, value]) => this.#cancelled(key, decodeTimer(value))));
+        return values.size;
+      });
+    } catch (error) {
+      for (const timer of taken.values()) timers.push(timer);
+      this.#clock.wake();
+      throw error;
+    }
+  }
+
+  /** Makes the delayed job with this id due now; resolves to whether there was one. */
+  promoteTimer(id: string, request?: number): Promise<boolean> {
+    return this.#changeTimer(id, request, async (key, timer) => {
+      const dueMs = Math.min(timer.dueMs, Math.floor(this.#on.environment.wallMs()));
+      await this.ledger.putTimer(key, { ...timer, dueMs }, true);
+      this.#clock.wake();
     });
+  }
+
+  /** Ends the de-duplication of ids, each of which names the job at the given offset. */
+  async releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
+    if (ids.size === 0) return;
+    const { journal: { jobs: { entries } }, secureStream } = this.#on;
+    // As in a checkpoint: an entry must not name a record that could still be lost.
+    await secureStream();
+    await this.#change(
+      [...ids.keys()].map((id) => PREFIX.id + id),
+      JOB_BYTES,
+      () =>
+        allEnded([...ids].map(([id, offset]) => {
+          const entry = entries.get(PREFIX.id + id);
+          if (entry?.type !== "placed" || entry.offset !== offset) return undefined;
+          return this.ledger.put(PREFIX.id + id, { ...entry, takenUntilMs: 0 });
+        })),
+    );
   }
 
   /** Creates or updates a schedule; resolves to whether it existed. @throws {GroupRefused} */
   putSchedule(name: string, rule: TickRule, body: JobBody, group: string | null): Promise<boolean> {
     const { journal: { jobs: { schedules } }, environment: { jobs, wallMs } } = this.#on;
     const key = PREFIX.schedule + name;
-    return this.#change(key, JOB_BYTES + bodyBytes(body), async () => {
+    return this.#change([key], JOB_BYTES + bodyBytes(body), async () => {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
       // An application puts its schedules at every start, which must not skip a missed tick.
@@ -127,7 +204,7 @@ export class ShardJobs {
   /** Deletes a schedule; resolves to whether it existed. */
   deleteSchedule(name: string): Promise<boolean> {
     const key = PREFIX.schedule + name;
-    return this.#change(key, JOB_BYTES, async () => {
+    return this.#change([key], JOB_BYTES, async () => {
       if (!this.#on.journal.jobs.schedules.has(key)) return false;
       await this.ledger.put(key, null);
       this.#clock.reschedule();
@@ -135,12 +212,21 @@ export class ShardJobs {
     });
   }
 
-  /** Changes the settings that `change` names; 0 restores a default. @throws {GroupRefused} */
-  configure(group: string, change: QueueSettings): Promise<void> {
+  /**
+   * Changes the settings that `change` names; 0 restores a default. `areDefaults`: only those that
+   * are not set. @throws {GroupRefused}
+   */
+  configure(group: string, change: QueueSettings, areDefaults = false): Promise<void> {
     const { journal, journal: { jobs: { settings: all } } } = this.#on;
-    return this.#change(PREFIX.settings, JOB_BYTES, async () => {
+    return this.#change([PREFIX.settings], JOB_BYTES, async () => {
       if (!all.has(group)) checkCount(all.size, MAX_CONFIGURED_GROUPS, "groups with settings");
-      const merged = Object.entries({ ...all.get(group), ...change });
+      // Without `keep`, a retention would remove unfinished jobs.
+      const implied = change.retention_ms ? { keep: true } : {};
+      const merged = Object.entries(
+        areDefaults
+          ? { ...implied, ...change, ...all.get(group) }
+          : { ...all.get(group), ...implied, ...change },
+      );
       const settings: QueueSettings = Object.fromEntries(merged.filter(([, value]) => value !== 0));
       if ((settings.rate_max === undefined) !== (settings.rate_per_ms === undefined)) {
         throw invalid("a rate needs both rate_max and rate_per_ms");
@@ -155,7 +241,7 @@ export class ShardJobs {
   async forget(group: string): Promise<boolean> {
     const { journal, journal: { jobs: { settings, rates } } } = this.#on;
     if (!settings.has(group)) return false;
-    await this.#change(PREFIX.settings, JOB_BYTES, async () => {
+    await this.#change([PREFIX.settings], JOB_BYTES, async () => {
       await journal.write(PREFIX.settings + group, null);
       if (rates.has(group)) await journal.write(PREFIX.rate + group, null);
     });
@@ -167,6 +253,20 @@ export class ShardJobs {
     if (this.#isStarted) await this.ledger.writeCheckpoint();
   }
 
+  /**
+   * Retention wants to remove the records below `until`: copies the few jobs that would prevent it,
+   * up to `maxBytes` in all. @throws {StorageError}
+   */
+  makeRoom(until: number, maxBytes: number): Promise<void> {
+    const { journal, shard } = this.#on;
+    const mayMove = this.#isStarted && journal.hasRecords && shard.log!.moveHoldMs === null;
+    if (!mayMove || journal.jobs.checkpoint!.floor >= until) return Promise.resolve();
+    return this.#moving ??= (async () => {
+      await this.#mover.move(until, maxBytes);
+      await this.ledger.writeCheckpoint();
+    })().finally(() => this.#moving = null);
+  }
+
   /** Stops timers and upkeep. */
   close(): void {
     this.ledger.close();
@@ -174,10 +274,34 @@ export class ShardJobs {
     this.#cancelUpkeep?.();
   }
 
-  /** Runs a journal write under the lock of `key`, and makes it as durable as a publish. */
-  #change<Result>(key: string, bytes: number, write: () => Promise<Result>): Promise<Result> {
+  #changeTimer(
+    id: string,
+    request: number | undefined,
+    write: (key: string, timer: Timer) => Promise<void>,
+  ): Promise<boolean> {
+    const key = PREFIX.id + id;
+    return this.#change([key], JOB_BYTES, async () => {
+      if (!this.ledger.hasTimer(key)) return false;
+      const timer = decodeTimer((await this.#on.journal.cache.valuesOf([key])).get(key)!);
+      if (timer.request !== (request ?? timer.request)) return false;
+      await write(key, timer);
+      return true;
+    });
+  }
+
+  #cancelled(key: string, { request }: Timer): Promise<void> {
+    const offset = this.#on.log.tail;
+    return this.ledger.put(key, { type: "cancelled", offset, request, takenUntilMs: 0 });
+  }
+
+  /** Runs a journal write under the locks of `keys`, and makes it as durable as a publish. */
+  #change<Result>(
+    keys: readonly string[],
+    bytes: number,
+    write: () => Promise<Result>,
+  ): Promise<Result> {
     return this.#bounded(bytes, () =>
-      this.ledger.locks.run([key], async () => {
+      this.ledger.locks.run(keys, async () => {
         // The job may have fired, and only the next leader can tell.
         if (this.ledger.appender.failure !== null) throw this.ledger.appender.failure;
         const result = await write();
@@ -215,6 +339,8 @@ export class ShardJobs {
     // The journal may be a follower's by now.
     if (this.ledger.appender.failure !== null) return;
     await this.#sweeper.step();
+    await this.#history.step();
+    await this.#mover.sweep();
     if (this.ledger.appender.failure === null) await this.#onUpkeep();
   }
 

@@ -167,8 +167,10 @@ Deno.test("an outcome that a full disk refused is stored with its job's finish",
   await world.group().ack(2);
   await world.crash();
   const { jobs } = world.group();
-  assertEquals(await jobs.statusOf(0), { state: "completed", result });
-  assertEquals(await jobs.statusOf(1), { state: "cancelled" });
+  const [startedMs, finishedMs] = [world.wallMs, world.wallMs];
+  const completed = { state: "completed", result, attempts: 1, startedMs, finishedMs };
+  assertEquals(await jobs.statusOf(0), completed);
+  assertEquals(await jobs.statusOf(1), { state: "cancelled", attempts: 0, finishedMs });
 });
 
 Deno.test("an id is taken until its job has finished and its window has passed", async () => {
@@ -196,10 +198,12 @@ Deno.test("ids and results are forgotten in the end, and their memory is returne
   await world.group().ack(1);
   await world.crash();
   const status = () => world.group().jobs.statusOf(0);
-  assertEquals(await status(), { state: "completed", result: encoder.encode("first") });
+  const { state, result } = await status();
+  assertEquals([state, result], ["completed", encoder.encode("first")]);
   assert(world.jobEnvironment.usedBytes > 0);
-  await world.time.pass(3 * PASS_MS);
-  assertEquals([await status(), world.groups.queries.locate("a")], [{ state: "expired" }, null]);
+  await world.time.pass(4 * PASS_MS);
+  const place = await world.groups.queries.locate({ id: "a" });
+  assertEquals([await status(), place], [{ state: "expired" }, null]);
   assertEquals(world.jobEnvironment.usedBytes, 0);
 });
 

@@ -3,6 +3,8 @@
 import { keyHash } from "@felix/storage";
 import { SEPARATOR } from "../groups/journal_format.ts";
 import type { StoredRate } from "../groups/rate_window.ts";
+import { HistoryIndex } from "./history_index.ts";
+import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
 import { TimerHeap } from "./timer_heap.ts";
@@ -17,12 +19,28 @@ export class StoredJobs {
   /** By group. */
   readonly settings = new Map<string, QueueSettings>();
   readonly rates = new Map<string, StoredRate>();
-  /** Keys of the stored outcomes. */
+  /** Keys of the outcomes that were stored before version 4. */
   readonly outcomes = new Set<string>();
+  readonly history: HistoryIndex = new HistoryIndex();
+  /** By number. */
+  readonly idBlocks = new Map<number, IdBlock>();
+  lastIdBlock = 0;
+  /** Bytes of the jobs that were copied from the stream, by offset. */
+  readonly moved = new Map<number, number>();
   /** Filled by the replay. Afterwards `JobLedger` maintains these three, ahead of the journal. */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();
   readonly schedules = new Map<string, Schedule>();
+
+  /** A finished job from this offset on that has no outcome has expired. */
+  get recordedFrom(): number {
+    return this.checkpoint?.recorded ?? Infinity;
+  }
+
+  /** Finished jobs below `offset` that have no outcome no longer count as completed. */
+  expireBelow(offset: number): void {
+    this.expiredBelow = Math.max(this.expiredBelow, Math.min(offset, this.recordedFrom));
+  }
 
   /** Applies a record that is read from the log. Returns false if it is not understood. */
   replay(key: string, value: Uint8Array | null, version: number): boolean {
@@ -42,9 +60,16 @@ export class StoredJobs {
   apply(key: string, value: Uint8Array | null): boolean {
     if (!key.startsWith(SEPARATOR)) return false;
     if (isLedgerKey(key)) return true;
-    if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
-    else if (key.startsWith(PREFIX.rate)) setJson(this.rates, key.slice(PREFIX.rate.length), value);
-    else if (key.startsWith(PREFIX.settings)) {
+    if (key.startsWith(PREFIX.history)) this.history.apply(key, value);
+    else if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
+    else if (key.startsWith(PREFIX.moved)) {
+      setNumbered(this.moved, key, value?.length);
+    } else if (key.startsWith(PREFIX.ids)) {
+      const number = setNumbered(this.idBlocks, key, value ? describeBlock(value) : undefined);
+      this.lastIdBlock = Math.max(this.lastIdBlock, number);
+    } else if (key.startsWith(PREFIX.rate)) {
+      setJson(this.rates, key.slice(PREFIX.rate.length), value);
+    } else if (key.startsWith(PREFIX.settings)) {
       setJson(this.settings, key.slice(PREFIX.settings.length), value);
     } else if (key === CHECKPOINT_KEY && value !== null) {
       const { priorities, expired } = this.checkpoint = decodeJson<Checkpoint>(value);
@@ -64,9 +89,22 @@ export class StoredJobs {
   #applyOutcome(key: string, exists: boolean): void {
     if (exists) return void this.outcomes.add(key);
     this.outcomes.delete(key);
-    const offset = Number(key.slice(key.lastIndexOf(SEPARATOR) + 1));
-    this.expiredBelow = Math.max(this.expiredBelow, offset + 1);
+    this.expireBelow(numberIn(key) + 1);
   }
+}
+
+/** The number that a key ends with. @throws {SyntaxError} */
+export function numberIn(key: string): number {
+  const number = Number(key.slice(key.lastIndexOf(SEPARATOR) + 1));
+  if (!Number.isSafeInteger(number)) throw new SyntaxError("the key does not end with a number");
+  return number;
+}
+
+function setNumbered<Value>(map: Map<number, Value>, key: string, value?: Value): number {
+  const number = numberIn(key);
+  if (value === undefined) map.delete(number);
+  else map.set(number, value);
+  return number;
 }
 
 function setJson<Value>(map: Map<string, Value>, name: string, value: Uint8Array | null): void {

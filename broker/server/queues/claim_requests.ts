@@ -13,6 +13,7 @@ import type {
   GroupNackMessage,
   GroupPollMessage,
   GroupRecordsMessage,
+  JobAck,
   JobAckMessage,
 } from "@felix/wire";
 import { GroupRefused } from "../../core/mod.ts";
@@ -32,7 +33,10 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     const message = `a consumer name must have 1 to ${MAX_CONSUMER_BYTES} bytes`;
     throw new GroupRefused("invalid_request", "fatal", message);
   }
+  const { worker: id, free = Infinity, queue: isDurable = false } = request;
+  if (isDurable && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
   const group = groups.group(request.group);
+  const worker = id === undefined ? undefined : { id, token: group.nextToken(), free, isDurable };
   const member = consumer === undefined ? null : JSON.stringify([peer.grants.subject, consumer]);
   const startedMs = context.nowMs();
   const records = await group.poll({
@@ -42,6 +46,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     holder: { connection, member },
     reclaim: request.reclaim,
     maxAttempts: request.max_attempts,
+    worker,
     hurry,
     gone,
   });
@@ -63,6 +68,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     log_id: claim?.log_id,
     visible_ms: claim?.visible_ms,
     limited: request.tell_jobs ? group.policy.isLimited : undefined,
+    token: worker?.token,
   } as GroupRecordsMessage;
 }
 
@@ -85,7 +91,9 @@ export async function ack(request: GroupAckMessage | JobAckMessage, call: Journa
   const commits = new Set<Promise<void>>();
   try {
     for (const each of acks) {
-      commits.add(group.ack(Number(each.offset), each.attempts, each.result));
+      const result = each.result ??
+        (groups.jobs.isEnabled ? shortened(each.result_error) : undefined);
+      commits.add(group.ack(Number(each.offset), each.attempts, result, each.token));
     }
   } finally {
     await Promise.all(commits);
@@ -96,35 +104,53 @@ export async function ack(request: GroupAckMessage | JobAckMessage, call: Journa
 
 /** The memory that acks hold. */
 export function ackBytes(request: GroupAckMessage | JobAckMessage): number {
-  if (!("acks" in request)) return request.result?.length ?? 0;
-  return request.acks.reduce((sum, { result }) => sum + 64 + (result?.length ?? 0), 0);
+  const bytesOf = (ack: GroupAckMessage | JobAck): number =>
+    (ack.result?.length ?? 0) + (ack.result_error?.length ?? 0);
+  if (!("acks" in request)) return bytesOf(request);
+  return request.acks.reduce((sum, each) => sum + 64 + bytesOf(each), 0);
 }
 
 /** Answers `group_nack`. */
 export async function nack(request: GroupNackMessage, { context, groups }: JournalCall): Reply {
+  const { attempts, token, reason, exact: isExact } = request;
   const [group, offset] = [groups.group(request.group), Number(request.offset)];
-  if (request.unstarted) await group.refund(offset, request.attempts);
-  else await group.nack(offset, request.attempts, Number(request.delay_ms), request.reason);
+  const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
+  // Only version 4 of the journal restores a delay above the maximum.
+  const isLong = isExact && delayMs > group.visibilityFor(delayMs);
+  if (isLong && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
+  const report = { token, reason: shortened(reason), detail: shortened(request.detail), isExact };
+  if (request.unstarted) await group.refund(offset, attempts, token);
+  else await group.nack(offset, attempts, delayMs, report);
   context.metrics.groups.settled.nack++;
   return { type: "cache_ok", request_id: request.request_id };
 }
 
 /** Answers `group_extend`. */
 export async function extend(request: GroupExtendMessage, { context, groups }: JournalCall): Reply {
-  const { offset, attempts, extend_ms, request_id } = request;
+  const { offset, attempts, extend_ms, token, unstarted, request_id } = request;
   const group = groups.group(request.group);
-  const granted = group.extend(Number(offset), attempts, Number(extend_ms));
-  if (group.policy.isDurable) await group.committed();
+  const granted = group.extend(Number(offset), attempts, Number(extend_ms), token, !unstarted);
+  await group.claimCommitted(Number(offset));
   context.metrics.groups.settled.extend++;
   return { type: "group_extended", visible_ms: BigInt(granted), request_id };
 }
 
 /** Answers `group_dead_letter`. */
 export async function deadLetter(request: GroupDeadLetterMessage, call: JournalCall): Reply {
-  const { group, offset, reason, attempts, request_id } = request;
-  await call.groups.group(group).deadLetter(Number(offset), reason, attempts);
+  const { group, offset, attempts, token, request_id } = request;
+  const [reason, detail] = [shortened(request.reason), shortened(request.detail)];
+  await call.groups.group(group).deadLetter(Number(offset), reason, attempts, { token, detail });
   call.context.metrics.groups.settled.dead_letter++;
   return { type: "cache_ok", request_id };
+}
+
+/** The memory that a nack or a dead letter holds. */
+export function reportBytes({ reason, detail }: GroupNackMessage | GroupDeadLetterMessage): number {
+  return 2 * ((reason?.length ?? 0) + (detail?.length ?? 0));
+}
+
+function shortened(text: string | undefined): string | undefined {
+  return text?.slice(0, JOB_LIMITS.errorLength);
 }
 
 function isConsumerName(name: string): boolean {

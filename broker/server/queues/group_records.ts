@@ -42,6 +42,7 @@ export function jobMessage(record: GroupRecord, tellsSkipped: boolean): GroupRec
   const message = recordMessage(record, tellsSkipped);
   const block = withoutStamp(record.block);
   if (block.length > 0) Object.assign(message, { block });
+  if (record.wasLost) Object.assign(message, { was_lost: true });
   if (kindIn(record.block) === StampKind.producer) return message;
   const { kind, name, timeMs } = stampIn(record.block)!;
   const origin = kind === StampKind.id

@@ -118,7 +118,8 @@ export class GroupRequests {
       ? REFUSAL.draining
       : featureRefusal(this.#context, row.feature) ?? inSameLog(request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
-    const isPlainAck = request.type === "group_ack" && request.result === undefined;
+    const isPlainAck = request.type === "group_ack" &&
+      (request.result ?? request.result_error) === undefined;
     if ("code" in shard) {
       this.#answers.add(bytes, DONE, () => this.#refuse(request, shard), refuse);
     } else if (call === null || !isPlainAck || this.#holdOf(shard) !== null) {
@@ -143,7 +144,7 @@ export class GroupRequests {
 
   /** Most requests are acks, many in a turn: each costs one promise. */
   #ack(
-    { group, offset, attempts, request_id }: GroupAckMessage,
+    { group, offset, attempts, token, request_id }: GroupAckMessage,
     { shard, groups }: JournalCall,
     refuse: Refuse,
   ): void {
@@ -152,7 +153,8 @@ export class GroupRequests {
       this.#send({ type: "cache_ok", request_id });
     };
     try {
-      const done = confirmed(shard, groups.group(group).ack(Number(offset), attempts));
+      const acked = groups.group(group).ack(Number(offset), attempts, undefined, token);
+      const done = confirmed(shard, acked);
       this.#answers.add(ANSWER_BYTES, done, answer, refuse);
     } catch (error) {
       this.#answers.add(ANSWER_BYTES, DONE, () => refuse(error), refuse);

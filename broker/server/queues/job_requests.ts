@@ -10,9 +10,10 @@ import {
   WireError,
 } from "@felix/wire";
 import type * as wire from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
 import { GroupRefused, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
-import type { JobView, NewJob, TickRule } from "../../core/mod.ts";
-import { publisherOn } from "../record_forms.ts";
+import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
+import { featureRefusal, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 
@@ -40,8 +41,8 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   if (call.shard.log!.isOverfull) return REFUSAL.overfull;
   const added = await call.groups.jobs.add({ producer, sequence, jobs }, keptGroup(request));
   const tenant = call.context.metrics.tenants.row(call.peer.tenant);
-  const receipts = added.map(({ offset, isDuplicate }, at): wire.JobReceipt => {
-    const receipt = offset === null ? {} : { offset: BigInt(offset) };
+  const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
+    const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };
     tenant.publishedMessages++;
     tenant.publishedBytes += jobs[at]!.payload.length;
@@ -52,12 +53,26 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
 
 /** Answers `deno.job_cancel`. */
 export async function cancel(request: wire.JobCancelMessage, { groups }: JournalCall): Reply {
-  const job = referenceOf(request);
-  if (typeof job === "string") await groups.jobs.cancelTimer(job);
-  const place = groups.queries.locate(job);
-  if (typeof place !== "number") return changed(request, place === "cancelled");
-  await groups.jobs.enable();
-  return changed(request, await groups.group(request.group).cancel(place));
+  const group = groups.group(request.group);
+  return changed(request, await groups.actions.cancel(group, referenceOf(request)));
+}
+
+/** Answers `deno.job_promote`. */
+export async function promote(request: wire.JobPromoteMessage, { groups }: JournalCall): Reply {
+  const group = groups.group(request.group);
+  return changed(request, await groups.actions.promote(group, referenceOf(request)));
+}
+
+/** Answers `deno.queue_drain`. */
+export async function drain(request: wire.QueueDrainMessage, call: JournalCall): Reply {
+  const { groups, shard } = call;
+  const { group, delayed, before = BigInt(shard.tail), request_id } = request;
+  const { count, hasMore } = await groups.actions.drain(
+    groups.group(group),
+    Number(before),
+    delayed,
+  );
+  return { type: "deno.queue_drained", request_id, count, ...hasMore && { next: before } };
 }
 
 /** Answers `deno.job_get`. */
@@ -74,15 +89,32 @@ export async function get(request: wire.JobGetMessage, call: JournalCall): Reply
 
 /** Answers `deno.job_list`. */
 export async function list(request: wire.JobListMessage, { groups }: JournalCall): Reply {
-  const { group, state, after, request_id } = request;
-  const { items, next } = await groups.queries.list(groups.group(group), state, after);
-  const jobs = items.map(entryOf);
-  return { type: "deno.job_page", request_id, jobs, ...next !== null && { next } };
+  const { group, state, after, descending, request_id } = request;
+  const { items, next } = await groups.queries.list(groups.group(group), state, after, descending);
+  const page = { jobs: items.map(entryOf), ...next !== null && { next } };
+  return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
 }
 
 /** Answers `deno.queue_configure`. */
 export async function configure(request: wire.QueueConfigureMessage, call: JournalCall): Reply {
-  await call.groups.configure(keptGroup(request)!, request.settings);
+  const { tenant_id, namespace, stream, settings, if_unset } = request;
+  const { retention_ms, dead_retention_ms, ...rest } = settings;
+  if (retention_ms || dead_retention_ms) {
+    const refusal = featureRefusal(call.context, "deno_job_records");
+    if (refusal !== null) return refusal;
+  }
+  // It removes records for every reader of the stream.
+  const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
+  if (retention_ms && !call.peer.grants.allows("stream.trim", object)) return REFUSAL.forbidden;
+  const time = (ms: bigint): number => {
+    check(ms > JOB_LIMITS.timeMs ? "a retention is too long" : null);
+    return Number(ms);
+  };
+  await call.groups.configure(keptGroup(request)!, {
+    ...rest,
+    ...retention_ms !== undefined && { retention_ms: time(retention_ms) },
+    ...dead_retention_ms !== undefined && { dead_retention_ms: time(dead_retention_ms) },
+  }, if_unset);
   return await describe(request, call);
 }
 
@@ -91,12 +123,17 @@ export function describe(
   { group, request_id }: Omit<wire.QueueDescribeMessage, "type">,
   { groups }: JournalCall,
 ): Reply {
-  const { jobs, policy: { settings } } = groups.group(group);
+  const { jobs, policy } = groups.group(group);
+  const { retention_ms, dead_retention_ms, ...settings } = policy.settings;
   const { waiting, active, retrying, dead } = jobs.counts();
   return Promise.resolve({
     type: "deno.queue_info",
     request_id,
-    settings,
+    settings: {
+      ...settings,
+      ...retention_ms !== undefined && { retention_ms: BigInt(retention_ms) },
+      ...dead_retention_ms !== undefined && { dead_retention_ms: BigInt(dead_retention_ms) },
+    },
     delayed: BigInt(groups.jobs.ledger.timerCount),
     waiting: BigInt(waiting),
     active: BigInt(active),
@@ -176,18 +213,29 @@ function blockProblem(block: Uint8Array): string | null {
   }
 }
 
-function referenceOf({ id, offset }: wire.JobCancelMessage | wire.JobGetMessage): string | number {
+function referenceOf(
+  { id, offset, nonce }: Pick<wire.JobGetMessage, "id" | "offset" | "nonce">,
+): JobReference {
   check((id ?? offset) === undefined ? "name a job by its id or its offset" : null);
-  return offset === undefined ? id! : Number(offset);
+  return offset === undefined ? { id: id!, request: nonce } : Number(offset);
 }
 
-function entryOf({ offset, dueMs, priority = 0, attempts = 0, ...rest }: JobView): wire.JobEntry {
+function entryOf(job: JobView): wire.JobEntry {
+  const { offset, request, isSuperseded, errors, priority = 0, attempts = 0, ...timed } = job;
+  const { dueMs, addedMs, startedMs, finishedMs, resultError, ...rest } = timed;
   return {
     ...rest,
     priority,
     attempts,
     ...offset !== undefined && { offset: BigInt(offset) },
+    ...request !== undefined && { nonce: request },
+    ...isSuperseded && { superseded: true },
     ...dueMs !== undefined && { due_ms: BigInt(dueMs) },
+    ...addedMs !== undefined && { added_ms: BigInt(addedMs) },
+    ...startedMs !== undefined && { started_ms: BigInt(startedMs) },
+    ...finishedMs !== undefined && { finished_ms: BigInt(finishedMs) },
+    ...resultError !== undefined && { result_error: resultError },
+    ...errors && { errors: errors.map(({ atMs, ...each }) => ({ ...each, at_ms: BigInt(atMs) })) },
   };
 }
 

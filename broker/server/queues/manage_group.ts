@@ -44,7 +44,7 @@ export async function manageGroup(request: ManageRequest, { groups }: JournalCal
         request_id,
       };
     case "group_discard":
-      await group.discard(Number(request.offset));
+      await groups.actions.discard(group, Number(request.offset));
       return { type: "cache_ok", request_id };
     case "group_redrive":
       await group.redrive(Number(request.offset));

@@ -1,0 +1,60 @@
+// Tells retention what the jobs of a stream allow and ask for (spec/jobs.md §4). Leaders and
+// followers decide alike, from the checkpoint in their own journal.
+
+import { StorageError } from "@felix/storage";
+import type { LogStore, SegmentLog, ShardKey } from "@felix/storage";
+import { checkpointIn, firstJobIn, floorIn } from "../core/mod.ts";
+import type { GroupEnvironment, ShardGroups } from "../core/mod.ts";
+
+/** How long a pass waits for jobs to be copied; one shard without a quorum must not stop it. */
+const MOVE_WAIT_MS = 5000;
+
+/** What retention asks of the broker. */
+export interface JobRetentionOptions {
+  readonly store: LogStore;
+  readonly after: GroupEnvironment["after"];
+  /** Whether a shard is replicated. */
+  readonly isReplicated: (shard: ShardKey) => boolean;
+  /** The groups of a shard that this broker leads. */
+  readonly groupsOf: (shard: ShardKey) => ShardGroups | undefined;
+}
+
+/** Installs the hooks of `store`. */
+export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetentionOptions): void {
+  /** By journal, an offset below which it has no checkpoint. */
+  const searched = new WeakMap<SegmentLog, number>();
+
+  store.policyOf = async (key, log, policy) => {
+    const journal = store.find("streams", key) === log ? store.find("groups", key) : null;
+    if (journal === null) return policy;
+    const { readable } = journal;
+    const checkpoint = await checkpointIn(journal, searched.get(journal));
+    if (checkpoint === null) searched.set(journal, readable);
+    if (checkpoint?.retention_ms === undefined) return policy;
+    const maxAgeMicros = Math.min(policy.maxAgeMicros ?? Infinity, 1000 * checkpoint.retention_ms);
+    return { ...policy, maxAgeMicros };
+  };
+
+  const makeRoom = async (key: ShardKey, until: number, maxBytes: number): Promise<void> => {
+    const moving = groupsOf(key)?.jobs.makeRoom(until, maxBytes).catch((error) => {
+      // The jobs stay where they are, and the next pass tries again.
+      if (!(error instanceof StorageError)) throw error;
+    });
+    if (moving === undefined) return;
+    const timeout = Promise.withResolvers<void>();
+    const cancel = after(MOVE_WAIT_MS, timeout.resolve);
+    await Promise.race([moving, timeout.promise]).finally(cancel);
+  };
+
+  store.guardOf = (key, log, { maxBytes = Infinity }) => async (until, hasHeaders) => {
+    await makeRoom(key, until, maxBytes);
+    const journal = store.find("groups", key);
+    if (journal === null && store.has("groups", key)) return 0;
+    const floor = journal && await floorIn(journal);
+    // A follower may have received the jobs and not yet their journal.
+    if (floor === null) return hasHeaders && isReplicated(key) ? firstJobIn(log, until) : until;
+    // The floor may rest on copies and acks that a power loss would still take.
+    await journal!.flush();
+    return floor;
+  };
+}

@@ -1,0 +1,26 @@
+// The workers that have polled a group, so that they are told when it is deleted: the group would
+// start again at the oldest record, and they would handle everything twice. Pure.
+
+/** Beyond these, the workers that polled first are forgotten. */
+const MAX_WORKERS = 16_384;
+
+/** The workers of one group, by their ids. */
+export class KnownWorkers {
+  readonly #isRemoved = new Map<number, boolean>();
+
+  /** Notes a poll; returns false if the group was deleted since this worker's first. */
+  admit(id: number): boolean {
+    const isRemoved = this.#isRemoved.get(id);
+    if (isRemoved !== undefined) return !isRemoved;
+    this.#isRemoved.set(id, false);
+    if (this.#isRemoved.size > MAX_WORKERS) {
+      this.#isRemoved.delete(this.#isRemoved.keys().next().value!);
+    }
+    return true;
+  }
+
+  /** The group is deleted. */
+  removeAll(): void {
+    for (const id of this.#isRemoved.keys()) this.#isRemoved.set(id, true);
+  }
+}

@@ -1,0 +1,73 @@
+// A block of archived ids with its Bloom filter (spec/jobs.md §5). Pure.
+
+import { keyHash } from "@felix/storage";
+import { FieldReader, FieldWriter } from "./fields.ts";
+import type { IdEntry } from "./job_format.ts";
+
+/** The job that an id once named. */
+export type ArchivedId = Omit<IdEntry, "takenUntilMs"> & { readonly id: string };
+
+/** What is held in memory of a block. */
+export interface IdBlock {
+  readonly writtenMs: number;
+  /** It names no offset from here on. */
+  readonly end: number;
+  readonly filter: Uint8Array;
+}
+
+const FILTER_PROBES = 8;
+
+/** Reads the header of a block. Keeps no view of `value`. @throws {SyntaxError} */
+export function describeBlock(value: Uint8Array): IdBlock {
+  const fields = new FieldReader(value);
+  const [writtenMs, end, filter] = [fields.uint(6), fields.uint(6), fields.bytes(fields.uint(2))];
+  if (filter.length === 0) throw new SyntaxError("not a block of ids");
+  return { writtenMs, end, filter: filter.slice() };
+}
+
+function bitOf({ length }: Uint8Array, hash: number, probe: number): number {
+  let mixed = Math.imul(hash + Math.imul(probe, 0x9e3779b9) | 0, 0x85ebca6b);
+  mixed = Math.imul(mixed ^ mixed >>> 15, 0xc2b2ae35);
+  return ((mixed ^ mixed >>> 16) >>> 0) % (8 * length);
+}
+
+/** False only if the block does not have the id with this `keyHash`. */
+export function mayHold(filter: Uint8Array, hash: number): boolean {
+  for (let probe = 0; probe < FILTER_PROBES; probe++) {
+    const bit = bitOf(filter, hash, probe);
+    if ((filter[bit >> 3]! & 1 << (bit & 7)) === 0) return false;
+  }
+  return true;
+}
+
+/** The value of an `ids` key. */
+export function encodeBlock(ids: readonly ArchivedId[], wallMs: number): Uint8Array {
+  const filter = new Uint8Array(2 * ids.length);
+  let [end, bytes] = [0, 16 + filter.length];
+  for (const { id, type, offset } of ids) {
+    const hash = keyHash(id);
+    for (let probe = 0; probe < FILTER_PROBES; probe++) {
+      const bit = bitOf(filter, hash, probe);
+      filter[bit >> 3]! |= 1 << (bit & 7);
+    }
+    if (type === "placed") end = Math.max(end, offset + 1);
+    bytes += 14 + 3 * id.length;
+  }
+  const out = new FieldWriter(bytes).uint(6, Math.floor(wallMs)).uint(6, end);
+  out.uint(2, filter.length).bytes(filter).uint(2, ids.length);
+  for (const { id, type, offset, request } of ids) {
+    const text = out.uint(6, type === "placed" ? offset + 1 : 0).uint(4, request).open();
+    out.text(id).close(text);
+  }
+  return out.written;
+}
+
+/** The ids of a block, oldest first. */
+export function decodeBlock(value: Uint8Array): ArchivedId[] {
+  const fields = new FieldReader(value, 12);
+  fields.skip(fields.uint(2));
+  return Array.from({ length: fields.uint(2) }, () => {
+    const [offset, request, id] = [fields.uint(6) - 1, fields.uint(4), fields.text(fields.uint(4))];
+    return { type: offset < 0 ? "cancelled" : "placed", offset, request, id };
+  });
+}
