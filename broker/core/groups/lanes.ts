@@ -3,11 +3,20 @@
 // the log. Rules: a lane gives its lowest offset; ready lanes of the highest priority take turns.
 
 import { Ring } from "../ring.ts";
+import { type LaneJob, Lookahead } from "./lookahead.ts";
 
 const PRIORITIES = 8;
-/** The scan pauses at either bound; later jobs wait until there is room. */
-const MAX_WAITING = 1_000_000;
-const MAX_LANES = 100_000;
+
+/** What bounds the memory of one group's lanes. */
+export interface LaneLimits {
+  /** The scan pauses at this many waiting jobs, or lanes. */
+  readonly waiting: number;
+  readonly lanes: number;
+  /** Waiting jobs beyond the scan, for each priority above 0. */
+  readonly ahead: number;
+}
+
+const LIMITS: LaneLimits = { waiting: 1_000_000, lanes: 100_000, ahead: 20_000 };
 
 interface Lane {
   /** The key's hash, or for keyless jobs -1 - priority. */
@@ -25,6 +34,13 @@ export class Lanes {
   scanned = 0;
   /** Held or owed offsets whose lane is not known. Nothing is taken until they are placed. */
   readonly unplaced = new Set<number>();
+  /** Prioritized jobs from `scanned` on. */
+  readonly ahead: Lookahead;
+  /** Whether any job of the shard has a priority; set by the scan. */
+  hasPriorities = (): boolean => false;
+  /** The order check of `ahead` that is in progress. */
+  checking: Promise<void> | null = null;
+  readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
   readonly #held = new Map<number, { readonly lane: Lane; readonly job: number }>();
   /** Highest priority first. */
@@ -32,7 +48,17 @@ export class Lanes {
   #waiting = 0;
 
   /** `perKey`: held jobs of one key; with `Infinity`, keys are ignored. */
-  constructor(readonly perKey: number) {}
+  constructor(readonly perKey: number, limits = LIMITS) {
+    this.#limits = limits;
+    const enqueue = ({ offset, lane, priority }: LaneJob): void =>
+      this.#enqueue(this.#laneOf(lane), offset * PRIORITIES + priority);
+    this.ahead = new Lookahead({ scanned: () => this.scanned, enqueue }, PRIORITIES, limits.ahead);
+  }
+
+  /** Whether the scan has to pause. */
+  get isFull(): boolean {
+    return this.#waiting >= this.#limits.waiting || this.#lanes.size >= this.#limits.lanes;
+  }
 
   /** Whether `take` may find a job. */
   get hasReady(): boolean {
@@ -42,21 +68,26 @@ export class Lanes {
   /** Whether there are records to place. */
   needsScan(tail: number): boolean {
     if (this.unplaced.size > 0) return true;
-    return this.scanned < tail && this.#waiting < MAX_WAITING && this.#lanes.size < MAX_LANES;
+    if (this.scanned >= tail) return false;
+    if (!this.isFull) return true;
+    return this.hasPriorities() && (this.ahead.cursor < tail || this.ahead.unchecked > 0);
+  }
+
+  /** The id of a job's lane. */
+  idOf(key: Uint8Array | null, priority: number): number {
+    return key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
   }
 
   /** Puts an unfinished job into its lane. */
   place(offset: number, key: Uint8Array | null, priority: number, isHeld: boolean): void {
-    this.unplaced.delete(offset);
-    if (this.#held.has(offset)) return;
-    const id = key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
-    let lane = this.#lanes.get(id);
-    if (lane === undefined) {
-      this.#lanes.set(id, lane = { id, waiting: [], held: 0, isReady: false });
+    const isPlaced = !this.unplaced.delete(offset) && this.ahead.has(offset);
+    if (!isPlaced && !this.#held.has(offset)) {
+      const lane = this.#laneOf(this.idOf(key, priority));
+      const job = offset * PRIORITIES + priority;
+      if (isHeld) this.#hold(lane, offset, job);
+      else this.#enqueue(lane, job);
     }
-    const job = offset * PRIORITIES + priority;
-    if (isHeld) this.#hold(lane, offset, job);
-    else this.#enqueue(lane, job);
+    if (offset < this.scanned) this.ahead.scanned(offset);
   }
 
   /** The next offset to deliver, which counts as held from now on. */
@@ -69,6 +100,9 @@ export class Lanes {
       const job = popLowest(lane.waiting);
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
+      this.ahead.taken(offset);
+      const { waiting, lanes } = this.#limits;
+      if (2 * this.#waiting < waiting && 2 * this.#lanes.size < lanes) this.ahead.shrink();
       const isTaken = isWaiting(offset);
       if (isTaken) this.#hold(lane, offset, job);
       this.#update(lane);
@@ -92,11 +126,20 @@ export class Lanes {
   }
 
   finished(offset: number): void {
+    this.ahead.finished(offset);
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.delete(offset);
     this.#held.delete(offset);
     held.lane.held--;
     this.#update(held.lane);
+  }
+
+  #laneOf(id: number): Lane {
+    let lane = this.#lanes.get(id);
+    if (lane === undefined) {
+      this.#lanes.set(id, lane = { id, waiting: [], held: 0, isReady: false });
+    }
+    return lane;
   }
 
   #hold(lane: Lane, offset: number, job: number): void {
