@@ -1,6 +1,6 @@
 // When a schedule ticks (spec/jobs.md §3).
 
-import { Cron } from "croner";
+import { Cron, CronPattern } from "croner";
 import { GroupRefused, NEVER_MS, type TickRule } from "../core/mod.ts";
 
 const MIN_EVERY_MS = 100;
@@ -24,10 +24,25 @@ export function nextTick({ cron, time_zone, every_ms }: TickRule, afterMs: numbe
   const timezone = time_zone ?? "UTC";
   if (!isZone(timezone)) refuse("unknown time zone; use an IANA name such as Europe/Berlin");
   try {
-    return new Cron(cron!, { timezone }).nextRun(new Date(afterMs))?.getTime() ?? NEVER_MS;
+    return cronOf(cron!, timezone).nextRun(new Date(afterMs))?.getTime() ?? NEVER_MS;
   } catch (error) {
     refuse(`invalid cron pattern "${cron}": ${(error as Error).message.replace(/^\w+: /, "")}`);
   }
+}
+
+/**
+ * A pattern for every hour follows elapsed time through a clock change; any other names local
+ * times. The library decides that by the spelling, so wildcards and steps are written as lists.
+ */
+function cronOf(pattern: string, timezone: string): Cron {
+  // This allows a step after a single value, such as `0/15`.
+  const options = { timezone, sloppyRanges: true };
+  const { second, minute, hour } = new CronPattern(pattern, timezone, options);
+  const fields = pattern.trim().split(/\s+/);
+  if (fields.length < 5 || hour.every(Boolean)) return new Cron(pattern, options);
+  const times = [second, minute, hour].map((set) => set.flatMap((on, at) => on ? [at] : []).join());
+  const dates = fields.slice(fields.length === 5 ? 2 : 3);
+  return new Cron([...times, ...dates].join(" "), { ...options, fixedTimeRule: "no-wildcard" });
 }
 
 function isZone(timeZone: string): boolean {

@@ -35,6 +35,36 @@ Deno.test("a pattern for every hour follows elapsed time through both changes", 
   }
 });
 
+Deno.test("lists, ranges and steps name local times too, unless they cover every hour", () => {
+  const rows: [string, string, string][] = [
+    ["30 2,14 * * *", "03-29T01:00 03-29T12:30", "10-25T00:30 10-25T13:30"],
+    ["0 2-4 * * *", "03-29T01:00 03-29T02:00", "10-25T00:00 10-25T02:00"],
+    ["30 */2 * * *", "03-29T01:00 03-29T02:30", "10-25T00:30 10-25T03:30"],
+    ["0 */30 2 * * *", "03-29T01:00 03-30T00:00", "10-25T00:00 10-25T00:30 10-26T01:00"],
+    ["30 0-23 * * *", "03-29T00:30 03-29T01:30", "10-25T00:30 10-25T01:30"],
+  ];
+  for (const [cron, spring, autumn] of rows) {
+    for (const [from, text] of [["03-28", spring], ["10-24", autumn]] as const) {
+      const expected = text.split(" ");
+      assertEquals(ticks(cron, `2026-${from}T23:45Z`, expected.length), expected, cron);
+    }
+  }
+});
+
+Deno.test("a step may follow a single value", () => {
+  const from = "2026-01-01T00:40Z";
+  assertEquals(ticks("0/15 * * * *", from, 2, "UTC"), ["01-01T00:45", "01-01T01:00"]);
+  assertEquals(ticks("5/30 1/12 * * *", from, 3, "UTC")[2], "01-01T13:05");
+  assertEquals(ticks("0 0 2/10 * *", from, 2, "UTC"), ["01-02T00:00", "01-12T00:00"]);
+});
+
+Deno.test("stored patterns keep their meaning", () => {
+  const from = "2026-01-01T00:40Z";
+  assertEquals(ticks("0 12 * * ? *", from, 2, "UTC"), ["01-01T01:12", "01-01T02:12"]);
+  assertEquals(ticks("@daily", from, 1, "UTC"), ["01-02T00:00"]);
+  assertEquals(ticks(" 0 0 12 ? * MON 2026", from, 1, "UTC"), ["01-05T12:00"]);
+});
+
 Deno.test("the next tick is always later, whenever around a change it is asked for", () => {
   const changes = [
     ["Europe/Berlin", "2026-03-29T01:00Z"],
