@@ -193,7 +193,8 @@ export class Client implements FelixClient {
       stream: (stream, options) => this.stream(stream, { ...options, namespace }),
       cache: (cache, options) => this.cache(cache, { ...options, namespace }),
       counters: (cache, options) => this.counters(cache, { ...options, namespace }),
-      queue: (queue, options) => this.queue(queue, { ...options, namespace }),
+      queue: <Data, Result>(queue: string, options?: QueueOptions<Data>) =>
+        this.queue<Data, Result>(queue, { ...options, namespace }),
       group: (stream, group, options) => this.group(stream, group, { ...options, namespace }),
     };
   }

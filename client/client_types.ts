@@ -6,7 +6,7 @@ import type { CounterHandle } from "./cache/counter_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import type { FeatureName } from "./features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
-import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
+import type { QueueHandle, QueueOptions, SchemaInput } from "./jobs/queue_types.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
@@ -32,6 +32,11 @@ export interface NamespaceView {
   cache(name: string, options?: Omit<HandleOptions, "namespace">): CacheHandle;
   /** The counters of a cache in it. */
   counters(cache: string, options?: Omit<HandleOptions, "namespace">): CounterHandle;
+  /** A job queue in it, to which the input type of its schema can be added. */
+  queue<Data = unknown, Result = unknown, Input = Data>(
+    name: string,
+    options: Omit<QueueOptions<Data>, "namespace"> & { readonly schema: SchemaInput<Input> },
+  ): QueueHandle<Data, Result, Input | Data>;
   /** A job queue in it. */
   queue<Data = unknown, Result = unknown>(
     name: string,
@@ -59,6 +64,11 @@ export interface FelixClient extends AsyncDisposable {
   counters(cache: string, options?: HandleOptions): CounterHandle;
   /** A consumer group on a stream: the stream as a queue; nothing is asked of a broker yet. */
   group(stream: string, group: string, options?: GroupOptions): GroupHandle;
+  /** A job queue with a schema: `add` takes its input type, and handlers get its output type. */
+  queue<Data = unknown, Result = unknown, Input = Data>(
+    name: string,
+    options: QueueOptions<Data> & { readonly schema: SchemaInput<Input> },
+  ): QueueHandle<Data, Result, Input | Data>;
   /** A job queue on the durable stream `name`; nothing is asked of a broker yet. */
   queue<Data = unknown, Result = unknown>(
     name: string,

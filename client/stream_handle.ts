@@ -296,7 +296,8 @@ export class FelixStream implements StreamHandle {
     const payloads = records.map((record) => payloadOf(record, operation));
     const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
     const { expectedOffset, delayMs = 0 } = options;
-    if (delayMs !== 0) {
+    const isDue = Number.isFinite(delayMs) && delayMs <= 0;
+    if (!isDue) {
       const delayed = { operation, payloads, blocks, to: key ?? shard };
       return publishDelayed(this.#parts.jobs, this.#scope.route, delayed, options);
     }

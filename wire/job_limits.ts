@@ -31,6 +31,18 @@ export function nameProblem(what: string, name: string): string | null {
   return isValid ? null : `${what} must be a string of 1 to ${nameLength} characters`;
 }
 
+/**
+ * Refuses the six-field form of AWS, which ends with the year and would be read with seconds first.
+ * Its mandatory `?` then lands in the hour or the month, where it has no use. `null`: another form.
+ */
+export function cronProblem(cron: string | undefined): string | null {
+  const fields = cron?.trim().split(/\s+/) ?? [];
+  if (fields.length !== 6 || (fields[2] !== "?" && fields[4] !== "?")) return null;
+  const remedy = fields.slice(0, 5).join(" ").replaceAll("?", "*");
+  return `"${cron}" is in the format of AWS, but six fields start with seconds here; leave out ` +
+    `the year, as in "${remedy}", and give weekdays by name, since Sunday is 0 here and 1 in AWS`;
+}
+
 /** What is wrong with a job of at most `maxBytes`; `null`: nothing. */
 export function jobProblem(job: JobContent, maxBytes: number): string | null {
   const { payload, block, priority = 0, id, dedupe_ms = 0n, delay_ms, at_ms } = job;

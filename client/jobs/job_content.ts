@@ -6,7 +6,7 @@ import { fromUtf8, requireText, toBytes } from "../bytes.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
 import { checkNumber } from "../groups/worker_options.ts";
 import { ValueSlab } from "../value_slab.ts";
-import type { JobCodec, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
+import type { JobCodec, JobName, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
 
 const encoder = new TextEncoder();
 const slab = new ValueSlab();
@@ -31,6 +31,21 @@ export function whole(
   operation: string,
 ): number {
   return checkNumber(value ?? NaN, name, 0, { least, most, whole: true }, operation);
+}
+
+/** An id or a key as text; an integer becomes its digits. @throws {InvalidArgumentError} */
+export function textOf(
+  value: JobName | undefined,
+  name: string,
+  operation: string,
+): string | undefined {
+  if (value === undefined) return undefined;
+  if (typeof value === "bigint" || Number.isSafeInteger(value)) return String(value);
+  // A rounded number could name another job.
+  if (typeof value === "number") {
+    refuse(`${name} must be text or a safe integer, not ${value}`, operation);
+  }
+  return requireText(value as string, name, operation);
 }
 
 /** Milliseconds, rounded up. @throws {InvalidArgumentError} */
@@ -63,33 +78,49 @@ export function decoded(codec: JobCodec, name: string, bytes: Uint8Array | undef
   }
 }
 
-/** The schema's output; a promise only if the schema is asynchronous. */
-export function validate<Data>(
-  schema: JobSchema<Data>,
+/** The output of a schema. @throws {InvalidArgumentError} it reported issues */
+export function outputOf<Data>(result: SchemaResult<Data>, operation: string, hint = ""): Data {
+  if (!result.issues) return result.value;
+  const problems = result.issues.map(({ path = [], message }) => {
+    const names = path.map((part) => String(typeof part === "object" ? part.key : part));
+    return `${["data", ...names].join(".")}: ${message}`;
+  });
+  const message = problems.join("; ") + hint;
+  throw new InvalidArgumentError({ message, operation, cause: result.issues });
+}
+
+/**
+ * Validates `data` as a worker will see it, decoded from `payload`. Returns a promise only if the
+ * schema is asynchronous or the data is invalid. @throws {InvalidArgumentError}
+ */
+export function validateStored(
+  { "~standard": standard }: JobSchema<unknown>,
+  codec: JobCodec,
   data: unknown,
+  payload: Uint8Array,
   operation: string,
-): Data | Promise<Data> {
-  const outputOf = (result: SchemaResult<Data>): Data => {
-    if (!result.issues) return result.value;
-    const problems = result.issues.map(({ path = [], message }) => {
-      const names = path.map((part) => String(typeof part === "object" ? part.key : part));
-      return `${["data", ...names].join(".")}: ${message}`;
-    });
-    throw new InvalidArgumentError({
-      message: problems.join("; "),
-      operation,
-      cause: result.issues,
-    });
+): void | Promise<void> {
+  let stored: unknown;
+  try {
+    stored = codec.decode(payload);
+  } catch (cause) {
+    throw new InvalidArgumentError({ message: `cannot be decoded: ${cause}`, operation, cause });
+  }
+  const explain = async (result: SchemaResult<unknown>): Promise<void> => {
+    if (!result.issues) return;
+    outputOf(await standard.validate(data), operation);
+    outputOf(result, operation, " (after encoding; change the schema, or pass a codec)");
   };
-  const result = schema["~standard"].validate(data);
-  return result instanceof Promise ? result.then(outputOf) : outputOf(result);
+  const result = standard.validate(stored);
+  if (result instanceof Promise) return result.then(explain);
+  if (result.issues) return explain(result);
 }
 
 /** A job as it is sent. A delayed one without an id gets one from `newId`. */
 export function contentOf(
   payload: Uint8Array,
   block: Uint8Array | undefined,
-  { id, delayMs, at, dedupeMs, priority, attempts, replace }: JobOptions,
+  { id, delayMs, at, dedupeMs, priority, attempts, replace }: JobOptions<JobName>,
   newId: () => string,
   operation: string,
 ): JobContent {
@@ -101,11 +132,13 @@ export function contentOf(
   if (attempts !== undefined) job.attempts = whole(attempts, "attempts", 1, 0xffff, operation);
   if (dedupeMs !== undefined) job.dedupe_ms = milliseconds(dedupeMs, "dedupeMs", operation);
   if (at !== undefined) job.at_ms = milliseconds(at?.valueOf(), "at", operation);
+  // A delay that was computed from a deadline may have run out.
+  if (Number.isFinite(delayMs)) delayMs = Math.max(delayMs!, 0);
   if (delayMs !== undefined && (delayMs !== 0 || replace)) {
     job.delay_ms = milliseconds(delayMs, "delayMs", operation);
   }
   if (replace) job.replace = true;
-  if (id !== undefined) job.id = requireText(id, "id", operation);
+  if (id !== undefined) job.id = textOf(id, "id", operation)!;
   else if (replace || dedupeMs !== undefined) refuse("replace and dedupeMs need an id", operation);
   else if ((job.at_ms ?? job.delay_ms) !== undefined) [job.id, job.dedupe_ms] = [newId(), 0n];
   refuse(jobProblem(job, JOB_LIMITS.jobBytes), operation);

@@ -7,7 +7,7 @@ import type { FelixClaim } from "../groups/claim.ts";
 import type { Claim } from "../groups/claim_types.ts";
 import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker_types.ts";
 import { AckWith, isVerdict } from "../groups/worker_verdict.ts";
-import { encode, refuse, validate } from "./job_content.ts";
+import { encode, outputOf, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { Job, JobSchema, WorkOptions } from "./queue_types.ts";
@@ -58,7 +58,11 @@ export function work<Data>(
     let isPermanent = true;
     try {
       const data = codec.decode(claim.payload) as Data;
-      job.data = schema === undefined ? data : await validate(schema, data, OPERATION);
+      // A validator that throws has not judged the data, so the job is retried.
+      isPermanent = false;
+      const checked = schema && await schema["~standard"].validate(data);
+      isPermanent = true;
+      job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
       isPermanent = false;
       const value = await (tracing ? claim.traced(() => handler(job)) : handler(job));
       if (value === undefined) return undefined;

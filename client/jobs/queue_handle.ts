@@ -1,7 +1,7 @@
 // A job queue as the application holds it. Handles are cheap: they hold no connection, and a stream
 // that does not exist shows at the first call.
 
-import { JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
+import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { requireKey, requireText, routingKey } from "../bytes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { GroupWorker } from "../groups/worker_types.ts";
@@ -16,7 +16,8 @@ import {
   JSON_CODEC,
   milliseconds,
   refuse,
-  validate,
+  textOf,
+  validateStored,
 } from "./job_content.ts";
 import { FelixJob, infoOf } from "./job_handle.ts";
 import { work } from "./job_worker.ts";
@@ -39,10 +40,11 @@ export const JOB_STATES: readonly types.JobState[] = [
 /** Dead jobs that are retried at a time. */
 const RETRY_BATCH = 64;
 
-type NewJob<Data> = types.JobOptions & { readonly data: Data };
+type NewJob<Data> = types.JobOptions<types.JobName> & { readonly data: Data };
 
 /** The handle behind the interface. */
-export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result> {
+export class FelixQueue<Data, Result, Input = Data>
+  implements types.QueueHandle<Data, Result, Input> {
   readonly name: string;
   readonly #link: QueueLink;
   readonly #core: ClientCore;
@@ -58,22 +60,22 @@ export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result>
   }
 
   async add(
-    data: Data,
-    options: types.JobOptions & CallOptions = {},
+    data: Input,
+    options: types.JobOptions<types.JobName> & CallOptions = {},
   ): Promise<types.AddedJob<Data, Result>> {
     this.#core.hooks.optionNames.check("queue.add", options, known.ADD);
     return (await this.#add("queue.add", [{ ...options, data }], options))[0]!;
   }
 
   async addMany(
-    jobs: readonly NewJob<Data>[],
+    jobs: readonly NewJob<Input>[],
     options: CallOptions = {},
   ): Promise<types.AddedJob<Data, Result>[]> {
     const [operation, { optionNames }] = ["queue.addMany", this.#core.hooks];
     optionNames.check(operation, options, known.CALL);
     const isList = Array.isArray(jobs) && jobs.every((job) => "data" in Object(job));
     refuse(isList ? null : "jobs must be an array of { data, ...options }", operation);
-    for (const job of jobs) optionNames.check<NewJob<Data>>(operation, job, known.NEW_JOB);
+    for (const job of jobs) optionNames.check<NewJob<Input>>(operation, job, known.NEW_JOB);
     return await this.#add(operation, jobs, options);
   }
 
@@ -84,8 +86,8 @@ export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result>
     return work(this.#link, this.#schema, handler, options);
   }
 
-  job(id: string): types.JobHandle<Data, Result> {
-    return new FelixJob(this.#link, requireKey(id, "id", "queue.job"));
+  job(id: types.JobName): types.JobHandle<Data, Result> {
+    return new FelixJob(this.#link, requireKey(textOf(id, "id", "queue.job")!, "id", "queue.job"));
   }
 
   async *jobs(
@@ -127,8 +129,8 @@ export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result>
   async schedule(
     name: string,
     when: types.ScheduleRule,
-    data: Data,
-    options: types.JobFields & CallOptions = {},
+    data: Input,
+    options: types.JobFields<types.JobName> & CallOptions = {},
   ): Promise<void> {
     const [operation, link] = ["queue.schedule", this.#link];
     this.#core.hooks.optionNames.check(operation, options, known.SCHEDULE);
@@ -148,12 +150,14 @@ export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result>
       ...everyMs !== undefined && { every_ms: milliseconds(everyMs, "everyMs", operation) },
       ...missed !== undefined && { missed },
     };
-    if (this.#schema !== undefined) await validate(this.#schema, data, operation);
+    refuse(cronProblem(rule.cron), operation);
     const { key, priority, attempts, headers } = options;
     const { job } = this.#routed({ data, key, priority, attempts, headers }, false, operation);
     refuse(jobProblem(job, JOB_LIMITS.scheduledBytes), operation);
+    if (this.#schema) await validateStored(this.#schema, link.codec, data, job.payload, operation);
     const shards = await link.shards(options);
-    const own = link.scope.route.shardOf(routingKey(key ?? name, operation)!) ?? 0;
+    const own =
+      link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
     await link.ask(own, "deno.schedule_put", { name, rule, job }, options);
     // With another key it may have been on another shard.
     const others = shards.filter((shard) => shard !== own);
@@ -217,24 +221,25 @@ export class FelixQueue<Data, Result> implements types.QueueHandle<Data, Result>
 
   async #add(
     operation: string,
-    jobs: readonly NewJob<Data>[],
+    jobs: readonly NewJob<Input>[],
     options: CallOptions,
   ): Promise<types.AddedJob<Data, Result>[]> {
     const [link, schema] = [this.#link, this.#schema];
     const routed = jobs.map((job) => this.#routed(job, this.#core.settings.tracing, operation));
-    for (const { data } of schema === undefined ? [] : jobs) {
+    for (let at = 0; schema !== undefined && at < jobs.length; at++) {
+      const { payload } = routed[at]!.job;
       // Not awaited unless necessary: calls keep their order.
-      const checked = validate(schema!, data, operation);
+      const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked instanceof Promise) await checked;
     }
     const placed = await link.jobs.add(link.scope, routed, operation, options);
     return placed.map((place, at) => new FelixJob(link, routed[at]!.job.id, place));
   }
 
-  #routed(job: NewJob<Data>, tracing: boolean, operation: string): RoutedJob {
-    const { data, key, id, headers } = job;
+  #routed(job: NewJob<Input>, tracing: boolean, operation: string): RoutedJob {
+    const { data, headers } = job;
+    const [key, id] = [textOf(job.key, "key", operation), textOf(job.id, "id", operation)];
     const payload = encode(this.#link.codec, data, operation);
-    if (key !== undefined) requireText(key, "key", operation);
     const block = blocksOf([payload], { recordKey: key, headers }, tracing, operation)?.each[0];
     return {
       job: contentOf(payload, block, job, this.#link.jobs.newId, operation),

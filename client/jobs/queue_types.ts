@@ -33,6 +33,15 @@ export interface JobSchema<Data> {
   };
 }
 
+/** The part of a Standard Schema that declares the type it accepts. */
+export interface SchemaInput<Input> {
+  /** The standard's entry point. */
+  readonly "~standard": { readonly types?: { readonly input: Input } | undefined };
+}
+
+/** An id or a key. An integer is the same as its decimal digits, and is read back as those. */
+export type JobName = string | number | bigint;
+
 /** Converts job data and results to bytes and back. */
 export interface JobCodec {
   /** A string is stored as UTF-8. */
@@ -49,16 +58,16 @@ export interface QueueOptions<Data = unknown> {
   readonly create?: boolean;
   /** The consumer group; default `workers`. */
   readonly group?: string;
-  /** Checks data before it is added, and again before a handler gets the schema's output. */
+  /** Checks the encoded data in `add`, and again before a handler gets the schema's output. */
   readonly schema?: JobSchema<Data>;
   /** Default: JSON. */
   readonly codec?: JobCodec;
 }
 
 /** What a job carries besides its data. */
-export interface JobFields {
+export interface JobFields<Name extends JobName = string> {
   /** Jobs with one key go to one shard, and share `keyConcurrency`. */
-  readonly key?: string | undefined;
+  readonly key?: Name | undefined;
   /** 0 (the default) to 7; higher runs first. */
   readonly priority?: number | undefined;
   /** Deliveries before it becomes a dead letter; default: the queue's. */
@@ -68,12 +77,12 @@ export interface JobFields {
 }
 
 /** Options of one job. */
-export interface JobOptions extends JobFields {
+export interface JobOptions<Name extends JobName = string> extends JobFields<Name> {
   /** While it is taken, adding it again adds nothing. At most 128 characters. */
-  readonly id?: string | undefined;
+  readonly id?: Name | undefined;
   /** An id is taken until its job has finished and was due this long ago; default five minutes. */
   readonly dedupeMs?: number | undefined;
-  /** Runs no earlier than this many milliseconds from now. */
+  /** Runs no earlier than this many milliseconds from now; at once if it is negative. */
   readonly delayMs?: number | undefined;
   /** Runs no earlier than this time, by the broker's clock. */
   readonly at?: Date | number | undefined;
@@ -195,8 +204,8 @@ export interface QueueSettings {
 /** Unfinished and dead jobs by state. */
 export type JobCounts = Record<"delayed" | "waiting" | "active" | "retrying" | "dead", number>;
 
-/** A durable stream and one of its consumer groups, used as a job queue. */
-export interface QueueHandle<Data = unknown, Result = unknown> {
+/** A durable stream and one of its consumer groups, used as a job queue. Producers pass `Input`. */
+export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /** The name of its stream. */
   readonly name: string;
   /**
@@ -204,10 +213,10 @@ export interface QueueHandle<Data = unknown, Result = unknown> {
    * @throws {InvalidArgumentError} the data or an option is invalid; nothing was added
    * @throws {OutcomeUnknownError} it may have been added; with an `id`, add it again
    */
-  add(data: Data, options?: JobOptions & CallOptions): Promise<AddedJob<Data, Result>>;
+  add(data: Input, options?: JobOptions<JobName> & CallOptions): Promise<AddedJob<Data, Result>>;
   /** Validates all jobs, then adds them in order. If it fails later, some may have been added. */
   addMany(
-    jobs: readonly (JobOptions & { readonly data: Data })[],
+    jobs: readonly (JobOptions<JobName> & { readonly data: Input })[],
     options?: CallOptions,
   ): Promise<AddedJob<Data, Result>[]>;
   /** Runs `handler` for each job, at least once. It returns the result, or throws to retry. */
@@ -216,7 +225,7 @@ export interface QueueHandle<Data = unknown, Result = unknown> {
     options?: WorkOptions<Data>,
   ): GroupWorker;
   /** A job by its id; nothing is asked of a broker yet. */
-  job(id: string): JobHandle<Data, Result>;
+  job(id: JobName): JobHandle<Data, Result>;
   /** The jobs in one state, shard by shard, oldest first. */
   jobs(state: JobState, options?: CallOptions): AsyncGenerator<JobInfo<Data, Result>>;
   /** Counts unfinished and dead jobs. */
@@ -227,8 +236,8 @@ export interface QueueHandle<Data = unknown, Result = unknown> {
   schedule(
     name: string,
     rule: ScheduleRule,
-    data: Data,
-    options?: JobFields & CallOptions,
+    data: Input,
+    options?: JobFields<JobName> & CallOptions,
   ): Promise<void>;
   /** Deletes a schedule; resolves to whether it existed. */
   unschedule(name: string, options?: CallOptions): Promise<boolean>;

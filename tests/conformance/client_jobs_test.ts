@@ -202,7 +202,7 @@ testsOnOneBroker("job queues", { durable: true }, {
   "bad input is refused with a typed error and writes nothing": onQueue(async (queue, client) => {
     const locally = [
       () => queue.add(1, { delayMs: NaN }),
-      () => queue.add(1, { delayMs: -1 }),
+      () => queue.add(1, { delayMs: -Infinity }),
       () => queue.add(1, { at: new Date("never") }),
       () => queue.add(1, { at: 1, delayMs: 1 }),
       () => queue.add(1, { id: "" }),

@@ -2,6 +2,7 @@
 // validated before anything is written.
 
 import {
+  cronProblem,
   decodeRecordBlock,
   JOB_LIMITS,
   jobProblem,
@@ -109,6 +110,7 @@ export function describe(
 export async function putSchedule(request: wire.SchedulePutMessage, call: JournalCall): Reply {
   const { name, job, rule: { every_ms, ...rest } } = request;
   check(nameProblem("a schedule's name", name));
+  check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
   const [body] = jobsOf([job], JOB_LIMITS.scheduledBytes, call);
   const rule: TickRule = { ...rest, ...every_ms !== undefined && { every_ms: Number(every_ms) } };
