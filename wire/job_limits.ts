@@ -6,6 +6,8 @@ import type { JobContent } from "./messages_job.ts";
 export const JOB_LIMITS = {
   /** Jobs in one request. */
   batch: 1024,
+  /** Jobs in one `deno.job_wait`. */
+  waitBatch: 128,
   /** UTF-16 units of an id, or of the name of a schedule, producer or configured group. */
   nameLength: 128,
   priority: 7,

@@ -113,6 +113,7 @@ import type {
   SchedulePageMessage,
   SchedulePutMessage,
 } from "./messages_job.ts";
+import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "./messages_stats.ts";
 
 /** A JSON message. */
@@ -208,6 +209,8 @@ export type Message =
   | JobCancelMessage
   | JobChangedMessage
   | JobGetMessage
+  | JobWaitMessage
+  | JobWaitedMessage
   | JobListMessage
   | JobPageMessage
   | QueueConfigureMessage

@@ -14,6 +14,7 @@ const FILES = [
   "messages_cache.ts",
   "messages_group.ts",
   "messages_job.ts",
+  "messages_job_wait.ts",
   "messages_stats.ts",
 ];
 

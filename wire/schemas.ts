@@ -5,6 +5,7 @@ import type { MessageSchema } from "./json_schema.ts";
 import { CACHE_MESSAGES } from "./schema_cache.ts";
 import { GROUP_MESSAGES } from "./schema_group.ts";
 import { JOB_MESSAGES } from "./schema_job.ts";
+import { JOB_WAIT_MESSAGES } from "./schema_job_wait.ts";
 import { PUBLISH_MESSAGES } from "./schema_publish.ts";
 import { SESSION_MESSAGES } from "./schema_session.ts";
 import { STATS_MESSAGES } from "./schema_stats.ts";
@@ -19,6 +20,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...CACHE_MESSAGES,
     ...GROUP_MESSAGES,
     ...JOB_MESSAGES,
+    ...JOB_WAIT_MESSAGES,
     ...STATS_MESSAGES,
   ]
     .map((schema) => [schema.type, schema]),

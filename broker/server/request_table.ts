@@ -5,6 +5,7 @@ import type { Message } from "@felix/wire";
 import { listKeys } from "./caches/cache_keys.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
+import { waitBytes, waitForJobs } from "./queues/job_wait.ts";
 import { configureGroup, manageGroup } from "./queues/manage_group.ts";
 import type { RequestRow, RequestTable } from "./request_types.ts";
 import { answerRead, readBytes } from "./streams/read_requests.ts";
@@ -73,6 +74,7 @@ const REQUESTS: RequestTable = {
   },
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
+  "deno.job_wait": { ...CONSUME, bytes: waitBytes, waits: true, handle: waitForJobs },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_describe": { ...CONSUME, handle: jobs.describe },
   "deno.schedule_put": {

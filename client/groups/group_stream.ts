@@ -32,6 +32,8 @@ export interface StreamRequest {
   readonly answer: GroupAnswer["type"];
   /** The message; `named` = the broker understands which delivery is meant. */
   message(requestId: bigint, named: boolean): Message;
+  /** Called when a broker answers that another one leads, and so has not applied the request. */
+  redirected?(): void;
 }
 
 /** What answers such a request. */
@@ -153,8 +155,11 @@ export class GroupStream implements ChannelUser {
       case "group_records":
       case "deno.job_added":
         return this.#answer(message);
-      case "not_leader":
-        return this.#pending.takeOldest(message.type).resolve(new Redirect(message));
+      case "not_leader": {
+        const call = this.#pending.takeOldest(message.type);
+        call.request.redirected?.();
+        return call.resolve(new Redirect(message));
+      }
       case "error": {
         const { call, error } = this.#pending.refused(message);
         return call.reject(error);

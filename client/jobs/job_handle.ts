@@ -13,8 +13,7 @@ import type { PlacedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
 
-/** What an answer may take beyond its wait, and the pause after a failed one. */
-const ANSWER_MS = 10_000;
+/** The pause after a failed wait. */
 const RETRY_MS = 250;
 const NO_RESULT = {
   dead: "failed",
@@ -111,11 +110,11 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
 
   /** One answered wait; outages are waited out. */
   async #wait(guard: CallGuard): Promise<JobEntry | undefined> {
-    const ask = (wait_ms: number): Promise<JobEntry | undefined> =>
-      this.#get({ wait_ms }, { signal: guard.signal, timeoutMs: wait_ms + ANSWER_MS });
+    const [link, job] = [this.#link, this.#reference];
+    const ask = (shard: number) => link.jobs.results.wait(link, shard, job, guard.signal);
     for (;;) {
       try {
-        return await guard.wait(this.#link.jobs.longPoll(ask));
+        return await guard.wait(this.#find(ask, { signal: guard.signal }));
       } catch (error) {
         guard.check();
         if (error instanceof NotFoundError || !isPassing(error)) throw error;
@@ -124,13 +123,21 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     }
   }
 
-  async #get(wait: { wait_ms?: number }, options: CallOptions): Promise<JobEntry | undefined> {
+  #get(wait: { wait_ms?: number }, options: CallOptions): Promise<JobEntry | undefined> {
     const body = { ...this.#reference, ...wait };
-    if (this.#shard !== undefined) {
-      return (await this.#link.ask(this.#shard, "deno.job_get", body, options)).jobs[0];
-    }
-    const pages = await this.#link.askAll("deno.job_get", body, options);
-    const shard = pages.findIndex(({ jobs }) => jobs.length > 0);
-    return shard < 0 ? undefined : pages[this.#shard = shard]!.jobs[0];
+    const ask = async (shard: number) =>
+      (await this.#link.ask(shard, "deno.job_get", body, options)).jobs[0];
+    return this.#find(ask, options);
+  }
+
+  /** Asks the job's shard, or all shards if that is not known yet. */
+  async #find(
+    ask: (shard: number) => Promise<JobEntry | undefined>,
+    options: CallOptions,
+  ): Promise<JobEntry | undefined> {
+    if (this.#shard !== undefined) return await ask(this.#shard);
+    const entries = await Promise.all((await this.#link.shards(options)).map(ask));
+    const shard = entries.findIndex((entry) => entry !== undefined);
+    return shard < 0 ? undefined : entries[this.#shard = shard];
   }
 }

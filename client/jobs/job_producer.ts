@@ -67,15 +67,29 @@ export class JobProducer {
   }
 
   async #run(): Promise<void> {
-    for (let batch = this.#take(); batch.length > 0; batch = this.#take()) {
-      try {
-        const receipts = await this.#send(batch.map(({ job }) => job), batch[0]!.call.operation);
-        batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!));
-      } catch (error) {
-        for (const { call } of batch) call.fail(error);
+    for (let batch = this.#take(); batch.length > 0; batch = this.#take()) await this.#add(batch);
+    this.#isRunning = false;
+  }
+
+  /** A refused request is halved until only the calls that caused the refusal fail. */
+  async #add(batch: readonly Queued[]): Promise<void> {
+    const sent = { count: 0 };
+    try {
+      const jobs = batch.map(({ job }) => job);
+      const receipts = await this.#send(jobs, batch[0]!.call.operation, sent);
+      batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!));
+    } catch (error) {
+      const calls = [...new Set(batch.map(({ call }) => call))];
+      // If it was sent before, that may have added jobs, which a new sequence would add again.
+      if (calls.length === 1 || sent.count !== 1 || !mayConcernOneCall(error)) {
+        return calls.forEach((call) => call.fail(error));
+      }
+      const middle = batch.findIndex(({ call }) => call === calls[calls.length >> 1]);
+      for (const half of [batch.slice(0, middle), batch.slice(middle)]) {
+        const left = half.filter(({ call }) => !call.isOver);
+        if (left.length > 0) await this.#add(left);
       }
     }
-    this.#isRunning = false;
   }
 
   #take(): Queued[] {
@@ -92,13 +106,17 @@ export class JobProducer {
     return batch;
   }
 
-  async #send(jobs: readonly JobContent[], operation: string): Promise<readonly JobReceipt[]> {
+  /** Counts in `sent` how often the request went to a broker that did not redirect it. */
+  async #send(
+    jobs: readonly JobContent[],
+    operation: string,
+    sent: { count: number },
+  ): Promise<readonly JobReceipt[]> {
     const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
     const producer = this.#name = sequence === 0 ? randomName() : this.#name;
     const { group, ...fields } = groupFields(scope, shard);
     const { settles, context: { core: { settings } } } = this.#groups;
     const about = { operation, resource: groupResource(scope, shard) };
-    let sends = 0;
     try {
       const answer = await settles.settle({
         operation,
@@ -106,8 +124,9 @@ export class JobProducer {
         shard,
         feature: "consumerGroup",
         answer: "deno.job_added",
+        redirected: () => sent.count--,
         message: (request_id) => {
-          sends++;
+          sent.count++;
           const body = { request_id, producer, sequence, jobs };
           return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
         },
@@ -118,9 +137,15 @@ export class JobProducer {
     } catch (cause) {
       const isRefusal = !(cause instanceof FelixError) || cause instanceof NotFoundError ||
         !cause.retryable;
-      if (sends === 0 || isRefusal) throw cause;
+      if (sent.count === 0 || isRefusal) throw cause;
       const message = `the jobs may have been added: ${cause.message}`;
       throw new OutcomeUnknownError({ message, ...about, cause });
     }
   }
+}
+
+/** Whether a request was refused, with nothing written, for what some of its jobs ask. */
+function mayConcernOneCall(error: unknown): boolean {
+  if (!(error instanceof FelixError) || error.detail?.reason === "queue_full") return false;
+  return error.code === "limit_exceeded" || error.code === "invalid_request";
 }

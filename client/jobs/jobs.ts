@@ -3,7 +3,6 @@
 
 import type { JobContent, JobReceipt } from "@felix/wire";
 import { checkTimeout, watchCall } from "../call_guard.ts";
-import { Deque } from "../deque.ts";
 import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../failure/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
@@ -11,12 +10,10 @@ import type { Route } from "../routing/route.ts";
 import { askRouting } from "../routing/stream_routing.ts";
 import type { CallOptions } from "../types.ts";
 import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
+import { ResultWaits } from "./result_waits.ts";
 
 /** With more bytes of unanswered jobs, further calls are refused. */
 const MAX_PENDING_BYTES = 256 * 1024 * 1024;
-/** Each wait for a result takes one of a connection's streams; further ones take turns. */
-const MAX_WAITS = 256;
-const WAIT_MS = { alone: 5000, crowded: 200 };
 
 /** A job, and its shard: by number, by routing key, or any (`null`). */
 export interface RoutedJob {
@@ -33,11 +30,10 @@ export interface PlacedJob {
 /** The job machinery of one client. */
 export class Jobs {
   readonly groups: Groups;
+  readonly results: ResultWaits = new ResultWaits();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
   readonly #widths = new Map<Route, Promise<number>>();
   readonly #calls = new Set<Promise<unknown>>();
-  readonly #waiting = new Deque<() => void>();
-  #waits = 0;
   #pendingBytes = 0;
   #idPrefix: string | undefined;
   #ids = 0;
@@ -116,18 +112,6 @@ export class Jobs {
       stopWatching?.();
       this.#pendingBytes -= bytes;
       this.#calls.delete(done);
-    }
-  }
-
-  /** Runs `ask`, which waits for at most `waitMs`, once a stream is free for it. */
-  async longPoll<Answer>(ask: (waitMs: number) => Promise<Answer>): Promise<Answer> {
-    if (this.#waits < MAX_WAITS) this.#waits++;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    try {
-      return await ask(this.#waits > MAX_WAITS / 2 ? WAIT_MS.crowded : WAIT_MS.alone);
-    } finally {
-      if (this.#waiting.size > 0) this.#waiting.shift()!();
-      else this.#waits--;
     }
   }
 

@@ -13,6 +13,7 @@ const ANSWERS = {
   "deno.job_cancel": "deno.job_changed",
   "deno.job_get": "deno.job_page",
   "deno.job_list": "deno.job_page",
+  "deno.job_wait": "deno.job_waited",
   "deno.queue_configure": "deno.queue_info",
   "deno.queue_describe": "deno.queue_info",
   "deno.schedule_put": "deno.job_changed",
@@ -44,12 +45,13 @@ export class QueueLink {
     return Array.from({ length }, (_, shard) => shard);
   }
 
-  /** Asks one shard. */
+  /** Asks one shard; `hurry` ends the wait of a request that waits. */
   async ask<T extends Type>(
     shard: number,
     type: T,
     body: Body<T>,
     options: CallOptions,
+    hurry?: AbortSignal,
   ): Promise<ShardAnswer<typeof ANSWERS[T]>> {
     const { jobs: { groups }, scope: { route, group } } = this;
     const operation = type.slice("deno.".length).replace("_", ".");
@@ -59,6 +61,7 @@ export class QueueLink {
       feature: "consumerGroup",
       answers: [ANSWERS[type]],
       idempotent: true,
+      hurry,
       message: (fields) => ({ type, ...fields, group, ...body }) as Message,
     }, options);
     return answer;

@@ -103,6 +103,7 @@ export async function exchange(
 /**
  * An `exchange` on a stream of its own. With `finish` our side ends right after the request (as
  * for `subscribe`), else after the answer. `more`: features offered on top of the client's.
+ * `hurry` ends our side early, so that a request that waits is answered as it stands.
  */
 export async function oneShot(
   link: Link,
@@ -110,10 +111,11 @@ export async function oneShot(
   context: OneShotContext,
   finish: boolean,
   more = 0,
+  hurry?: AbortSignal,
 ): Promise<{ message: Message; channel: Channel }> {
   const channel = await link.openChannel(more);
-  const answer = exchange(channel, request, context);
-  if (finish) void channel.finish();
+  const answer = exchange(channel, request, context, hurry);
+  if (finish || hurry?.aborted) void channel.finish();
   const message = await answer;
   if (!finish) void channel.finish();
   return { message, channel };

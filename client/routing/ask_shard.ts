@@ -43,6 +43,8 @@ export interface ShardRequest<T extends Message["type"]> {
   readonly answers: readonly T[];
   /** Whether sending it twice does no harm. */
   readonly idempotent: boolean;
+  /** Makes the broker answer a request that waits. */
+  readonly hurry?: AbortSignal | undefined;
   /** The message. */
   message(fields: ShardFields): Message;
 }
@@ -111,7 +113,7 @@ async function askBroker<T extends Message["type"]>(
       feature,
     });
   }
-  const asked = oneShot(link, message, about, false, request.offers);
+  const asked = oneShot(link, message, about, false, request.offers, request.hurry);
   const { message: answer } = await asked.catch((error: unknown) => {
     const lost = error instanceof ConnectionError && error.brokerCode === undefined;
     if (request.idempotent || !lost) throw error;

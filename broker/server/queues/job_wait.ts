@@ -1,0 +1,47 @@
+// Waits for any of many jobs (spec/jobs.md §6). Rule: each job is reported as `deno.job_get` would
+// report it; the first one that ends stops the wait for the others.
+
+import { JOB_LIMITS, type JobEntry, type JobWaitMessage } from "@felix/wire";
+import type { JournalCall, Reply } from "../request_types.ts";
+import { get } from "./job_requests.ts";
+
+/** Results beyond this are left for the next request. */
+const MAX_RESULT_BYTES = 1024 * 1024;
+const ENDED: readonly string[] = ["completed", "dead", "cancelled", "expired"];
+
+/** What a request counts while its answer is owed. */
+export function waitBytes({ offsets, ids }: JobWaitMessage): number {
+  return ids.reduce((sum, id) => sum + 1024 + id.length, 1024 * offsets.length);
+}
+
+/** Answers `deno.job_wait`. */
+export async function waitForJobs(request: JobWaitMessage, call: JournalCall): Reply {
+  const { offsets, ids, ...fields } = request;
+  const count = offsets.length + ids.length;
+  if (count === 0 || count > JOB_LIMITS.waitBatch) {
+    return { code: "invalid_request", message: `wait for 1 to ${JOB_LIMITS.waitBatch} jobs` };
+  }
+  const references = [...offsets.map((offset) => ({ offset })), ...ids.map((id) => ({ id }))];
+  const first = new AbortController();
+  const stop = (): void => first.abort();
+  if (call.hurry.aborted) stop();
+  call.hurry.addEventListener("abort", stop);
+  const each = { ...call, hurry: first.signal };
+  const pages = await Promise.all(
+    references.map((job) => get({ ...fields, ...job, type: "deno.job_get" }, each).finally(stop)),
+  ).finally(() => call.hurry.removeEventListener("abort", stop));
+
+  const [ended, jobs, unknown]: [number[], JobEntry[], number[]] = [[], [], []];
+  let bytes = 0;
+  for (const [index, page] of pages.entries()) {
+    if (!("type" in page) || page.type !== "deno.job_page") return page;
+    const [job] = page.jobs;
+    if (job === undefined) unknown.push(index);
+    else if (ENDED.includes(job.state) && bytes < MAX_RESULT_BYTES) {
+      ended.push(index);
+      jobs.push(job);
+      bytes += job.result?.length ?? 0;
+    }
+  }
+  return { type: "deno.job_waited", request_id: request.request_id, ended, jobs, unknown };
+}

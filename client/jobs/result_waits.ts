@@ -1,0 +1,144 @@
+// The `result()` calls of one client. A few wait on a stream each; beyond that, the jobs of a shard
+// share requests. Rule: a new wait starts at once, however many others are pending.
+
+import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { Deque } from "../deque.ts";
+import { UnsupportedError } from "../failure/classes.ts";
+import { isPassing } from "../groups/worker_plan.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import type { QueueLink } from "./queue_link.ts";
+
+/** With this many requests in flight, further waits share theirs. */
+const SHARED_FROM = 32;
+/** Each request takes one of a connection's streams; further ones take turns. */
+const MAX_REQUESTS = 256;
+const WAIT_MS = { alone: 5000, crowded: 200 };
+/** What an answer may take beyond its wait. */
+const ANSWER_MS = 10_000;
+/** How long requests are not shared after a broker has answered `unsupported`. */
+const UNSUPPORTED_MS = 600_000;
+
+/** How a request names a job. */
+export type JobReference = { readonly id: string } | { readonly offset: bigint };
+
+interface Waiter {
+  readonly job: JobReference;
+  readonly signal: AbortSignal;
+  resolve(entry: JobEntry | undefined | Promise<JobEntry | undefined>): void;
+  reject(error: unknown): void;
+}
+
+/** The shared waits of one group on one shard. */
+interface ShardWaits {
+  readonly key: string;
+  readonly link: QueueLink;
+  readonly shard: number;
+  /** Waiters that are in no request. */
+  unsent: Waiter[];
+  /** Ends the wait of the one request that is not full, so that others can join it. */
+  partial: AbortController | null;
+  requests: number;
+}
+
+/** All waits for results. */
+export class ResultWaits {
+  readonly #shards = new Map<string, ShardWaits>();
+  readonly #turns = new Deque<() => void>();
+  #requests = 0;
+  #unsupportedUntilMs = -Infinity;
+
+  /** The state of a job when it has ended, or earlier; `undefined` if the shard does not know it. */
+  wait(
+    link: QueueLink,
+    shard: number,
+    job: JobReference,
+    signal: AbortSignal,
+  ): Promise<JobEntry | undefined> {
+    if (this.#requests < SHARED_FROM || monotonicMs() < this.#unsupportedUntilMs) {
+      return this.#waitAlone(link, shard, job, signal);
+    }
+    const { route, group } = link.scope;
+    const key = JSON.stringify([route.namespace, route.name, group, shard]);
+    const waits = this.#shards.get(key) ??
+      { key, link, shard, unsent: [], partial: null, requests: 0 };
+    this.#shards.set(key, waits);
+    return new Promise((resolve, reject) => {
+      const isFirst = waits.unsent.push({ job, signal, resolve, reject }) === 1;
+      if (isFirst) queueMicrotask(() => this.#send(waits));
+    });
+  }
+
+  async #waitAlone(
+    link: QueueLink,
+    shard: number,
+    job: JobReference,
+    signal: AbortSignal,
+  ): Promise<JobEntry | undefined> {
+    const { jobs } = await this.#inTurn((wait_ms, timeoutMs) =>
+      link.ask(shard, "deno.job_get", { ...job, wait_ms }, { signal, timeoutMs })
+    );
+    return jobs[0];
+  }
+
+  #send(waits: ShardWaits): void {
+    // A cancelled call has already been rejected by its guard.
+    const unsent = waits.unsent = waits.unsent.filter(({ signal }) => !signal.aborted);
+    while (unsent.length >= JOB_LIMITS.waitBatch) {
+      void this.#waitTogether(waits, unsent.splice(0, JOB_LIMITS.waitBatch), null);
+    }
+    if (unsent.length > 0 && waits.partial !== null) waits.partial.abort();
+    else if (unsent.length > 0) {
+      void this.#waitTogether(waits, unsent.splice(0), waits.partial = new AbortController());
+    }
+    if (waits.requests === 0 && this.#shards.get(waits.key) === waits) {
+      this.#shards.delete(waits.key);
+    }
+  }
+
+  async #waitTogether(
+    waits: ShardWaits,
+    batch: readonly Waiter[],
+    partial: AbortController | null,
+  ): Promise<void> {
+    const { link, shard } = waits;
+    const offsets = batch.flatMap(({ job }) => "offset" in job ? [job.offset] : []);
+    const ids = batch.flatMap(({ job }) => "offset" in job ? [] : [job.id]);
+    const sent = batch.toSorted((one, other) => +("offset" in other.job) - +("offset" in one.job));
+    waits.requests++;
+    try {
+      const { ended, jobs, unknown } = await this.#inTurn((wait_ms, timeoutMs) =>
+        link.ask(shard, "deno.job_wait", { offsets, ids, wait_ms }, { timeoutMs }, partial?.signal)
+      );
+      const answered = [...ended, ...unknown];
+      answered.forEach((index, at) => sent[index]?.resolve(jobs[at]));
+      waits.unsent.unshift(...sent.filter((_, index) => !answered.includes(index)));
+    } catch (error) {
+      if (error instanceof UnsupportedError) {
+        this.#unsupportedUntilMs = monotonicMs() + UNSUPPORTED_MS;
+      }
+      for (const { job, signal, resolve, reject } of sent) {
+        if (isPassing(error)) reject(error);
+        // A refusal may concern only one job, so each gets its own answer.
+        else resolve(this.#waitAlone(link, shard, job, signal));
+      }
+    }
+    waits.requests--;
+    if (partial !== null) waits.partial = null;
+    this.#send(waits);
+  }
+
+  /** Runs `ask` once a stream is free for it. */
+  async #inTurn<Answer>(
+    ask: (waitMs: number, timeoutMs: number) => Promise<Answer>,
+  ): Promise<Answer> {
+    if (this.#requests < MAX_REQUESTS) this.#requests++;
+    else await new Promise<void>((resolve) => this.#turns.push(resolve));
+    try {
+      const waitMs = this.#requests > MAX_REQUESTS / 2 ? WAIT_MS.crowded : WAIT_MS.alone;
+      return await ask(waitMs, waitMs + ANSWER_MS);
+    } finally {
+      if (this.#turns.size > 0) this.#turns.shift()!();
+      else this.#requests--;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+// Waits for results on a broker that does not know `deno.job_wait`.
+
+import { assertEquals } from "@std/assert";
+import { UnsupportedError } from "../failure/classes.ts";
+import type { QueueLink } from "./queue_link.ts";
+import { ResultWaits } from "./result_waits.ts";
+
+Deno.test("after `unsupported`, each job is waited for alone", async () => {
+  let refusals = 0;
+  const ask = (_shard: number, type: string, { id }: { id: string }) => {
+    if (type === "deno.job_get") return Promise.resolve({ jobs: [{ id }] });
+    refusals++;
+    return Promise.reject(new UnsupportedError({ message: "no", operation: type, feature: type }));
+  };
+  const link = { ask, scope: { route: {}, group: "workers" } } as unknown as QueueLink;
+  const [waits, { signal }] = [new ResultWaits(), new AbortController()];
+  const ids = Array.from({ length: 100 }, (_, n) => `${n}`);
+  for (let round = 0; round < 2; round++) {
+    const entries = await Promise.all(ids.map((id) => waits.wait(link, 0, { id }, signal)));
+    assertEquals([entries.map((entry) => entry?.id), refusals], [ids, 1]);
+  }
+});

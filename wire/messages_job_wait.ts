@@ -1,0 +1,41 @@
+// Waiting for any of many jobs in one request (spec/jobs.md §6).
+
+import type { JobEntry } from "./messages_job.ts";
+
+/** Waits until one of up to 128 jobs has ended or is unknown; answered by `deno.job_waited`. */
+export interface JobWaitMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_wait";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** Jobs by their records. The response names jobs by their index in `offsets`, then `ids`. */
+  readonly offsets: readonly bigint[];
+  /** Jobs by their ids. */
+  readonly ids: readonly string[];
+  /** The longest wait. It also ends when the client finishes its side of the stream. */
+  readonly wait_ms: number;
+}
+
+/** The jobs of a `deno.job_wait` that have ended, up to 1 MiB of results. */
+export interface JobWaitedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_waited";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The index of each entry of `jobs` in the request. */
+  readonly ended: readonly number[];
+  /** Their final states, without payloads. */
+  readonly jobs: readonly JobEntry[];
+  /** The indexes of jobs that the shard does not know. */
+  readonly unknown: readonly number[];
+}
