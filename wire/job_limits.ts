@@ -6,6 +6,8 @@ import type { JobContent } from "./messages_job.ts";
 export const JOB_LIMITS = {
   /** Jobs in one request. */
   batch: 1024,
+  /** Jobs in one `deno.job_wait`. */
+  waitBatch: 128,
   /** UTF-16 units of an id, or of the name of a schedule, producer or configured group. */
   nameLength: 128,
   priority: 7,
@@ -31,6 +33,18 @@ export function nameProblem(what: string, name: string): string | null {
   const { nameLength } = JOB_LIMITS;
   const isValid = typeof name === "string" && name !== "" && name.length <= nameLength;
   return isValid ? null : `${what} must be a string of 1 to ${nameLength} characters`;
+}
+
+/**
+ * Refuses the six-field form of AWS, which ends with the year and would be read with seconds first.
+ * Its mandatory `?` then lands in the hour or the month, where it has no use. `null`: another form.
+ */
+export function cronProblem(cron: string | undefined): string | null {
+  const fields = cron?.trim().split(/\s+/) ?? [];
+  if (fields.length !== 6 || (fields[2] !== "?" && fields[4] !== "?")) return null;
+  const remedy = fields.slice(0, 5).join(" ").replaceAll("?", "*");
+  return `"${cron}" is in the format of AWS, but six fields start with seconds here; leave out ` +
+    `the year, as in "${remedy}", and give weekdays by name, since Sunday is 0 here and 1 in AWS`;
 }
 
 /** What is wrong with a job of at most `maxBytes`; `null`: nothing. */

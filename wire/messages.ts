@@ -116,6 +116,7 @@ import type {
   SchedulePageMessage,
   SchedulePutMessage,
 } from "./messages_job.ts";
+import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "./messages_stats.ts";
 
 /** A JSON message. */
@@ -214,6 +215,8 @@ export type Message =
   | QueueDrainedMessage
   | JobChangedMessage
   | JobGetMessage
+  | JobWaitMessage
+  | JobWaitedMessage
   | JobListMessage
   | JobPageMessage
   | QueueConfigureMessage
