@@ -64,7 +64,8 @@ Deno.test("a broker that never serves ends the launch with its code", async () =
   const processes = new ClusterProcesses();
   const other = plan("b2", "for await (const _ of Deno.stdin.readable);");
   const all = [plan("b1", "Deno.exit(7)"), other];
-  const start = () => Promise.all(all.map((each) => keepBroker(each, processes, unwatched)));
-  await assertRejects(start, ClusterFailed, "b1 did not start");
+  const starts = all.map((each) => keepBroker(each, processes, unwatched));
+  await assertRejects(() => Promise.all(starts), ClusterFailed, "b1 did not start");
+  await Promise.allSettled(starts);
   assertEquals(await processes.ended, 7);
 });

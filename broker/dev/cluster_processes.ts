@@ -51,7 +51,8 @@ export class ClusterProcesses {
       stderr: "inherit",
     }).spawn();
     this.#children.add(child);
-    const status = child.status.then((status) => {
+    const status = child.status.then(async (status) => {
+      await child.stdin.close().catch(() => {});
       this.#children.delete(child);
       if (this.isStopping) {
         // Who had not begun to listen to signals ends by ours, and that is no failure.
