@@ -22,7 +22,8 @@ export async function startGroup(size: number): Promise<RaftStore[]> {
         token: "a token for the members of a test",
         tls: null,
         initialState: "new",
-        timing: { heartbeatMs: 30, electionMinMs: 150, electionMaxMs: 300 },
+        // Long enough that a test process starved of CPU does not lose its leader.
+        timing: { heartbeatMs: 30, electionMinMs: 500, electionMaxMs: 1000 },
         snapshots: { everyEntries: 50, everyBytes: 2 ** 20, keptEntries: 20 },
         writeTimeoutMs: 10_000,
         readyMaxLag: 1000,
