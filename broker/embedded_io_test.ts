@@ -6,7 +6,6 @@ import { load } from "./config/config_fixture.ts";
 import { nativeTransport } from "@felix/transport";
 import { testCertificates } from "../tests/support/certificates.ts";
 import { LOG, TOKENS } from "../tests/support/embedded.ts";
-import { testWithPermissions } from "../tests/support/permissions.ts";
 import { ListedCatalog } from "./catalog/catalog.ts";
 import { createBrokerMetrics } from "./metrics/counters.ts";
 import { defaultSettings } from "./config/load.ts";
@@ -38,20 +37,17 @@ Deno.test("grants that know groups decide about them", () => {
   assertEquals(grants.sees("stream", "t1/ns/jobs"), false);
 });
 
-testWithPermissions(
-  "a broker starts with only the settings that differ from the defaults",
-  async () => {
-    const { cert, key } = await testCertificates();
-    const broker = await startBroker({
-      settings: { quicBind: { hostname: "127.0.0.1", port: 0 } },
-      transport: nativeTransport,
-      tls: { cert, key },
-      catalog: new ListedCatalog({ streams: {}, cacheMemoryBytes: 1024 }),
-      tokens: TOKENS,
-      log: LOG,
-      metrics: createBrokerMetrics({ tenantMetricsMax: 100 }),
-    });
-    await broker.close();
-    assertEquals(broker.address, `127.0.0.1:${broker.port}`);
-  },
-);
+Deno.test("a broker starts with only the settings that differ from the defaults", async () => {
+  const { cert, key } = await testCertificates();
+  const broker = await startBroker({
+    settings: { quicBind: { hostname: "127.0.0.1", port: 0 } },
+    transport: nativeTransport,
+    tls: { cert, key },
+    catalog: new ListedCatalog({ streams: {}, cacheMemoryBytes: 1024 }),
+    tokens: TOKENS,
+    log: LOG,
+    metrics: createBrokerMetrics({ tenantMetricsMax: 100 }),
+  });
+  await broker.close();
+  assertEquals(broker.address, `127.0.0.1:${broker.port}`);
+});

@@ -1,47 +1,96 @@
-// `deno task test [PATH...] [--filter TEXT] [FLAG...]`: as many test files at once as there are
-// cores. Rule: what loads the native quiche binding has a process of its own, one file after the
-// other, since the binding does not stand several threads.
+// `deno task test [--all | --slow] [--ignore=PATH,...] [PATH...] [--filter TEXT] [FLAG...]` runs
+// the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`.
+// Rule: a run that leaves a tier out ends by saying so.
 
+import { relative, resolve } from "node:path";
 import process from "node:process";
+import { fileURLToPath } from "node:url";
+import config from "../deno.json" with { type: "json" };
+import { print } from "./support/print.ts";
+import { REPOSITORY_ROOT, repositoryFiles } from "./support/repository.ts";
+import { CONFORMANCE, hasSlowName, runsOf, SLOW_FOLDERS, type TestRun } from "./support/tiers.ts";
 
-const ALONE = "transport";
+/** These files run one at a time in their own process: the quiche binding is not thread-safe. */
+const SERIAL = "transport/";
 /** All of them: Playwright looks into `/proc` when it loads, which Deno allows with no less. */
-const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"];
+const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
+  .map((name) => `--allow-${name}`);
+const IGNORE = "--ignore=";
+/** Tests with permissions mostly wait; one file more than there are cores keeps the cores busy. */
+const JOBS = Deno.env.get("DENO_JOBS") ?? String(navigator.hardwareConcurrency + 1);
 
-/** Runs `deno test`. With "piped", its output is returned instead of shown. */
-function test(args: readonly string[], output: "inherit" | "piped"): Promise<Deno.CommandOutput> {
-  const flags = PERMISSIONS.map((what) => `--allow-${what}`);
-  return new Deno.Command(Deno.execPath(), {
-    args: ["test", "--no-check", "--permit-no-files", ...flags, ...args],
-    stdout: output,
-    stderr: "inherit",
-  }).spawn().output();
+const isFlag = (arg: string, at: number) => arg.startsWith("-") || Deno.args[at - 1] === "--filter";
+const fromRoot = (path: string) => relative(fileURLToPath(REPOSITORY_ROOT), resolve(path));
+const isUnder = (file: string, path: string) => path === "" || `${file}/`.startsWith(`${path}/`);
+
+const flags = Deno.args.filter(isFlag);
+const denoFlags = flags.filter((flag) => !/^--(?:all$|slow$|ignore=)/.test(flag));
+const paths = Deno.args.filter((arg, at) => !isFlag(arg, at)).map(fromRoot);
+const ignored = flags.filter((flag) => flag.startsWith(IGNORE))
+  .flatMap((flag) => flag.slice(IGNORE.length).split(",")).map(fromRoot);
+
+/** The selected test files, in the order in which to start them. */
+async function selectedFiles(): Promise<string[]> {
+  const all = (await repositoryFiles()).map(({ path }) => path)
+    .filter((file) => /_test\.tsx?$/.test(file));
+  const selected = (paths.length === 0 ? [""] : paths).flatMap((path) => {
+    const files = all.filter((file) => isUnder(file, path));
+    // Deno runs a path outside the repository, and reports one that has no tests.
+    return files.length > 0 ? files : [path];
+  }).filter((file) => !ignored.some((path) => isUnder(file, path)));
+  const first = [...SLOW_FOLDERS, CONFORMANCE]
+    .flatMap((folder) => selected.filter((file) => file.startsWith(folder)));
+  return [...new Set([...first, ...selected])];
 }
 
-/** Flags, with the text behind `--filter`, and paths. */
-function parted(args: readonly string[]): { flags: string[]; paths: string[] } {
-  const isFlag = args.map((arg, at) => arg.startsWith("-") || args[at - 1] === "--filter");
-  return {
-    flags: args.filter((_, at) => isFlag[at]),
-    paths: args.filter((_, at) => !isFlag[at]),
-  };
+/** Runs one tier, in up to three processes at once. Returns the names of those that failed. */
+async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise<string[]> {
+  const having = (permissions: TestRun["permissions"]) =>
+    files.filter((file) =>
+      runsOf(file, config.test.include).some((run) =>
+        run.tier === tier && run.permissions === permissions
+      )
+    );
+  const parts = [
+    { name: "without permissions", options: ["--parallel"], files: having("none") },
+    {
+      name: "with permissions",
+      options: ["--parallel", ...PERMISSIONS],
+      env: { DENO_JOBS: JOBS },
+      files: having("all").filter((file) => !file.startsWith(SERIAL)),
+    },
+    {
+      name: `of ${SERIAL}`,
+      options: PERMISSIONS,
+      files: having("all").filter((file) => file.startsWith(SERIAL)),
+    },
+  ].filter(({ files }) => files.length > 0).sort((a, b) => b.files.length - a.files.length);
+  const outputs = await Promise.all(
+    parts.map(({ options, files, env = {} }, at) =>
+      new Deno.Command(Deno.execPath(), {
+        args: ["test", "--no-check", ...options, ...files, ...denoFlags],
+        env,
+        // The largest part shows its progress, and the output of the others follows it.
+        stdout: at === 0 ? "inherit" : "piped",
+        stderr: "inherit",
+      }).spawn().output()
+    ),
+  );
+  for (const { stdout } of outputs.slice(1)) print(new TextDecoder().decode(stdout));
+  return parts.filter((_, at) => !outputs[at]!.success).map(({ name }) => `${tier} tests ${name}`);
 }
 
-const { flags, paths } = parted(Deno.args);
-const isAlone = (path: string): boolean => path.replace(/^\.\//, "").split("/")[0] === ALONE;
-const [alone, others] = [paths.filter(isAlone), paths.filter((path) => !isAlone(path))];
-const isAll = paths.length === 0;
-// Without a path Deno would run only what `deno.json` lists as needing no permission.
-const parallel = ["--parallel", `--ignore=${ALONE}`, ...flags];
-const hasOthers = isAll || others.length > 0;
-const [first, second] = await Promise.all([
-  hasOthers ? test([...parallel, ...isAll ? ["."] : others], "inherit") : null,
-  isAll || alone.length > 0
-    ? test(
-      [...flags, ...isAll ? [ALONE] : alone],
-      hasOthers ? "piped" : "inherit",
-    )
-    : null,
-]);
-if (hasOthers && second !== null) process.stdout.write(second.stdout);
-process.exitCode = [first, second].some((run) => run?.success === false) ? 1 : 0;
+const files = await selectedFiles();
+const isSlowOnly = flags.includes("--slow");
+const hasSlow = isSlowOnly || flags.includes("--all") || paths.length > 0;
+const failed = [
+  ...isSlowOnly ? [] : await runTier("quick", files),
+  ...hasSlow ? await runTier("slow", files) : [],
+];
+print(failed.length === 0 ? "All selected tests passed." : `Failed: ${failed.join("; ")}.`);
+if (!hasSlow) {
+  print("Left out, and run by `deno task test --all`:");
+  for (const name of [...SLOW_FOLDERS, ...files.filter(hasSlowName)]) print(`  ${name}`);
+  print(`  ${CONFORMANCE} against real broker processes`);
+}
+process.exitCode = failed.length === 0 ? 0 : 1;

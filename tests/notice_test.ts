@@ -5,6 +5,6 @@ import { print } from "./support/print.ts";
 
 if (IN_MEMORY) {
   Deno.test("without permissions, brokers run in this process, in memory", () => {
-    print("Tests that need sockets, files or processes are left out: `deno task test` runs all.");
+    print("Left out: tests that need sockets, files or processes. See `deno task test --all`.");
   });
 }

@@ -1,5 +1,5 @@
 // What the process makes of its workers: one that cannot serve, one that ends by itself. How they
-// serve clients is in tests/conformance/workers_test.ts.
+// serve clients is in tests/conformance/workers_io_test.ts.
 
 import { silentLog } from "@felix/service";
 import type { KeyPair } from "@felix/service";

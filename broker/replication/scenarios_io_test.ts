@@ -1,5 +1,5 @@
 // Holds the replicas of a log to the scenarios in `testdata/`: lines and what comes of each. A file
-// is written anew with `deno test -A broker/replication/scenarios_test.ts -- --update`; then its
+// is written anew with `deno test -A broker/replication/scenarios_io_test.ts -- --update`; then its
 // diff is the review.
 
 import { assertEquals } from "@std/assert";

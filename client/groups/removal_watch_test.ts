@@ -1,4 +1,4 @@
-// Who is believed that a group was removed (worker_test.ts has a worker that ends with it).
+// Who is believed that a group was removed (worker_io_test.ts has a worker that ends with it).
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { FelixError } from "../failure/felix_error.ts";

@@ -10,7 +10,7 @@ import { MUTANTS as REPLICATION } from "./replication/mutants.ts";
 
 /** Where the safeguards of each simulation are, and the scenarios beside them. */
 export const PLACES = {
-  raft: { mutants: RAFT, folder: "raft", scenarios: "raft/scenarios_test.ts" },
+  raft: { mutants: RAFT, folder: "raft", scenarios: "raft/scenarios_io_test.ts" },
   replication: {
     mutants: REPLICATION,
     folder: "broker/replication",

@@ -5,12 +5,12 @@
 export const IN_MEMORY: boolean = (["net", "run"] as const)
   .every((name) => Deno.permissions.querySync({ name }).state !== "granted");
 
-/** Registers a test that needs sockets, files or a process. */
+/** Registers a conformance test that needs sockets, files or a process. */
 export function testWithPermissions(
   name: string,
   fn: (context: Deno.TestContext) => void | Promise<void>,
 ): void {
-  // `deno task test` runs it.
+  // The slow tier runs it.
   Deno.test({ name, ignore: IN_MEMORY, fn });
 }
 

@@ -162,6 +162,8 @@ Deno.test("websocket: exchanges streams larger than the windows with @moq/qmux",
   ours.close(5, "bye");
   assertEquals(await theirs.closed, { closeCode: 5, reason: "bye" });
   await listener.close();
+  // The library has timers of up to 100 ms that outlive `closed` and cannot be cancelled.
+  await pause(100);
 });
 
 function browserTransport(): Transport {

@@ -2,38 +2,34 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn } from "../../../tests/support/felix_command.ts";
-import { testWithPermissions } from "../../../tests/support/permissions.ts";
 import { temporaryFolder } from "../../../tests/support/temporary_folder.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
 import { problemsOf } from "./status.ts";
 
-testWithPermissions(
-  "init gives no machine an administrator secret, and overwrites nothing",
-  async () => {
-    await using folder = await temporaryFolder();
-    const felix = felixIn(folder.path);
-    const printed = await done(felix, "cluster init --hosts 127.0.0.1,localhost --out prod");
-    const read = (path: string) => Deno.readTextFileSync(`${folder.path}/prod/${path}`);
-    const secrets = [read("admin/ca_key.pem"), JSON.parse(read("admin/credentials.json")).secret];
-    const files = [...Deno.readDirSync(`${folder.path}/prod/node-2`)];
-    const given = printed + files.map(({ name }) => read(`node-2/${name}`)).join("");
-    assertEquals(secrets.filter((secret) => given.includes(secret)), []);
-    for (
-      const [line, advice] of [
-        ["init --hosts 127.0.0.9 --out prod", "holds a cluster already"],
-        ["init --out new", "--hosts"],
-        ["init --hosts 127.0.0.1", "--out"],
-        ["init --hosts 127.0.0.1:5000 --out new", "without ports"],
-        ["init --hosts 0.0.0.0 --out new", "others can reach"],
-        ["init --hosts 127.0.0.1,127.0.0.1 --out new", "twice"],
-        ["init --hosts 127.0.0.1 --out new --base-port 65535", "--base-port"],
-        ["init --hosts 127.0.0.1 --out new --tenant a/b", "--tenant"],
-        ["add --hosts 127.0.0.3", "--context"],
-        ["status --context prod/node-1", "admin/"],
-      ] as const
-    ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
-  },
-);
+Deno.test("init gives no machine an administrator secret, and overwrites nothing", async () => {
+  await using folder = await temporaryFolder();
+  const felix = felixIn(folder.path);
+  const printed = await done(felix, "cluster init --hosts 127.0.0.1,localhost --out prod");
+  const read = (path: string) => Deno.readTextFileSync(`${folder.path}/prod/${path}`);
+  const secrets = [read("admin/ca_key.pem"), JSON.parse(read("admin/credentials.json")).secret];
+  const files = [...Deno.readDirSync(`${folder.path}/prod/node-2`)];
+  const given = printed + files.map(({ name }) => read(`node-2/${name}`)).join("");
+  assertEquals(secrets.filter((secret) => given.includes(secret)), []);
+  for (
+    const [line, advice] of [
+      ["init --hosts 127.0.0.9 --out prod", "holds a cluster already"],
+      ["init --out new", "--hosts"],
+      ["init --hosts 127.0.0.1", "--out"],
+      ["init --hosts 127.0.0.1:5000 --out new", "without ports"],
+      ["init --hosts 0.0.0.0 --out new", "others can reach"],
+      ["init --hosts 127.0.0.1,127.0.0.1 --out new", "twice"],
+      ["init --hosts 127.0.0.1 --out new --base-port 65535", "--base-port"],
+      ["init --hosts 127.0.0.1 --out new --tenant a/b", "--tenant"],
+      ["add --hosts 127.0.0.3", "--context"],
+      ["status --context prod/node-1", "admin/"],
+    ] as const
+  ) assertStringIncludes(await fails(felix, 2, `cluster ${line}`), advice);
+});
 
 Deno.test("status misses replicas only where there are machines for them", () => {
   const problems = (members: readonly string[], shard: Partial<ShardCopies> = {}) => {

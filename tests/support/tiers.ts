@@ -1,0 +1,36 @@
+// When a test file runs, and with which permissions. Rule: its path alone decides.
+
+/** One way to run a test file. */
+export interface TestRun {
+  readonly tier: "quick" | "slow";
+  readonly permissions: "none" | "all";
+}
+
+/** Folders of the slow tier, slowest first: a run that ended with those would leave cores idle. */
+export const SLOW_FOLDERS: readonly string[] = [
+  "tests/cluster/",
+  "tests/deploy/",
+  "tests/browser/",
+  "tests/simulation/",
+  "tests/interop/",
+  "tests/formats/",
+  "tests/support/",
+];
+/** Its brokers are in memory without permissions, and real processes with them. */
+export const CONFORMANCE = "tests/conformance/";
+
+/** Whether a file is slow by its own name, whatever its folder. */
+export function hasSlowName(path: string): boolean {
+  return path.endsWith("_slow_test.ts") || path.endsWith("_slow_io_test.ts");
+}
+
+/** The runs of a test file. `include` is `test.include` of `deno.json`. */
+export function runsOf(path: string, include: readonly string[]): TestRun[] {
+  const isUnder = (prefix: string) => path.startsWith(prefix);
+  const isSlow = SLOW_FOLDERS.some(isUnder) || hasSlowName(path);
+  const tier = isSlow ? "slow" : "quick";
+  const needsPermissions = path.endsWith("_io_test.ts") || !include.some(isUnder);
+  if (!isUnder(CONFORMANCE)) return [{ tier, permissions: needsPermissions ? "all" : "none" }];
+  const real: TestRun = { tier: "slow", permissions: "all" };
+  return needsPermissions ? [real] : [{ tier, permissions: "none" }, real];
+}

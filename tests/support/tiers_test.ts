@@ -1,0 +1,33 @@
+// The path of a test file decides its tier and its permissions.
+
+import { assertEquals } from "@std/assert";
+import { isForTests, repositoryFiles } from "./repository.ts";
+import { CONFORMANCE, runsOf } from "./tiers.ts";
+
+Deno.test("every test file runs once, and a conformance test also against real brokers", () => {
+  const include = ["wire/", "tests/conformance/", "tests/simulation/storage/"];
+  const expected = {
+    "wire/a_test.ts": ["quick none"],
+    "wire/a_io_test.ts": ["quick all"],
+    "wire/a_slow_test.ts": ["slow none"],
+    "wire/a_slow_io_test.ts": ["slow all"],
+    "wire/slow_reader_test.ts": ["quick none"],
+    "transport/a_test.ts": ["quick all"],
+    "tests/cluster/a_test.ts": ["slow all"],
+    "tests/simulation/storage/a_test.ts": ["slow none"],
+    "tests/conformance/a_test.ts": ["quick none", "slow all"],
+    "tests/conformance/a_io_test.ts": ["slow all"],
+  };
+  for (const [path, runs] of Object.entries(expected)) {
+    const actual = runsOf(path, include).map(({ tier, permissions }) => `${tier} ${permissions}`);
+    assertEquals(actual, runs, path);
+  }
+});
+
+Deno.test("only the conformance suite skips tests for lack of permissions", async () => {
+  // Any other file runs once, so such a test might never run.
+  const skipping = (await repositoryFiles())
+    .filter(({ path }) => isForTests(path) && !path.startsWith(CONFORMANCE))
+    .filter(({ text }) => /\btestWithPermissions\(|\bignore: IN_MEMORY\b/.test(text));
+  assertEquals(skipping.map(({ path }) => path), []);
+});
