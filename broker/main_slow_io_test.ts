@@ -26,11 +26,7 @@ function writeCatalog(...streams: string[]): void {
 writeCatalog("events");
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-function test(name: string, fn: () => Promise<void>): void {
-  Deno.test({ name, sanitizeOps: true, sanitizeResources: true, fn });
-}
-
-test("texts need no settings", async () => {
+Deno.test("texts need no settings", async () => {
   const version = await run(MAIN, ["--version"]);
   assertEquals([version.code, version.stdout], [0, "felix-broker 0.3.0\n"]);
   const help = await run(MAIN, ["--help"]);
@@ -38,7 +34,7 @@ test("texts need no settings", async () => {
   assertStringIncludes(help.stdout, "--print-config");
 });
 
-test("settings that are refused end with status 2 and one line", async () => {
+Deno.test("settings that are refused end with status 2 and one line", async () => {
   const cases: [string[], Record<string, string>, string][] = [
     [[], {}, "FELIX_CONTROLPLANE_URL must be set for auth"],
     [["--check"], { ...BASE, FELIX_CATALOG_FILE: `${directory}/none` }, "there is no file"],
@@ -54,7 +50,7 @@ test("settings that are refused end with status 2 and one line", async () => {
   }
 });
 
-test("--print-config and --check bind nothing and warn on stderr", async () => {
+Deno.test("--print-config and --check bind nothing and warn on stderr", async () => {
   const env = { ...BASE, FELIX_QUIC_BINT: "x" };
   const printed = await run(MAIN, ["--print-config"], env);
   assertEquals(printed.code, 0);
@@ -69,7 +65,7 @@ test("--print-config and --check bind nothing and warn on stderr", async () => {
   assertStringIncludes(stderr, `warning: ${empty} lists no stream and no cache`);
 });
 
-test("serves, reloads, drains and leaves nothing behind", async () => {
+Deno.test("serves, reloads, drains and leaves nothing behind", async () => {
   const devFile = `${directory}/dev.json`;
   const broker = start(MAIN, [], {
     ...BASE,
@@ -125,7 +121,7 @@ test("serves, reloads, drains and leaves nothing behind", async () => {
   writeCatalog("events");
 });
 
-test("an address that is taken ends with status 1 and says which", async () => {
+Deno.test("an address that is taken ends with status 1 and says which", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   try {
     const address = `127.0.0.1:${taken.addr.port}`;
@@ -138,7 +134,7 @@ test("an address that is taken ends with status 1 and says which", async () => {
   }
 });
 
-test("a worker whose port is taken ends the broker with status 1", async () => {
+Deno.test("a worker whose port is taken ends the broker with status 1", async () => {
   const [first, taken] = portsInARow();
   try {
     const { code, stdout } = await run(MAIN, [], {
@@ -182,7 +178,7 @@ function messages(stdout: string, msg: string): Record<string, unknown>[] {
   return lines.filter((line) => line.msg === msg);
 }
 
-test("a member that waits for its control plane stops when it is told to", async () => {
+Deno.test("a member that waits for its control plane stops when it is told to", async () => {
   const env = {
     FELIX_NODE_ID: "b",
     FELIX_NODE_ADVERTISE_ADDR: "127.0.0.1:1",

@@ -41,8 +41,6 @@ function each(name: string, fn: (pair: Pair) => Promise<void>): void {
   for (const [dialling, listening] of pairs) {
     Deno.test({
       name: `${dialling.name} to ${listening.name}: ${name}`,
-      sanitizeOps: true,
-      sanitizeResources: true,
       fn: async () => {
         const listener = await listen(listening, { alpn });
         const [server, client] = await Promise.all([

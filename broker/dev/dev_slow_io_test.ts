@@ -151,8 +151,6 @@ Deno.test("a token of the key verifies with the key set", async () => {
 
 Deno.test({
   name: "one command serves, says where, and stops with its signal",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const state = `${directory}/run`;
     Deno.mkdirSync(state);
@@ -206,8 +204,6 @@ Deno.test({
 
 Deno.test({
   name: "a broker does not outlive its launcher",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const state = `${directory}/orphan`;
     const dev = start(DEV, ["--state", state, ...FREE], {});

@@ -101,8 +101,6 @@ export function fence(from: TestBroker, to: string, generation = 1): Promise<Log
 export function clusterTest(name: string, run: (cluster: TestCluster) => Promise<void>): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     async fn() {
       await using cluster = new TestCluster();
       await run(cluster);

@@ -142,8 +142,6 @@ Deno.test("a second request cuts a running drain [SD5]", async () => {
 
 Deno.test({
   name: "an interrupted sleep leaves no timer",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const controller = new AbortController();
     const sleeping = interruptibleSleep(60_000, controller.signal);

@@ -35,5 +35,5 @@ export async function until(condition: () => boolean, what = "the condition"): P
 
 /** A test with input and output: leaks fail it. */
 export function networkTest(name: string, fn: () => Promise<void>): void {
-  Deno.test({ name, sanitizeOps: true, sanitizeResources: true, fn });
+  Deno.test({ name, fn });
 }

@@ -122,9 +122,7 @@ Deno.test("raft member: an operator's nonsense is answered as such", async () =>
   }
 });
 
-const LEAVES_NOTHING = { sanitizeOps: true, sanitizeResources: true };
-
-Deno.test("raft member: one that ends while it founds its group ends", LEAVES_NOTHING, async () => {
+Deno.test("raft member: one that ends while it founds its group ends", async () => {
   for (let ms = 0; ms < 60; ms += 4) {
     await using group = await TestGroup.of(2);
     for (const { disk } of group.all) disk.beforeSync = () => pause(10);

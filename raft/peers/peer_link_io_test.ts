@@ -10,11 +10,6 @@ const NOTHING = new Uint8Array(0);
 const MIB = 1024 * 1024;
 const terms = ({ messages }: Hearer) => messages.map(({ term }) => term);
 
-/** A test that leaves no timer, socket or promise behind. */
-function test(name: string, fn: () => Promise<void>): void {
-  Deno.test({ name, fn, sanitizeOps: true, sanitizeResources: true });
-}
-
 /** Gives a link its connection, and reads nothing of what it sends. */
 async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
   const connection = await server.accept();
@@ -25,7 +20,7 @@ async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
   return connection;
 }
 
-test("messages arrive in their order, those from before the connection included", async () => {
+Deno.test("messages arrive in their order, those from before the connection included", async () => {
   const hearer = new Hearer();
   const listener = await hearer.listen();
   const link = new CountingLink(listener.port);
@@ -40,7 +35,7 @@ test("messages arrive in their order, those from before the connection included"
   await listener.close();
 });
 
-test("each of several questions gets its own answer, whatever their order", async () => {
+Deno.test("each of several questions gets its own answer, whatever their order", async () => {
   const hearer = new Hearer();
   const first = Promise.withResolvers<void>();
   hearer.answer = async (route, body, from) => {
@@ -61,7 +56,7 @@ test("each of several questions gets its own answer, whatever their order", asyn
   await listener.close();
 });
 
-test("a question without an answer ends with null when its time is over", async () => {
+Deno.test("a question without an answer ends with null when its time is over", async () => {
   const hearer = new Hearer();
   const late = Promise.withResolvers<void>();
   hearer.answer = async (route, body) => {
@@ -79,7 +74,7 @@ test("a question without an answer ends with null when its time is over", async 
   await listener.close();
 });
 
-test("nobody listens: it is told, and no question waits for its time", async () => {
+Deno.test("nobody listens: it is told, and no question waits for its time", async () => {
   const listener = await new Hearer().listen();
   const { port } = listener;
   await listener.close();
@@ -92,7 +87,7 @@ test("nobody listens: it is told, and no question waits for its time", async () 
   }
 });
 
-test("who sends again as soon as it hears of a loss does not keep the process busy", async () => {
+Deno.test("who sends again as soon as it hears of a loss does not keep the process busy", async () => {
   const listener = await new Hearer().listen();
   const { port } = listener;
   await listener.close();
@@ -106,7 +101,7 @@ test("who sends again as soon as it hears of a loss does not keep the process bu
   link.close();
 });
 
-test("a link comes back when the other one does", async () => {
+Deno.test("a link comes back when the other one does", async () => {
   const hearer = new Hearer();
   const first = await hearer.listen();
   const { port } = first;
@@ -124,7 +119,7 @@ test("a link comes back when the other one does", async () => {
   await second.close();
 });
 
-test("a link that is closed while it connects leaves nothing, and sends nothing more", async () => {
+Deno.test("a link that is closed while it connects leaves nothing, and sends nothing more", async () => {
   const hearer = new Hearer();
   const listener = await hearer.listen();
   const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
@@ -143,7 +138,7 @@ test("a link that is closed while it connects leaves nothing, and sends nothing 
   assertEquals(hearer.messages, []);
 });
 
-test("a connection on which nobody answers is given up", async () => {
+Deno.test("a connection on which nobody answers is given up", async () => {
   const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const link = new CountingLink(server.addr.port);
   // Not even the request for a connection is answered.
@@ -163,7 +158,7 @@ test("a connection on which nobody answers is given up", async () => {
   server.close();
 });
 
-test("what waits for a peer that does not read is bounded", async () => {
+Deno.test("what waits for a peer that does not read is bounded", async () => {
   const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const link = new CountingLink(server.addr.port);
   const data = new Uint8Array(MIB / 4);

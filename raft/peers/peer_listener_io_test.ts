@@ -35,7 +35,7 @@ function test(name: string, run: (hearer: Hearer, listener: PeerListener) => Pro
       await within(listener.close(), "the end of a listener");
     }
   };
-  Deno.test({ name, fn, sanitizeOps: true, sanitizeResources: true });
+  Deno.test({ name, fn });
 }
 
 /** Connects and writes `text`, or that member 1 wants a connection; and what is `behind` it. */
@@ -220,8 +220,6 @@ test("plain HTTP: routes, unknown paths, bodies beyond the limit", async (hearer
 
 Deno.test({
   name: "with certificates only members with one of the group's authority get in",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const hearer = new Hearer();
     const listener = await hearer.listen(0, MEMBER_TLS);

@@ -8,8 +8,6 @@ import { Hearer, identityOf, messageOf } from "./peers_fixture.ts";
 
 Deno.test({
   name: "a member is reached where it is, and not at all after the end",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const [before, after] = [new Hearer(), new Hearer()];
     const listeners = [await before.listen(), await after.listen()];

@@ -33,8 +33,6 @@ Deno.test("a scrape that fails is an error, not a crash", async () => {
 
 Deno.test({
   name: "listens, answers and stops",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const listener = await listenToProbes({ hostname: "127.0.0.1", port: 0 }, ROUTES);
     const base = `http://${listener.address}`;

@@ -49,8 +49,6 @@ async function runRow(connection: RawConnection, row: BadInputRow): Promise<void
 
 Deno.test({
   name: "bad input on a stream in both directions",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

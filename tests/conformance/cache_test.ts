@@ -145,8 +145,6 @@ const KINDS = [{ name: "in memory", durable: false }, { name: "on logs", durable
 KINDS.forEach(({ name, durable }) =>
   Deno.test({
     name: `cache requests, ${name}`,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async (test) => {
       await using broker = await DevBroker.start({ durable });
       await using connection = await RawConnection.connect(broker);

@@ -13,8 +13,6 @@ const CATALOG = "tenants:\n  - id: t1\n    namespaces:\n      - name: default\n 
 
 Deno.test({
   name: "a removed stream ends its subscriptions with the reason, the others go on",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.yaml`;

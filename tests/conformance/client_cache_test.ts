@@ -18,8 +18,6 @@ function shown(item: WatchItem | null): string {
 
 Deno.test({
   name: "watches, mirrors and counters over restarts of their broker",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);

@@ -14,8 +14,6 @@ const CLOSED = { by: "peer", applicationCode: 0, reason: "broker shutting down" 
 
 Deno.test({
   name: "an idle broker stops at once and closes connections with code 0",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start();
     assertEquals((await broker.page("/ready")).status, 200);
@@ -100,8 +98,6 @@ async function assertToldToGo(connection: RawConnection): Promise<void> {
 
 Deno.test({
   name: "SIGTERM under load: what is accepted is delivered, what comes later refused",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const budgetMs = 6000;
     await using broker = await DevBroker.start({
@@ -134,8 +130,6 @@ Deno.test({
 
 Deno.test({
   name: "a client that publishes and uses a cache sees no failed call in a planned restart",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ durable: true, port: await freeUdpPort() });
     await using felix = await connectTo(broker);
@@ -165,8 +159,6 @@ Deno.test({
   name: "a second start on the same state keeps certificates and tokens",
   // Needs a real process or socket.
   ignore: IN_MEMORY,
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ launcher: true });
     const { ca, token } = broker;

@@ -26,8 +26,6 @@ function own(body: (broker: DevBroker) => Promise<void>): SharedTest {
 function test(name: string, body: (broker: DevBroker) => Promise<void>): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async () => {
       await using broker = await DevBroker.start({ durable: true });
       await body(broker);
@@ -323,8 +321,6 @@ testsOnOneBroker("watches and conditions", { durable: true }, {
 
 Deno.test({
   name: "without storage watches, counters and conditions are not offered and refused [CA26]",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -21,8 +21,6 @@ const SMALL = { FELIX_DURABLE_SEGMENT_BYTES: "65536", FELIX_STREAM_RING_RECORDS:
 function test(name: string, body: (broker: DevBroker) => Promise<void>): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async () => {
       await using broker = await DevBroker.start({ durable: true, env: SMALL });
       await body(broker);

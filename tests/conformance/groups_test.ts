@@ -17,8 +17,6 @@ const scope = { tenant_id: "t1", namespace: "default", stream: "events", shard: 
 function test(name: string, body: (broker: DevBroker) => Promise<void>, durable = true): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async () => {
       await using broker = await DevBroker.start({ durable });
       await body(broker);

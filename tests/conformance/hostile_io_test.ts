@@ -113,8 +113,6 @@ async function assertMemory(broker: DevBroker, before: number, allowance: number
 
 Deno.test({
   name: "ten thousand hostile frames",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start();
     const next = numbersFrom(0x5eed);
@@ -166,8 +164,6 @@ async function declaredLengths(broker: DevBroker): Promise<void> {
 
 Deno.test({
   name: "what only looks like much, or like a client, costs nothing",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step(
@@ -183,8 +179,6 @@ Deno.test({
 
 Deno.test({
   name: "a million empty records in one frame are taken, delivered and forgotten",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -20,8 +20,6 @@ async function closesWithoutAuth(broker: DevBroker): Promise<void> {
 
 Deno.test({
   name: "a connection without an authenticated stream is closed with code 1",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ env: { FELIX_AUTH_TIMEOUT_MS: "1500" } });
     await using authenticated = await RawConnection.connect(broker);
@@ -105,8 +103,6 @@ async function fortyStreams(connection: RawConnection): Promise<void> {
 
 Deno.test({
   name: "streams begin and end as agreed",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
@@ -150,8 +146,6 @@ async function sixteenSilentStreams(broker: DevBroker): Promise<void> {
 
 Deno.test({
   name: "an idle connection outlives the idle timeout",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const env = { FELIX_MAX_IDLE_TIMEOUT_MS: "1500", FELIX_KEEPALIVE_MS: "500" };
     await using broker = await DevBroker.start({ env });

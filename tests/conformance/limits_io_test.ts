@@ -24,8 +24,6 @@ async function dial(broker: DevBroker, alpn: readonly string[]): Promise<void> {
 
 Deno.test({
   name: "by default clients need no ALPN, and one that does not read its answers loses none",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await test.step("a client without ALPN", () => dial(broker, []));
@@ -35,8 +33,6 @@ Deno.test({
 
 Deno.test({
   name: "a listener that requires ALPN takes exactly felix/1",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using strict = await DevBroker.start({ env: { FELIX_TLS_REQUIRE_ALPN: "true" } });
     await dial(strict, ["felix/1"]);
@@ -67,8 +63,6 @@ Deno.test("clients with ALPN are sent to ports of their own", async () => {
 
 Deno.test({
   name: "connections beyond the limit are refused, and let in when others have gone",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "2" } });
     await using first = await RawConnection.connect(broker);

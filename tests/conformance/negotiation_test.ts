@@ -129,8 +129,6 @@ async function noOffsetsInMemory(connection: RawConnection): Promise<void> {
 
 Deno.test({
   name: "what a client is sent follows its offer",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

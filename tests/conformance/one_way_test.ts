@@ -130,8 +130,6 @@ async function runRow(connection: RawConnection, row: Row, marker: string): Prom
 
 Deno.test({
   name: "one-way streams",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

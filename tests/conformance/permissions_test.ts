@@ -75,8 +75,6 @@ async function partOfAScope(connection: RawConnection, token: string): Promise<v
 
 Deno.test({
   name: "a token's permissions",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -139,8 +139,6 @@ async function largeRequestIds(connection: RawConnection): Promise<void> {
 
 Deno.test({
   name: "publishing",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
@@ -157,8 +155,6 @@ Deno.test({
 
 Deno.test({
   name: "acks on enqueue: answered, delivered in order, and refused where they must be",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start({ env: { FELIX_ACK_ON_COMMIT: "false" } });
     await using connection = await RawConnection.connect(broker);

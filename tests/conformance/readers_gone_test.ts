@@ -43,8 +43,6 @@ function broker(env: Record<string, string> = {}): Promise<DevBroker> {
 
 Deno.test({
   name: "readers that stopped are found on a quiet stream, those that wait are not disturbed",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using dev = await broker();
     await using connection = await RawConnection.connect(dev);
@@ -77,8 +75,6 @@ Deno.test({
 
 Deno.test({
   name: "a connection without room for a subscription gives up those that nobody reads",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using dev = await broker({ FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" });
     await using connection = await RawConnection.connect(dev);

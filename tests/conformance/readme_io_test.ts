@@ -45,8 +45,6 @@ async function project(folder: string, broker: DevBroker): Promise<Shell> {
 
 Deno.test({
   name: "the README's tour and the guides work as printed",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     // The launcher serves the admin API, which `create: true` needs.
     await using broker = await DevBroker.start({ durable: true, launcher: true });

@@ -57,8 +57,6 @@ async function owners(stream: RawStream): Promise<void> {
 
 Deno.test({
   name: "topology and shards of a broker that stands alone",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);

@@ -38,8 +38,6 @@ Deno.test({
   name: "a subscriber that reads nothing costs only itself",
   // Measures the memory of a broker process.
   ignore: IN_MEMORY,
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const env = { FELIX_SUB_QUEUE_POLICY: "drop_new" };
     await using broker = await DevBroker.start({ env });
@@ -143,8 +141,6 @@ Deno.test({
   name: "under `block` a subscriber that reads nothing holds publishers up and loses nothing",
   // Measures the memory of a broker process.
   ignore: IN_MEMORY,
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () =>
     besideSlowReader({}, async (broker, publisher, events) => {
       const before = await broker.residentBytes();
@@ -181,8 +177,6 @@ Deno.test({
 
 Deno.test({
   name: "under `block` what a held up shard stores is small: publishers feel it soon",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () =>
     besideSlowReader({ FELIX_PUB_INGRESS_WAIT: "true" }, async (broker, publisher, events) => {
       const total = 640; // 40 MiB
@@ -215,8 +209,6 @@ Deno.test({
 
 Deno.test({
   name: "under `block` a subscriber that pauses gets the unacked records of 16 MiB",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () =>
     besideSlowReader({}, async (broker, publisher, events) => {
       const total = 384; // 24 MiB: what the queue does not take waits for it
@@ -238,8 +230,6 @@ Deno.test({
 
 Deno.test({
   name: "under `block` a publisher that sends one record at a time is answered in time, too",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () =>
     besideSlowReader({}, async (_broker, publisher) => {
       let answer: Ack | null = null;
@@ -255,8 +245,6 @@ Deno.test({
 
 Deno.test({
   name: "under `block` unacked publishes to a held up shard are shed, and others go on",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () =>
     besideSlowReader({}, async (broker, publisher) => {
       for (let sent = 1; sent <= 640; sent++) {

@@ -130,8 +130,6 @@ async function cancelledSubscriptions(connection: RawConnection): Promise<void> 
 
 Deno.test({
   name: "subscribing",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async (test) => {
     await using broker = await DevBroker.start();
     await using connection = await RawConnection.connect(broker);
@@ -152,8 +150,6 @@ Deno.test({
 
 Deno.test({
   name: "subscriptions of one connection are limited",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const env = { FELIX_MAX_SUBSCRIPTIONS_PER_CONN: "2" };
     await using broker = await DevBroker.start({ env });

@@ -14,8 +14,6 @@ const ALLOWANCE = 200 * MEBIBYTE;
 
 Deno.test({
   name: "answers that nobody reads stay within the connection's bound",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     await using broker = await DevBroker.start();
     const names = { tenant_id: "t1", namespace: "default", cache: "sessions", key: "large" };

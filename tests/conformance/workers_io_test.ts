@@ -32,8 +32,6 @@ async function readAll(felix: FelixClient, group: string): Promise<string[][]> {
 
 Deno.test({
   name: "workers share the shards, and another number of them finds everything again",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const env: Record<string, string> = { FELIX_BROKER_WORKERS: "3" };
     await using broker = await DevBroker.start({ durable: true, env });

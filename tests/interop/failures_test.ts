@@ -77,8 +77,6 @@ testInWorld("published client: refusals", {}, STEPS);
 
 Deno.test({
   name: "published client: reconnects when the broker comes back on its address",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const env = { FELIX_QUIC_BIND: `127.0.0.1:${await freeUdpPort()}` };
     await using world = await World.open({ env });

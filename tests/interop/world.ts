@@ -98,8 +98,6 @@ export type Step = readonly [name: string, run: (world: World) => Promise<void>]
 export function testInWorld(name: string, options: DevBrokerOptions, steps: readonly Step[]): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async (context) => {
       await using world = await World.open(options);
       for (const [stepName, run] of steps) {

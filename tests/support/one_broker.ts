@@ -23,8 +23,6 @@ export function testsOnOneBroker(
 ): void {
   Deno.test({
     name,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async (context) => {
       const streams = [
         { name: "events", shards: 1, durable: options.durable ?? false },

@@ -5,8 +5,6 @@ import { poll, PollTimeout, within } from "./poll.ts";
 
 Deno.test({
   name: "poll answers the first value that counts",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     const values = [undefined, null, false, 0];
     assertEquals(await poll(() => values.shift(), { everyMs: 1 }), 0);
@@ -15,8 +13,6 @@ Deno.test({
 
 Deno.test({
   name: "poll takes a throw for not yet and tells it when time is up",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     let asked = 0;
     const ask = (): never => {
@@ -34,8 +30,6 @@ Deno.test({
 
 Deno.test({
   name: "within passes results and failures on and leaves no timer behind",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: async () => {
     assertEquals(await within(Promise.resolve(7), "it"), 7);
     await assertRejects(() => within(Promise.reject(new TypeError("no")), "it"), TypeError, "no");

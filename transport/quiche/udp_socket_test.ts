@@ -14,8 +14,6 @@ const KINDS: readonly [string, BindUdp][] = [
 for (const [name, bind] of KINDS) {
   Deno.test({
     name: `${name}: datagrams go both ways, and to nobody without harm`,
-    sanitizeOps: true,
-    sanitizeResources: true,
     fn: async () => {
       const got: Uint8Array[] = [];
       const left = await bind("127.0.0.1", 0, (datagram) => got.push(new Uint8Array(datagram)));
@@ -45,8 +43,6 @@ for (const [name, bind] of KINDS) {
 
 Deno.test({
   name: "the engine runs on node:dgram",
-  sanitizeOps: true,
-  sanitizeResources: true,
   fn: () => {
     const transport = createQuicheTransport(bindNodeUdp);
     return withPair(transport, async ({ client, server }) => {

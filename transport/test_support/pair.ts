@@ -29,7 +29,7 @@ const ENGINES: readonly Transport[] = [
   webSocketTransport,
 ];
 
-/** Registers one test per engine, with the leak sanitizers on. */
+/** Registers one test per engine. */
 export function eachEngine(
   name: string,
   fn: (transport: Transport) => Promise<void>,
@@ -38,8 +38,6 @@ export function eachEngine(
   for (const transport of engines) {
     Deno.test({
       name: `${transport.name}: ${name}`,
-      sanitizeOps: true,
-      sanitizeResources: true,
       fn: () => fn(transport),
     });
   }
