@@ -16,7 +16,7 @@ const SERIAL = "transport/";
 const PERMISSIONS = ["net", "read", "write", "env", "run", "ffi", "sys", "import"]
   .map((name) => `--allow-${name}`);
 const IGNORE = "--ignore=";
-/** Tests with permissions mostly wait; one file more than there are cores keeps the cores busy. */
+/** Many tests wait for something; one file more than there are cores keeps the cores busy. */
 const JOBS = Deno.env.get("DENO_JOBS") ?? String(navigator.hardwareConcurrency + 1);
 
 const isFlag = (arg: string, at: number) => arg.startsWith("-") || Deno.args[at - 1] === "--filter";
@@ -56,7 +56,6 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
     {
       name: "with permissions",
       options: ["--parallel", ...PERMISSIONS],
-      env: { DENO_JOBS: JOBS },
       files: having("all").filter((file) => !file.startsWith(SERIAL)),
     },
     {
@@ -66,10 +65,10 @@ async function runTier(tier: TestRun["tier"], files: readonly string[]): Promise
     },
   ].filter(({ files }) => files.length > 0).sort((a, b) => b.files.length - a.files.length);
   const outputs = await Promise.all(
-    parts.map(({ options, files, env = {} }, at) =>
+    parts.map(({ options, files }, at) =>
       new Deno.Command(Deno.execPath(), {
         args: ["test", "--no-check", ...options, ...files, ...denoFlags],
-        env,
+        env: options.includes("--parallel") ? { DENO_JOBS: JOBS } : {},
         // The largest part shows its progress, and the output of the others follows it.
         stdout: at === 0 ? "inherit" : "piped",
         stderr: "inherit",
