@@ -1,5 +1,5 @@
 // Holds the consensus to the scenarios in `testdata/`: commands and what comes of each. A file is
-// written anew with `deno test -A raft/scenarios_io_test.ts -- --update`; then its diff is the review.
+// written anew with `deno test -A raft/scenarios_io_test.ts -- --update`; then review its diff.
 
 import { assertEquals } from "@std/assert";
 import { Scenario } from "./scenario_fixture.ts";

@@ -87,18 +87,21 @@ Deno.test("nobody listens: it is told, and no question waits for its time", asyn
   }
 });
 
-Deno.test("who sends again as soon as it hears of a loss does not keep the process busy", async () => {
-  const listener = await new Hearer().listen();
-  const { port } = listener;
-  await listener.close();
-  const link = new CountingLink(port);
-  link.whenLost = () => queueMicrotask(() => link.send([messageOf(1)]));
-  const startMs = performance.now();
-  link.send([messageOf(1)]);
-  await poll(() => link.lost >= 5);
-  // A pause between two attempts, whatever their number since.
-  assertGreater((performance.now() - startMs) / link.lost, 50);
-  link.close();
+Deno.test({
+  name: "who sends again as soon as it hears of a loss does not keep the process busy",
+  fn: async () => {
+    const listener = await new Hearer().listen();
+    const { port } = listener;
+    await listener.close();
+    const link = new CountingLink(port);
+    link.whenLost = () => queueMicrotask(() => link.send([messageOf(1)]));
+    const startMs = performance.now();
+    link.send([messageOf(1)]);
+    await poll(() => link.lost >= 5);
+    // A pause between two attempts, whatever their number since.
+    assertGreater((performance.now() - startMs) / link.lost, 50);
+    link.close();
+  },
 });
 
 Deno.test("a link comes back when the other one does", async () => {
@@ -119,23 +122,26 @@ Deno.test("a link comes back when the other one does", async () => {
   await second.close();
 });
 
-Deno.test("a link that is closed while it connects leaves nothing, and sends nothing more", async () => {
-  const hearer = new Hearer();
-  const listener = await hearer.listen();
-  const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
-  for (const [turns, link] of links.entries()) {
-    const question = link.request("any", NOTHING, 300_000);
-    // A little later each time.
-    for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
-    link.close();
-    await within(question, "a question on a closed link");
-    link.send([messageOf(1)]);
-    assertEquals(await link.request("any", NOTHING, 300_000), null);
-    link.close();
-    assertEquals(link.lost, 0);
-  }
-  await listener.close();
-  assertEquals(hearer.messages, []);
+Deno.test({
+  name: "a link that is closed while it connects leaves nothing, and sends nothing more",
+  fn: async () => {
+    const hearer = new Hearer();
+    const listener = await hearer.listen();
+    const links = Array.from({ length: 5 }, () => new CountingLink(listener.port));
+    for (const [turns, link] of links.entries()) {
+      const question = link.request("any", NOTHING, 300_000);
+      // A little later each time.
+      for (let turn = 0; turn < turns; turn++) await new Promise((next) => setTimeout(next, 0));
+      link.close();
+      await within(question, "a question on a closed link");
+      link.send([messageOf(1)]);
+      assertEquals(await link.request("any", NOTHING, 300_000), null);
+      link.close();
+      assertEquals(link.lost, 0);
+    }
+    await listener.close();
+    assertEquals(hearer.messages, []);
+  },
 });
 
 Deno.test("a connection on which nobody answers is given up", async () => {
