@@ -27,6 +27,7 @@ import { HookRunner } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
 import { Jobs } from "./jobs/jobs.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
+import { retentionOf } from "./jobs/queue_settings.ts";
 import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
 import { withCredentials } from "./credential_options.ts";
 import * as known from "./known_options.ts";
@@ -262,7 +263,20 @@ export class Client implements FelixClient {
     const route = this.#routes.route("stream", this.#namespace(options), stream);
     const group = requireName(options.group ?? "workers", "group", "queue");
     const scope = { tenant: this.tenant, group, route };
-    return this.#handle(new FelixQueue<Data, Result>(this.#jobs, scope, options), route, options);
+    const { create } = options;
+    if (typeof create !== "object" || create === null) {
+      const queue = new FelixQueue<Data, Result>(this.#jobs, scope, options);
+      return this.#handle(queue, route, options as HandleOptions);
+    }
+    const retention = retentionOf(create, "queue");
+    const key = JSON.stringify([group, retention]);
+    const setUp = (): Promise<void> => queue.ensureRetention(retention);
+    const creation = this.#creator.withSetUp(route, key, setUp);
+    const queue: FelixQueue<Data, Result> = new FelixQueue<Data, Result>(this.#jobs, {
+      ...scope,
+      creation,
+    }, options);
+    return creatingHandle(queue, creation);
   }
 
   endpoints(): readonly string[] {

@@ -103,6 +103,8 @@ const JOB = {
 } as const;
 export const ADD = { ...CALL, ...JOB } as const;
 export const NEW_JOB = { ...JOB, data: true } as const;
+export const JOBS = { ...CALL, newestFirst: true } as const;
+export const DRAIN_JOBS = { ...CALL, delayed: true } as const;
 export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;
 export const CONNECT = {
   ...CALL,

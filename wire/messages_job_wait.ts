@@ -22,6 +22,8 @@ export interface JobWaitMessage {
   readonly offsets: readonly bigint[];
   /** Jobs by their ids. */
   readonly ids: readonly string[];
+  /** For each of `ids`, its `nonce`; 0 or absent: the newest job with the id. */
+  readonly nonces?: readonly number[];
   /** The longest wait. It also ends when the client finishes its side of the stream. */
   readonly wait_ms: number;
 }

@@ -1,6 +1,6 @@
 // Waiting for any of many jobs (spec/jobs.md §6), members in the order they are written.
 
-import { list, message, required, TEXT, U32, U64 } from "./json_schema.ts";
+import { list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import { JOB_ENTRY } from "./value_shapes.ts";
 
@@ -16,6 +16,7 @@ export const JOB_WAIT_MESSAGES: readonly MessageSchema[] = [
     required("group", TEXT),
     required("offsets", list(U64)),
     required("ids", list(TEXT)),
+    optional("nonces", list(U32)),
     required("wait_ms", U32),
   ),
   message(

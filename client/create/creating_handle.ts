@@ -2,7 +2,7 @@
 // `{ create: true }` are not wrapped, so their calls pay nothing for it.
 
 import { CallGuard } from "../call_guard.ts";
-import type { Route } from "../routing/route.ts";
+import type { Creation } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
 
 type Method = (...args: unknown[]) => unknown;
@@ -15,7 +15,7 @@ const IMMEDIATE = new Set(["batcher", "writable", "work", "consume"]);
 const GENERATORS = new Set(["jobs", "readDeadLetters"]);
 
 /** Wraps a handle of `route`. Every method that is not listed above must return a promise. */
-export function creatingHandle<Handle extends object>(handle: Handle, route: Route): Handle {
+export function creatingHandle<Handle extends object>(handle: Handle, route: Creation): Handle {
   if (route.isEnsured) return handle;
   let waiting = 0;
   const later = async (name: string, method: Method, args: unknown[]): Promise<unknown> => {

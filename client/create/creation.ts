@@ -12,7 +12,7 @@ import type { ClientCore } from "../link/client_core.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { ControlPlaneAccess } from "../options.ts";
 import type { Queries } from "../routing/queries.ts";
-import type { Route } from "../routing/route.ts";
+import type { Creation, Route } from "../routing/route.ts";
 import { fetchTrusting } from "../runtime/fetch.ts";
 import { staticToken } from "../token/token_provider.ts";
 
@@ -26,6 +26,7 @@ export class Creator {
   readonly #core: ClientCore;
   readonly #queries: Queries;
   readonly #access: ControlPlaneAccess | undefined;
+  readonly #setUps = new WeakMap<Route, Map<string, Creation>>();
   readonly #running = new Map<Promise<void>, CallGuard>();
 
   /** Without `access`, only what exists can be used. */
@@ -37,12 +38,17 @@ export class Creator {
 
   /** Gives `route` its `ensure`. Calls share one attempt; after a failure the next one retries. */
   enable(route: Route): void {
-    let attempt: Promise<void> | null = null;
-    route.ensure ??= () =>
-      attempt ??= this.#start(route).then(() => void (route.isEnsured = true), (error) => {
-        attempt = null;
-        throw error;
-      });
+    this.#once(route, (guard) => this.#ensure(route, guard));
+  }
+
+  /** The creation of `route`, followed by `setUp`. Calls with the same `key` share it. */
+  withSetUp(route: Route, key: string, setUp: () => Promise<void>): Creation {
+    this.enable(route);
+    const known = this.#setUps.get(route) ?? new Map<string, Creation>();
+    const creation = known.get(key) ?? { ensure: null, isEnsured: false };
+    this.#setUps.set(route, known.set(key, creation));
+    this.#once(creation, () => route.ensure!().then(setUp));
+    return creation;
   }
 
   /** Resolves when the calls that wait for a creation have been passed on; `null`: none waits. */
@@ -57,10 +63,19 @@ export class Creator {
     for (const guard of this.#running.values()) guard.cancel(closed());
   }
 
-  async #start(route: Route): Promise<void> {
+  #once(creation: Creation, work: (guard: CallGuard) => Promise<void>): void {
+    let attempt: Promise<void> | null = null;
+    creation.ensure ??= () =>
+      attempt ??= this.#start(work).then(() => void (creation.isEnsured = true), (error) => {
+        attempt = null;
+        throw error;
+      });
+  }
+
+  async #start(work: (guard: CallGuard) => Promise<void>): Promise<void> {
     if (this.#core.closed) throw closed();
     const guard = new CallGuard(operation, {}, this.#core.settings.requestTimeoutMs);
-    const running = guard.wait(this.#ensure(route, guard));
+    const running = guard.wait(work(guard));
     this.#running.set(running, guard);
     try {
       await running;

@@ -269,12 +269,18 @@ export class ClosedError extends FelixError {
   }
 }
 
-/** A job has no result: `job_dead`, `job_cancelled`, `job_expired` or `job_unknown`. */
+/**
+ * A job has no result: `job_dead`, `job_cancelled`, `job_expired`, `job_unknown`, or
+ * `job_result_unusable` if it has completed with one that could not be stored.
+ */
 export class JobError extends FelixError {
   /** Name of the class. */
   override readonly name = "JobError";
   /** Builds the failure for one state. */
-  constructor(state: "dead" | "cancelled" | "expired" | "unknown", init: FelixErrorInit) {
+  constructor(
+    state: "dead" | "cancelled" | "expired" | "unknown" | "result_unusable",
+    init: FelixErrorInit,
+  ) {
     super(`job_${state}`, { ...init, retryable: false });
   }
 }

@@ -271,7 +271,7 @@ export class FelixGroup implements GroupHandle {
       {
         random: this.#groups.context.core.random,
         shards: async (signal) => {
-          const { ensure } = this.#scope.route;
+          const { ensure } = this.#scope.creation ?? this.#scope.route;
           if (ensure !== null) await ensure();
           return await this.#allShards({ signal, policy: ONCE });
         },

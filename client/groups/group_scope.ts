@@ -1,6 +1,6 @@
 // One group as requests see it: the names that every message carries, and where the stream lives.
 
-import type { Route } from "../routing/route.ts";
+import type { Creation, Route } from "../routing/route.ts";
 
 /** What every group message begins with. */
 export interface GroupFields {
@@ -17,6 +17,8 @@ export interface GroupScope {
   readonly group: string;
   /** Where its stream lives. */
   readonly route: Route;
+  /** What a worker waits for, if that is more than the creation of the stream. */
+  readonly creation?: Creation;
 }
 
 /** The names for a message about one shard. */

@@ -1,5 +1,6 @@
 // A reference to one job. An id alone does not tell the shard, which a key may have chosen, so such
-// a reference asks every shard.
+// a reference asks every shard. Rule: once it has found its job, it names that one, even if the id is
+// used again.
 
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
 import { fromUtf8 } from "../bytes.ts";
@@ -12,9 +13,12 @@ import { decoded } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
+import type { JobReference } from "./result_waits.ts";
 
 /** The pause after a failed wait. */
 const RETRY_MS = 250;
+/** The `ref` of a job that has no offset: shard, nonce and id. */
+const TIMER_REF = /^(\d{1,4})@~([0-9a-f]{8})~(.+)$/s;
 const NO_RESULT = {
   dead: "failed",
   cancelled: "was cancelled",
@@ -33,19 +37,42 @@ export function infoOf<Data, Result>(
   shard: number,
   entry: JobEntry,
 ): JobInfo<Data, Result> {
-  const { state, priority, attempts, due_ms, reason } = entry;
+  const { id, state, offset, nonce, superseded, priority, attempts, errors = [] } = entry;
   const key = entry.block && decodeRecordBlock(entry.block).key;
+  const ref = offset !== undefined
+    ? positionId(shard, offset)
+    : nonce === undefined
+    ? id!
+    : `${shard}@~${nonce.toString(16).padStart(8, "0")}~${id}`;
+  const failures = errors.map(({ attempt, at_ms, text }) => (
+    { attempt, at: new Date(Number(at_ms)), message: summaryOf(text), stack: text }
+  ));
+  const error = entry.reason ?? (state === "retrying" ? failures.at(-1)?.message : undefined);
+  const time = (name: string, ms: bigint | undefined): object =>
+    ms === undefined ? {} : { [name]: new Date(Number(ms)) };
   return {
-    id: entry.id ?? positionId(shard, entry.offset!),
+    id: id === undefined || superseded ? ref : id,
+    ref,
+    ...superseded && { formerId: id! },
     state,
     ...decoded(codec, "data", entry.payload),
     ...key && { key: fromUtf8(key) },
     priority,
     attempts,
-    ...due_ms !== undefined && { dueAt: new Date(Number(due_ms)) },
+    ...time("dueAt", entry.due_ms),
+    ...time("addedAt", entry.added_ms),
+    ...time("startedAt", entry.started_ms),
+    ...time("finishedAt", entry.finished_ms),
     ...decoded(codec, "result", entry.result),
-    ...reason !== undefined && { error: reason },
+    ...entry.result_error !== undefined && { resultError: entry.result_error },
+    ...error !== undefined && { error },
+    ...failures.length > 0 && { errors: failures },
   };
+}
+
+/** What precedes the stack and the causes. */
+function summaryOf(text: string): string {
+  return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
 }
 
 /** The handle behind the interface. */
@@ -53,17 +80,25 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   readonly id: string;
   readonly duplicate: boolean;
   readonly #link: QueueLink;
-  readonly #offset: bigint | undefined;
   #shard: number | undefined;
+  #reference: JobReference;
+  readonly #followsId: boolean;
 
-  /** Needs an id, a place, or both. */
-  constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob) {
-    const position = placed === undefined ? POSITION_ID.exec(id!) : null;
+  /** Needs an id or a `ref`, a place, or both. `followsId`: a debounced job and its replacements are one. */
+  constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob, followsId = false) {
+    const parsed = placed === undefined ? POSITION_ID.exec(id!) ?? TIMER_REF.exec(id!) : null;
+    const [, shard, number, name] = parsed ?? [];
     this.#link = link;
-    this.#shard = position === null ? placed?.shard : Number(position[1]);
-    this.#offset = position === null ? placed?.receipt.offset : BigInt(position[2]!);
-    this.id = id ?? positionId(this.#shard!, this.#offset!);
+    this.#followsId = followsId;
+    this.#shard = parsed === null ? placed?.shard : Number(shard);
+    this.id = name ?? id ?? positionId(this.#shard!, placed!.receipt.offset!);
     this.duplicate = placed?.receipt.duplicate ?? false;
+    this.#reference = parsed === null
+      ? { id: this.id }
+      : name === undefined
+      ? { offset: BigInt(number!) }
+      : { id: name, nonce: parseInt(number!, 16) };
+    if (placed !== undefined) this.#pin(placed.receipt, !followsId);
   }
 
   async info(options: CallOptions = {}): Promise<JobInfo<Data, Result> | null> {
@@ -78,7 +113,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     const guard = new CallGuard(operation, options, Infinity);
     try {
       for (;;) {
-        const { state = "unknown", result, reason } = await this.#wait(guard) ?? {};
+        const { state = "unknown", result, result_error, reason } = await this.#wait(guard) ?? {};
+        if (result_error !== undefined) {
+          const message =
+            `job ${this.id} has completed, but its result was not stored: ${result_error}`;
+          throw new JobError("result_unusable", { message, operation, resource });
+        }
         if (state === "completed") {
           return (result?.length ? codec.decode(result) : undefined) as Result;
         }
@@ -97,6 +137,11 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     return (await this.#link.ask(this.#shard!, "deno.job_cancel", this.#reference, options)).found;
   }
 
+  async promote(options: CallOptions = {}): Promise<boolean> {
+    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return false;
+    return (await this.#link.ask(this.#shard!, "deno.job_promote", this.#reference, options)).found;
+  }
+
   async retry(options: CallOptions = {}): Promise<boolean> {
     const entry = await this.#get({ wait_ms: 0 }, options);
     if (entry?.state !== "dead") return false;
@@ -104,8 +149,10 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     return true;
   }
 
-  get #reference(): { id: string } | { offset: bigint } {
-    return this.#offset === undefined ? { id: this.id } : { offset: this.#offset };
+  /** From now on it names the job that a broker has described. */
+  #pin({ offset, nonce }: Pick<JobEntry, "offset" | "nonce">, evenIfDelayed: boolean): void {
+    if (offset !== undefined) this.#reference = { offset };
+    else if (nonce !== undefined && evenIfDelayed) this.#reference = { id: this.id, nonce };
   }
 
   /** One answered wait; outages are waited out. */
@@ -135,9 +182,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     ask: (shard: number) => Promise<JobEntry | undefined>,
     options: CallOptions,
   ): Promise<JobEntry | undefined> {
-    if (this.#shard !== undefined) return await ask(this.#shard);
-    const entries = await Promise.all((await this.#link.shards(options)).map(ask));
-    const shard = entries.findIndex((entry) => entry !== undefined);
-    return shard < 0 ? undefined : entries[this.#shard = shard];
+    const shards = this.#shard === undefined ? await this.#link.shards(options) : [this.#shard];
+    const entries = await Promise.all(shards.map(ask));
+    const at = entries.findIndex((entry) => entry !== undefined);
+    if (at < 0) return undefined;
+    this.#shard = shards[at];
+    this.#pin(entries[at]!, !this.#followsId);
+    return entries[at];
   }
 }

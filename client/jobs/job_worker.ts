@@ -1,10 +1,11 @@
-// Runs a job handler on a group's worker. Rule: a job whose data or result is unusable becomes a
-// dead letter at once, because another attempt would end the same way.
+// Runs a job handler on a group's worker. Rules: a job whose data is unusable becomes a dead letter
+// at once, because another attempt would end the same way; work that succeeded is never failed.
 
 import { JOB_LIMITS } from "@felix/wire";
 import { fromUtf8 } from "../bytes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import type { Claim } from "../groups/claim_types.ts";
+import { describeError } from "../groups/describe_error.ts";
 import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker_types.ts";
 import { AckWith, isVerdict } from "../groups/worker_verdict.ts";
 import { encode, outputOf, refuse } from "./job_content.ts";
@@ -53,6 +54,18 @@ export function work<Data>(
   const { settings: { tracing }, hooks } = jobs.groups.context.core;
   const failures = new WeakMap<Claim, { job: Job<Data>; isPermanent: boolean }>();
 
+  const ackWith = ({ id }: Job<Data>, value: unknown): AckWith => {
+    let reason = "it is larger than 64 KiB";
+    try {
+      const result = encode(codec, value, OPERATION);
+      if (result.length <= JOB_LIMITS.resultBytes) return new AckWith(result);
+    } catch (error) {
+      reason = describeError((error as Error).cause).reason.slice(0, 256).toWellFormed();
+    }
+    hooks.log("warn", "job completed without its result", { queue: group.stream, id, reason });
+    return new AckWith(undefined, reason);
+  };
+
   const run = async (claim: Claim, context: HandlerContext): Promise<AckWith | undefined> => {
     const job = new RunningJob<Data>(claim as FelixClaim, context);
     let isPermanent = true;
@@ -65,13 +78,7 @@ export function work<Data>(
       job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
       isPermanent = false;
       const value = await (tracing ? claim.traced(() => handler(job)) : handler(job));
-      if (value === undefined) return undefined;
-      isPermanent = true;
-      const result = encode(codec, value, OPERATION);
-      if (result.length > JOB_LIMITS.resultBytes) {
-        refuse("the result is larger than 64 KiB", OPERATION);
-      }
-      return new AckWith(result);
+      return value === undefined ? undefined : ackWith(job, value);
     } catch (error) {
       failures.set(claim, { job, isPermanent });
       throw error;
@@ -80,7 +87,8 @@ export function work<Data>(
 
   const onError = (error: unknown, claim: Claim): Verdict | undefined => {
     const { job, job: { id, attempts }, isPermanent } = failures.get(claim)!;
-    hooks.log("warn", "job failed", { queue: group.stream, id, attempts, reason: String(error) });
+    const { reason } = describeError(error);
+    hooks.log("warn", "job failed", { queue: group.stream, id, attempts, reason });
     const verdict = options.onError?.(error, job);
     return isPermanent && !isVerdict(verdict) ? "deadLetter" : verdict as Verdict | undefined;
   };

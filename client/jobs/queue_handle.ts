@@ -23,7 +23,7 @@ import { FelixJob, infoOf } from "./job_handle.ts";
 import { work } from "./job_worker.ts";
 import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
-import { limitsOf, settingsOf } from "./queue_settings.ts";
+import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
 
 /** Every state of a job. */
@@ -92,15 +92,19 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async *jobs(
     state: types.JobState,
-    options: CallOptions = {},
+    options: CallOptions & { readonly newestFirst?: boolean } = {},
   ): AsyncGenerator<types.JobInfo<Data, Result>> {
+    this.#core.hooks.optionNames.check("job.list", options, known.JOBS);
+    const order = options.newestFirst && { descending: true };
     if (!JOB_STATES.includes(state)) {
       refuse(`a state is one of ${JOB_STATES.join(", ")}`, "job.list");
     }
     for (const shard of await this.#link.shards(options)) {
       for (let from: { after?: string } | null = {}; from !== null;) {
-        const body: { state: types.JobState } = { state, ...from };
-        const { jobs, next } = await this.#link.ask(shard, "deno.job_list", body, options);
+        const body: { state: types.JobState } = { state, ...from, ...order };
+        const page = await this.#link.ask(shard, "deno.job_list", body, options);
+        const { jobs, next } = page;
+        if (order && !page.descending) throw tooOld("newestFirst", "job.list");
         for (const job of jobs) yield infoOf(this.#link.codec, shard, job);
         from = next === undefined ? null : { after: next };
       }
@@ -115,6 +119,21 @@ export class FelixQueue<Data, Result, Input = Data>
       }
     }
     return counts;
+  }
+
+  async drain(options: CallOptions & { readonly delayed?: boolean } = {}): Promise<number> {
+    this.#core.hooks.optionNames.check("queue.drain", options, known.DRAIN_JOBS);
+    const delayed = Boolean(options.delayed);
+    let total = 0;
+    await Promise.all((await this.#link.shards(options)).map(async (shard) => {
+      for (let from: { before?: bigint } | null = {}; from !== null;) {
+        const body: { delayed: boolean } = { delayed, ...from };
+        const { count, next } = await this.#link.ask(shard, "deno.queue_drain", body, options);
+        total += count;
+        from = next === undefined ? null : { before: next };
+      }
+    }));
+    return total;
   }
 
   async retryDead(options: CallOptions = {}): Promise<number> {
@@ -198,12 +217,16 @@ export class FelixQueue<Data, Result, Input = Data>
     change: Partial<types.QueueSettings>,
     options: CallOptions = {},
   ): Promise<types.QueueSettings> {
-    const shards = await this.#link.shards(options);
-    const answers = await Promise.all(shards.map((shard) => {
-      const settings = limitsOf(change, shard, shards.length);
-      return this.#link.ask(shard, "deno.queue_configure", { settings }, options);
-    }));
-    return settingsOf(answers.map(({ settings }) => settings));
+    return await configure(this.#link, change, false, options);
+  }
+
+  /** Gives the queue a retention, unless it has one. */
+  async ensureRetention(retention: types.QueueRetention): Promise<void> {
+    const current = await this.#link.askAll("deno.queue_describe", {}, {});
+    const wanted = Object.entries(limitsOf(retention, 0, 1)).filter(([, value]) => value);
+    // A queue that has it already needs no permission to manage it.
+    const isSet = current.every(({ settings }) => wanted.every(([name]) => name in settings));
+    if (!isSet) await configure(this.#link, retention, true, {});
   }
 
   async settings(options: CallOptions = {}): Promise<types.QueueSettings> {
@@ -233,7 +256,10 @@ export class FelixQueue<Data, Result, Input = Data>
       if (checked instanceof Promise) await checked;
     }
     const placed = await link.jobs.add(link.scope, routed, operation, options);
-    return placed.map((place, at) => new FelixJob(link, routed[at]!.job.id, place));
+    return placed.map((place, at) => {
+      const { id, replace } = routed[at]!.job;
+      return new FelixJob(link, id, place, replace);
+    });
   }
 
   #routed(job: NewJob<Input>, tracing: boolean, operation: string): RoutedJob {

@@ -12,6 +12,8 @@ import type { JobCodec } from "./queue_types.ts";
 const ANSWERS = {
   "deno.job_cancel": "deno.job_changed",
   "deno.job_get": "deno.job_page",
+  "deno.job_promote": "deno.job_changed",
+  "deno.queue_drain": "deno.queue_drained",
   "deno.job_list": "deno.job_page",
   "deno.job_wait": "deno.job_waited",
   "deno.queue_configure": "deno.queue_info",

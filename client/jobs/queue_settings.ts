@@ -1,12 +1,52 @@
 // A queue's settings, divided among its shards and put together again. Rule: the shares of a limit
 // add up to it, so it is never exceeded, and underused when the load is uneven.
 
-import type { GroupLimits } from "@felix/wire";
+import { type GroupLimits, JOB_LIMITS } from "@felix/wire";
+import { UnsupportedError } from "../failure/classes.ts";
 import { didYouMean } from "../nearest.ts";
+import type { CallOptions } from "../types.ts";
 import { refuse, whole } from "./job_content.ts";
-import type { QueueSettings } from "./queue_types.ts";
+import type { QueueLink } from "./queue_link.ts";
+import type { QueueRetention, QueueSettings } from "./queue_types.ts";
 
 const OPERATION = "queue.configure";
+
+/** The error for an option that a broker has ignored. */
+export function tooOld(option: string, operation: string): UnsupportedError {
+  const message = `${option} needs brokers of 0.3.0 or later`;
+  return new UnsupportedError({ message, operation, feature: option });
+}
+
+/** Checks the `create` option of a queue. @throws {InvalidArgumentError} */
+export function retentionOf(create: QueueRetention, operation: string): QueueRetention {
+  const { retentionMs = null, deadRetentionMs = null, ...rest } = create;
+  for (const name in rest) {
+    refuse(`create takes retentionMs and deadRetentionMs, not ${name}`, operation);
+  }
+  const retention = { retentionMs, deadRetentionMs };
+  limitsOf(retention, 0, 1);
+  return retention;
+}
+
+/** Changes settings on every shard; with `ifUnset`, only those that are not set. */
+export async function configure(
+  link: QueueLink,
+  change: Partial<QueueSettings>,
+  ifUnset: boolean,
+  options: CallOptions,
+): Promise<QueueSettings> {
+  const shards = await link.shards(options);
+  const answers = await Promise.all(shards.map(async (shard) => {
+    const asked = limitsOf(change, shard, shards.length);
+    const body = { settings: asked, ...ifUnset && { if_unset: true } };
+    const { settings } = await link.ask(shard, "deno.queue_configure", body, options);
+    for (const name of ["retention_ms", "dead_retention_ms"] as const) {
+      if (asked[name] && !settings[name]) throw tooOld("a queue's retention", OPERATION);
+    }
+    return settings;
+  }));
+  return settingsOf(answers);
+}
 
 /** What one of `width` shards is told. @throws {InvalidArgumentError} */
 export function limitsOf(
@@ -20,6 +60,8 @@ export function limitsOf(
     rate,
     attempts,
     resultTtlMs,
+    retentionMs,
+    deadRetentionMs,
     claims,
     keep,
     paused,
@@ -34,6 +76,8 @@ export function limitsOf(
   }
   const count = (value: number | null, name: string, most = 2 ** 32 - 1): number =>
     value === null ? 0 : whole(value, name, 1, most, OPERATION);
+  const time = (value: number | null, name: string): bigint =>
+    BigInt(count(value, name, JOB_LIMITS.timeMs));
   const share = (value: number | null, name: string): number => {
     const total = count(value, name);
     if (total > 0 && total < width) {
@@ -49,6 +93,9 @@ export function limitsOf(
     ...concurrency !== undefined && { concurrency: share(concurrency, "concurrency") },
     ...keyConcurrency !== undefined && { key_concurrency: count(keyConcurrency, "keyConcurrency") },
     ...resultTtlMs !== undefined && { result_ttl_ms: count(resultTtlMs, "resultTtlMs") },
+    ...retentionMs !== undefined && { retention_ms: time(retentionMs, "retentionMs") },
+    ...deadRetentionMs !== undefined &&
+      { dead_retention_ms: time(deadRetentionMs, "deadRetentionMs") },
     ...rate !== undefined && {
       rate_max: share(rate && rate.max, "rate.max"),
       rate_per_ms: count(rate && rate.perMs, "rate.perMs"),
@@ -68,6 +115,8 @@ export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
     rate: max === null ? null : { max, perMs: perMs! },
     attempts: attempts ?? null,
     resultTtlMs: result_ttl_ms ?? null,
+    retentionMs: Number(shards[0]!.retention_ms) || null,
+    deadRetentionMs: Number(shards[0]!.dead_retention_ms) || null,
     claims: concurrency ?? key_concurrency ?? max ? "durable" : claims ?? "leader",
     keep: shards.some(({ keep }) => keep),
     paused: shards.some(({ paused }) => paused),

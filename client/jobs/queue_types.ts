@@ -50,12 +50,23 @@ export interface JobCodec {
   decode(bytes: Uint8Array): unknown;
 }
 
+/** How long a queue keeps jobs that have ended; by default, until the stream's retention applies. */
+export interface QueueRetention {
+  /** Completed and cancelled jobs are removed from disk once they were added this long ago. */
+  readonly retentionMs?: number | null;
+  /** Dead jobs are discarded this long after they died. */
+  readonly deadRetentionMs?: number | null;
+}
+
 /** Options of `client.queue`. */
 export interface QueueOptions<Data = unknown> {
   /** Default: the client's. */
   readonly namespace?: string;
-  /** Creates the durable stream at the first call if it is missing; takes `stream.manage`. */
-  readonly create?: boolean;
+  /**
+   * Creates the durable stream at the first call if it is missing; takes `stream.manage`. An object
+   * also gives the queue this retention, unless it has one.
+   */
+  readonly create?: boolean | QueueRetention;
   /** The consumer group; default `workers`. */
   readonly group?: string;
   /** Checks the encoded data in `add`, and again before a handler gets the schema's output. */
@@ -90,10 +101,26 @@ export interface JobOptions<Name extends JobName = string> extends JobFields<Nam
   readonly replace?: boolean | undefined;
 }
 
+/** An attempt that failed. */
+export interface JobFailure {
+  /** Its number, from 1. */
+  readonly attempt: number;
+  /** When it ended. */
+  readonly at: Date;
+  /** What was thrown. */
+  readonly message: string;
+  /** The message with its stack, then each `cause` with its own. */
+  readonly stack: string;
+}
+
 /** A job as it is stored. */
 export interface JobInfo<Data = unknown, Result = unknown> {
-  /** For `queue.job`. */
+  /** For `queue.job`. If a newer job has taken its id, this is its `ref`. */
   readonly id: string;
+  /** For `queue.job`: it names this job only, even if its id is used again later. */
+  readonly ref?: string;
+  /** The id that it was added with, if a newer job has taken that. */
+  readonly formerId?: string;
   /** Its state. */
   readonly state: JobState;
   /** Absent if it is no longer stored or cannot be decoded. */
@@ -102,17 +129,27 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly key?: string;
   /** 0 to 7. */
   readonly priority: number;
-  /** Deliveries so far; 0 once it is completed. */
+  /** Attempts so far, the running one included. */
   readonly attempts: number;
   /** When a delayed or retrying job is due. */
   readonly dueAt?: Date;
   /** What the handler of a completed job returned. */
   readonly result?: Result;
-  /** Why a dead job failed. */
+  /** Why a completed job has no result although its handler returned one. */
+  readonly resultError?: string;
+  /** Why a dead or retrying job failed. */
   readonly error?: string;
+  /** Its last five failed attempts, oldest first. */
+  readonly errors?: readonly JobFailure[];
+  /** When it entered the queue; for a delayed job, when it became due. Absent with `data`. */
+  readonly addedAt?: Date;
+  /** When its latest attempt was handed to a worker. */
+  readonly startedAt?: Date;
+  /** When it was completed or cancelled, or died. */
+  readonly finishedAt?: Date;
 }
 
-/** A reference to one job. */
+/** A reference to one job. Once it has found the job, a newer one with the same id is not meant. */
 export interface JobHandle<Data = unknown, Result = unknown> {
   /** The id that it was given, or a generated one. */
   readonly id: string;
@@ -120,11 +157,13 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   info(options?: CallOptions): Promise<JobInfo<Data, Result> | null>;
   /**
    * Waits for what its handler returns, by default without a time limit.
-   * @throws {JobError} it is dead, cancelled, expired or unknown
+   * @throws {JobError} it is dead, cancelled, expired or unknown, or its result was unusable
    */
   result(options?: CallOptions): Promise<Result>;
-  /** Cancels it unless it is active or completed; resolves to whether it is cancelled. */
+  /** Cancels it unless it is active or completed, and frees its id; true if it is cancelled. */
   cancel(options?: CallOptions): Promise<boolean>;
+  /** Makes a delayed or retrying job due now; resolves to whether it was one. */
+  promote(options?: CallOptions): Promise<boolean>;
   /** Gives a dead job all its attempts again; resolves to whether it was dead. */
   retry(options?: CallOptions): Promise<boolean>;
 }
@@ -147,7 +186,7 @@ export interface Job<Data = unknown> {
   readonly attempts: number;
   /** The schedule that added it, and the time of the tick. */
   readonly schedule: { readonly name: string; readonly at: Date } | undefined;
-  /** Fires when the claim is lost, or a stopping worker gives up waiting. */
+  /** Fires when another worker may get the job, or a stopping worker gives up waiting. */
   readonly signal: AbortSignal;
   /** The value of a header as text. */
   header(name: string): string | undefined;
@@ -182,7 +221,7 @@ export interface ScheduleInfo<Data = unknown> extends ScheduleRule {
 }
 
 /** Settings that the broker enforces for all workers; `null` is the default. */
-export interface QueueSettings {
+export interface QueueSettings extends QueueRetention {
   /** Jobs that are active at once. Divided among the shards. */
   readonly concurrency: number | null;
   /** Started, unfinished jobs per key. With 1, the jobs of a key run in order. */
@@ -191,9 +230,9 @@ export interface QueueSettings {
   readonly rate: { readonly max: number; readonly perMs: number } | null;
   /** Deliveries before a job becomes a dead letter; default: the broker's, 5. */
   readonly attempts: number | null;
-  /** How long results are stored; default one hour. */
+  /** How long the state and result of a finished job are known; default `retentionMs`, or an hour. */
   readonly resultTtlMs: number | null;
-  /** `durable` claims survive a failover. Every limit implies them. */
+  /** `durable`: claims of plain group consumers survive a failover too. Every limit implies it. */
   readonly claims: "leader" | "durable";
   /** Retention spares unfinished and dead jobs. Set for the first group that adds a job. */
   readonly keep: boolean;
@@ -226,8 +265,13 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   ): GroupWorker;
   /** A job by its id; nothing is asked of a broker yet. */
   job(id: JobName): JobHandle<Data, Result>;
-  /** The jobs in one state, shard by shard, oldest first. */
-  jobs(state: JobState, options?: CallOptions): AsyncGenerator<JobInfo<Data, Result>>;
+  /** The jobs in one state, shard by shard, in the order in which they were added. */
+  jobs(
+    state: JobState,
+    options?: CallOptions & { readonly newestFirst?: boolean },
+  ): AsyncGenerator<JobInfo<Data, Result>>;
+  /** Cancels all waiting and retrying jobs, and with `delayed` those too; resolves to their number. */
+  drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
   /** Counts unfinished and dead jobs. */
   counts(options?: CallOptions): Promise<JobCounts>;
   /** Retries every dead job; resolves to their number. */
@@ -247,7 +291,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   configure(settings: Partial<QueueSettings>, options?: CallOptions): Promise<QueueSettings>;
   /** Fetches the settings. */
   settings(options?: CallOptions): Promise<QueueSettings>;
-  /** Stops deliveries to all workers. */
+  /** Stops deliveries to all workers. Once it resolves, no further job starts. */
   pause(options?: CallOptions): Promise<void>;
   /** Ends a pause. */
   resume(options?: CallOptions): Promise<void>;

@@ -19,7 +19,9 @@ const ANSWER_MS = 10_000;
 const UNSUPPORTED_MS = 600_000;
 
 /** How a request names a job. */
-export type JobReference = { readonly id: string } | { readonly offset: bigint };
+export type JobReference = { readonly id: string; readonly nonce?: number } | {
+  readonly offset: bigint;
+};
 
 interface Waiter {
   readonly job: JobReference;
@@ -103,11 +105,18 @@ export class ResultWaits {
     const { link, shard } = waits;
     const offsets = batch.flatMap(({ job }) => "offset" in job ? [job.offset] : []);
     const ids = batch.flatMap(({ job }) => "offset" in job ? [] : [job.id]);
+    const nonces = batch.flatMap(({ job }) => "offset" in job ? [] : [job.nonce ?? 0]);
     const sent = batch.toSorted((one, other) => +("offset" in other.job) - +("offset" in one.job));
     waits.requests++;
     try {
       const { ended, jobs, unknown } = await this.#inTurn((wait_ms, timeoutMs) =>
-        link.ask(shard, "deno.job_wait", { offsets, ids, wait_ms }, { timeoutMs }, partial?.signal)
+        link.ask(
+          shard,
+          "deno.job_wait",
+          { offsets, ids, nonces, wait_ms },
+          { timeoutMs },
+          partial?.signal,
+        )
       );
       const answered = [...ended, ...unknown];
       answered.forEach((index, at) => sent[index]?.resolve(jobs[at]));

@@ -113,3 +113,6 @@ export class Route {
     this.widthAskedMs = -Infinity;
   }
 }
+
+/** What calls wait for until it has succeeded once. */
+export type Creation = Pick<Route, "ensure" | "isEnsured">;

@@ -30,7 +30,7 @@ export async function scanLanes(
   };
   try {
     for (const offset of [...lanes.unplaced].sort((one, other) => one - other)) {
-      if (offset < shard.base) lanes.finished(offset);
+      if (!pages.has(offset)) lanes.finished(offset);
       else place(await pages.at(offset), offset);
     }
     const { tail } = shard;

@@ -46,16 +46,18 @@ export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
 const MAX_LOOKS = 1024;
 const FINAL = ["dead", "finished"];
 
-/** Where a job is; one that is not in the stream comes with all that is known of it. */
+/** Where a job is; one that is not in the stream has a request instead of an offset. */
 type Found = { readonly place: number } | {
   readonly place: "delayed" | "cancelled";
-  readonly view: JobView;
+  readonly id: string;
+  readonly request: number;
 };
 
 /** Reads the jobs of one shard. */
 export class JobQueries {
   readonly #on: GroupShard;
   readonly #ledger: JobLedger;
+  #reading: Promise<unknown> = Promise.resolve();
 
   constructor(on: GroupShard, ledger: JobLedger) {
     this.#on = on;
@@ -69,8 +71,14 @@ export class JobQueries {
 
   /** A job with its payload. @throws {StorageError} */
   async get(group: Group, job: JobReference): Promise<JobView | null> {
-    const found = await this.#find(job);
-    return found && ("view" in found ? found.view : await this.#inStream(group, found.place));
+    for (;;) {
+      const found = await this.#find(job);
+      if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
+      const { place: state, id, request } = found;
+      if (state === "cancelled") return { state, id, request };
+      // Otherwise it has fired or was cancelled since.
+      if (this.#ledger.hasTimer(PREFIX.id + id)) return (await this.#delayed([PREFIX.id + id]))[0]!;
+    }
   }
 
   /** The status of a job once it has finished, `waitMs` have passed or `hurry` fires. */
@@ -85,7 +93,7 @@ export class JobQueries {
     for (let mayWait = true;;) {
       const found = await this.#find(job);
       if (found === null) return null;
-      if (!("view" in found)) {
+      if (!("id" in found)) {
         const offset = job = found.place;
         if (!mayWait || FINAL.includes(group.jobs.stateOf(offset))) {
           return { ...await group.jobs.statusOf(offset), offset };
@@ -93,8 +101,8 @@ export class JobQueries {
         mayWait = await watchers.wait(offset, endMs - nowMs(), hurry);
         continue;
       }
-      const { state, id, request } = found.view;
-      if (!mayWait || state === "cancelled") return { state, request: request! };
+      const { place: state, id, request } = found;
+      if (!mayWait || state === "cancelled") return { state, request };
       // It may have fired while it was read.
       if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
       mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), hurry);
@@ -149,17 +157,24 @@ export class JobQueries {
     const { id, request } = job;
     const key = PREFIX.id + id;
     const isMeant = (other: number | undefined): boolean => (request ?? other) === other;
-    if (this.#ledger.hasTimer(key)) {
-      const [view] = await this.#delayed([key]);
-      if (isMeant(view!.request)) return { place: "delayed", view: view! };
-    }
+    const timer = this.#ledger.hasTimer(key) ? await this.#requestOf(key) : undefined;
+    if (timer !== undefined && isMeant(timer)) return { place: "delayed", id, request: timer };
     const live = this.#on.journal.jobs.entries.get(key) as IdEntry | undefined;
     const entry = live && isMeant(live.request)
       ? live
       : await this.#ledger.archive.find(id, request);
     if (entry === undefined) return null;
     if (entry.type === "placed") return { place: entry.offset };
-    return { place: "cancelled", view: { state: "cancelled", id, request: entry.request } };
+    return { place: "cancelled", id, request: entry.request };
+  }
+
+  /** The request that added a timer. One read at a time, since each brings a whole job. */
+  #requestOf(key: string): Promise<number | undefined> {
+    const read = this.#reading.then(async () =>
+      this.#ledger.hasTimer(key) ? (await this.#delayed([key]))[0]!.request : undefined
+    );
+    this.#reading = read.catch(() => {});
+    return read;
   }
 
   async #listDelayed(

@@ -16,12 +16,15 @@ export function waitBytes({ offsets, ids }: JobWaitMessage): number {
 
 /** Answers `deno.job_wait`. */
 export async function waitForJobs(request: JobWaitMessage, call: JournalCall): Reply {
-  const { offsets, ids, ...fields } = request;
+  const { offsets, ids, nonces, ...fields } = request;
   const count = offsets.length + ids.length;
   if (count === 0 || count > JOB_LIMITS.waitBatch) {
     return { code: "invalid_request", message: `wait for 1 to ${JOB_LIMITS.waitBatch} jobs` };
   }
-  const references = [...offsets.map((offset) => ({ offset })), ...ids.map((id) => ({ id }))];
+  const references = [
+    ...offsets.map((offset) => ({ offset })),
+    ...ids.map((id, at) => nonces?.[at] ? { id, nonce: nonces[at] } : { id }),
+  ];
   const first = new AbortController();
   const stop = (): void => first.abort();
   if (call.hurry.aborted) stop();
@@ -41,6 +44,7 @@ export async function waitForJobs(request: JobWaitMessage, call: JournalCall): R
       ended.push(index);
       jobs.push(job);
       bytes += job.result?.length ?? 0;
+      for (const { text } of job.errors ?? []) bytes += text.length;
     }
   }
   return { type: "deno.job_waited", request_id: request.request_id, ended, jobs, unknown };
