@@ -72,6 +72,8 @@ export interface GroupWorldOptions extends Partial<GroupSettings> {
   readonly directory?: string;
   /** False: the journal starts in the legacy format. */
   readonly mayConvert?: boolean;
+  /** False: the journal gets no further than version 3. */
+  readonly mayRecord?: boolean;
   readonly compactionFloorBytes?: number;
 }
 
@@ -92,6 +94,7 @@ export class GroupWorld {
   /** The logs that the journal has opened since the last start. */
   openedLogs: string[] = [];
   mayConvert: boolean;
+  mayRecord: boolean;
   /** How far the wall clock is ahead of the monotonic clock. */
   wallOffsetMs = 1_700_000_000_000;
   readonly #options: GroupWorldOptions;
@@ -100,6 +103,7 @@ export class GroupWorld {
   private constructor(options: GroupWorldOptions) {
     this.#options = options;
     this.mayConvert = options.mayConvert ?? true;
+    this.mayRecord = options.mayRecord ?? true;
   }
 
   get wallMs(): number {
@@ -220,6 +224,7 @@ export class GroupWorld {
         return { log: await this.#store.openLog("dead-letters", KEY) };
       },
       mayConvert: () => this.mayConvert,
+      mayRecord: () => this.mayRecord,
     });
     this.groups = await ShardGroups.open(this.shard, this.log, this.journal, {
       settings: { ...SETTINGS, ...settings },

@@ -3,30 +3,13 @@
 import { CRASH_SHAPES, type SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { GroupWorld, PLAIN_POLL, resultOf, settled } from "../groups/group_fixture.ts";
-import { NO_BLOCK } from "../record_batch.ts";
-import type { NewJob } from "./add_jobs.ts";
 import { PASS_MS } from "./entry_sweeper.ts";
+import { add, job, keyed } from "./job_fixture.ts";
 import type { TickRule } from "./job_format.ts";
 import { floorIn } from "./retention_floor.ts";
 
 const HOUR_MS = 3_600_000;
 const encoder = new TextEncoder();
-let sequence = 0;
-
-function job(text: string, fields: Partial<NewJob> = {}): NewJob {
-  const body = { payload: encoder.encode(text), block: NO_BLOCK, publisher: null };
-  const plain = { priority: 0, attempts: 0, id: null, dedupeMs: 0, dueMs: null, replace: false };
-  return { ...body, ...plain, ...fields };
-}
-
-/** A job with a one-letter key and no headers. */
-function keyed(text: string, key: string): NewJob {
-  return job(text, { block: Uint8Array.of(1, 0, 0, 0, 1, key.charCodeAt(0), 0, 0, 0, 0) });
-}
-
-function add(world: GroupWorld, ...jobs: NewJob[]) {
-  return world.groups.jobs.add({ producer: "p", sequence: ++sequence, jobs }, "workers");
-}
 
 function schedule(world: GroupWorld, rule: TickRule) {
   return world.groups.jobs.putSchedule("s", rule, job("tick"), "workers");
@@ -168,7 +151,7 @@ Deno.test("an outcome that a full disk refused is stored with its job's finish",
   await world.crash();
   const { jobs } = world.group();
   const [startedMs, finishedMs] = [world.wallMs, world.wallMs];
-  const completed = { state: "completed", result, attempts: 1, startedMs, finishedMs };
+  const completed = { state: "completed", result, attempts: 1, startedMs, finishedMs } as const;
   assertEquals(await jobs.statusOf(0), completed);
   assertEquals(await jobs.statusOf(1), { state: "cancelled", attempts: 0, finishedMs });
 });
