@@ -1,6 +1,8 @@
 // Jobs, schedules and group settings (spec/jobs.md §6). Types that start with `deno.` belong to
 // this implementation; other brokers answer them with `unsupported`.
 
+import type { RoutingMapping } from "./routing.ts";
+
 /** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
 export type JobState =
   | "delayed"
@@ -134,6 +136,10 @@ export interface JobAddMessage {
   readonly sequence: number;
   /** 1 to 1,024 jobs. */
   readonly jobs: readonly JobContent[];
+  /** The shard count that the jobs were routed by; `stale_width` if the stream has another. */
+  readonly shards?: number;
+  /** With `shards`: the mapping that they were routed by; default `modulo`. */
+  readonly routing?: RoutingMapping;
 }
 
 /** The jobs are committed. */

@@ -9,6 +9,7 @@ import {
   JOB_ENTRY,
   JOB_RECEIPT,
   JOB_STATE,
+  ROUTING,
   SCHEDULE_ENTRY,
   SCHEDULE_RULE,
 } from "./value_shapes.ts";
@@ -26,6 +27,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("producer", TEXT),
     required("sequence", U32),
     required("jobs", list(JOB_CONTENT)),
+    optional("shards", U32),
+    optional("routing", ROUTING),
   ),
   message(
     "deno.job_added",

@@ -4,10 +4,11 @@
 import type { Message } from "@felix/wire";
 import { requireText } from "../bytes.ts";
 import { InvalidArgumentError } from "../failure/classes.ts";
+import { FelixError } from "../failure/felix_error.ts";
 import * as known from "../known_options.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
 import type { Answered } from "../routing/ask_shard.ts";
-import { askRouting } from "../routing/stream_routing.ts";
+import { askRouting, refreshRouting } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StartPosition } from "../types.ts";
 import { AckBatches } from "./ack_batches.ts";
@@ -116,6 +117,7 @@ export class FelixGroup implements GroupHandle {
       throw new InvalidArgumentError({ message, operation });
     }
     // Without a pause, so that it leaves together with the acks of this turn.
+    if (this.#shards === "all") refreshRouting(this.#groups, this.#scope.route);
     const shards = this.#knownShards() ?? await this.#allShards(options);
     if (shards.length === 1) {
       wanted.shard = shards[0]!;
@@ -266,6 +268,7 @@ export class FelixGroup implements GroupHandle {
         return { position: state!.answer.committed ?? null, broker: state!.broker };
       },
     );
+    let shards: readonly number[] = [];
     const worker = new ClaimWorker(
       {
         startsLimited,
@@ -273,10 +276,10 @@ export class FelixGroup implements GroupHandle {
         shards: async (signal) => {
           const { ensure } = this.#scope.route;
           if (ensure !== null) await ensure();
-          return await this.#allShards({ signal, policy: ONCE });
+          return shards = await this.#allShards({ signal, policy: ONCE });
         },
         poll: (order, settings, signal, overdue) =>
-          removals.poll(
+          this.#refuseIfResharded(shards.length, operation) ?? removals.poll(
             order.shard,
             () => this.#pollForWorker(order, settings, signal, overdue),
           ),
@@ -288,6 +291,16 @@ export class FelixGroup implements GroupHandle {
     );
     this.#groups.add(worker);
     return worker;
+  }
+
+  /** Ends a worker that would miss shards of a recreated stream, or poll some that are gone. */
+  #refuseIfResharded(width: number, operation: string): Promise<never> | null {
+    const { route, route: { resource } } = this.#scope;
+    if (this.#shards !== "all") return null;
+    refreshRouting(this.#groups, route);
+    if ((route.width ?? width) === width) return null;
+    const message = `${resource} was recreated with ${route.width} shards: start a new worker`;
+    return Promise.reject(new FelixError("stale_width", { message, operation, resource }));
   }
 
   #pollForWorker(
@@ -333,7 +346,8 @@ export class FelixGroup implements GroupHandle {
 
   async #allShards(options: CallOptions & { policy?: ResolvedPolicy }): Promise<number[]> {
     const { context: { core }, queries } = this.#groups;
-    if (this.#knownShards() === null) {
+    // A remembered width may be that of a stream that was deleted since.
+    if (this.#shards === "all") {
       await askRouting({ core, queries }, this.#scope.route, options);
     }
     return this.#knownShards() ?? [0];

@@ -7,6 +7,7 @@ import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../failure/cl
 import { FelixError } from "../failure/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
+import type { StreamRouting } from "../types.ts";
 
 /** A request is closed at this size; one job may be larger. */
 const REQUEST_BYTES = 512 * 1024;
@@ -46,13 +47,15 @@ export class JobProducer {
   readonly #groups: Groups;
   readonly #scope: GroupScope;
   readonly #shard: number;
+  readonly #routing: StreamRouting;
   readonly #queue = new Deque<Queued>();
   #name = "";
   #sequence = 0;
   #isRunning = false;
 
   /** An empty `scope.group` asks retention to wait for no group. */
-  constructor(groups: Groups, scope: GroupScope, shard: number) {
+  constructor(groups: Groups, scope: GroupScope, shard: number, routing: StreamRouting) {
+    this.#routing = routing;
     this.#groups = groups;
     this.#scope = scope;
     this.#shard = shard;
@@ -116,6 +119,8 @@ export class JobProducer {
     const producer = this.#name = sequence === 0 ? randomName() : this.#name;
     const { group, ...fields } = groupFields(scope, shard);
     const { settles, context: { core: { settings } } } = this.#groups;
+    const { shards, mapping } = this.#routing;
+    const routing = mapping === "jumpHash" && { routing: "jump_hash" as const };
     const about = { operation, resource: groupResource(scope, shard) };
     try {
       const answer = await settles.settle({
@@ -127,7 +132,7 @@ export class JobProducer {
         redirected: () => sent.count--,
         message: (request_id) => {
           sent.count++;
-          const body = { request_id, producer, sequence, jobs };
+          const body = { request_id, producer, sequence, jobs, shards, ...routing };
           return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
         },
       }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
@@ -135,6 +140,7 @@ export class JobProducer {
       if (receipts.length === jobs.length) return receipts;
       throw new ProtocolError({ message: "the response does not match the jobs sent", ...about });
     } catch (cause) {
+      if (cause instanceof FelixError && cause.code === "stale_width") scope.route.reset();
       const isRefusal = !(cause instanceof FelixError) || cause instanceof NotFoundError ||
         !cause.retryable;
       if (sent.count === 0 || isRefusal) throw cause;

@@ -1,14 +1,14 @@
 // What all queues of one client share: producers, the memory of unanswered adds, and the streams
 // that wait for results.
 
-import type { JobContent, JobReceipt } from "@felix/wire";
+import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
 import { checkTimeout, watchCall } from "../call_guard.ts";
 import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../failure/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
 import type { Route } from "../routing/route.ts";
 import { askRouting } from "../routing/stream_routing.ts";
-import type { CallOptions } from "../types.ts";
+import type { CallOptions, StreamRouting } from "../types.ts";
 import { type AddCall, JobProducer, randomName, sizeOf } from "./job_producer.ts";
 import { ResultWaits } from "./result_waits.ts";
 
@@ -33,6 +33,7 @@ export class Jobs {
   readonly results: ResultWaits = new ResultWaits();
   readonly #producers = new WeakMap<Route, Map<string, JobProducer[]>>();
   readonly #widths = new Map<Route, Promise<number>>();
+  readonly #refreshes = new Map<Route, Promise<number>>();
   readonly #calls = new Set<Promise<unknown>>();
   #pendingBytes = 0;
   #idPrefix: string | undefined;
@@ -55,6 +56,16 @@ export class Jobs {
     this.#widths.set(route, asked);
     const forget = (): boolean => this.#widths.delete(route);
     asked.then(forget, forget);
+    return asked;
+  }
+
+  /** The number of shards as a broker reports it now: the stream may have been recreated. */
+  currentWidth(route: Route): Promise<number> {
+    if (route.width === null) return this.width(route);
+    const { context: { core }, queries } = this.groups;
+    const asked = this.#refreshes.get(route) ?? askRouting({ core, queries }, route)
+      .then(({ shards }) => shards).finally(() => this.#refreshes.delete(route));
+    this.#refreshes.set(route, asked);
     return asked;
   }
 
@@ -100,10 +111,15 @@ export class Jobs {
     this.#pendingBytes += bytes;
     this.#calls.add(done);
     this.width(scope.route).then((width) => {
-      const producers = this.#producersOf(scope);
+      const routing = { shards: width, mapping: scope.route.mapping };
+      const producers = this.#producersOf(scope, routing);
       jobs.forEach(({ job, to }, index) => {
-        const shard = shards[index] = this.#shardOf(scope.route, width, to);
-        (producers[shard] ??= new JobProducer(this.groups, scope, shard)).push(job, call, index);
+        const shard = shards[index] = this.#shardOf(routing, to);
+        (producers[shard] ??= new JobProducer(this.groups, scope, shard, routing)).push(
+          job,
+          call,
+          index,
+        );
       });
     }, call.fail);
     try {
@@ -120,15 +136,17 @@ export class Jobs {
     return Promise.allSettled(this.#calls);
   }
 
-  #shardOf(route: Route, width: number, to: RoutedJob["to"]): number {
-    if (to !== null) return typeof to === "number" ? to : route.shardOf(to) ?? 0;
+  #shardOf({ shards: width, mapping }: StreamRouting, to: RoutedJob["to"]): number {
+    if (typeof to === "number") return to;
+    if (to !== null) return shardForKey(to, width, mapping === "jumpHash" ? "jump_hash" : "modulo");
     this.#turn ??= Math.floor(this.groups.context.core.random() * width);
     return width === 1 ? 0 : this.#turn++ % width;
   }
 
-  #producersOf({ route, group }: GroupScope): JobProducer[] {
+  #producersOf({ route, group }: GroupScope, { shards, mapping }: StreamRouting): JobProducer[] {
+    const key = `${shards} ${mapping} ${group}`;
     const byGroup = this.#producers.get(route) ?? new Map<string, JobProducer[]>();
-    if (!byGroup.has(group)) this.#producers.set(route, byGroup.set(group, []));
-    return byGroup.get(group)!;
+    if (!byGroup.has(key)) this.#producers.set(route, byGroup.set(key, []));
+    return byGroup.get(key)!;
   }
 }

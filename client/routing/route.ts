@@ -52,6 +52,14 @@ export class Route {
     return `${this.namespace}/${this.name}`;
   }
 
+  /** Remembers the shards of a stream. Others than before mean that it was recreated. */
+  learnRouting({ shards, mapping }: StreamRouting): void {
+    if (this.width !== null && (this.width !== shards || this.mapping !== mapping)) this.reset();
+    this.width = shards;
+    this.mapping = mapping;
+    this.widthAskedMs = monotonicMs();
+  }
+
   /** The shard of a key; 0 without one; `null` when the width is not known. */
   shardOf(key: Uint8Array | null): number | null {
     if (key === null) return 0;

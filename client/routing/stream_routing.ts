@@ -4,9 +4,13 @@ import { CallGuard } from "../call_guard.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { ResolvedPolicy } from "../retry_policy.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import type { AckDurability, CallOptions, StreamRouting } from "../types.ts";
 import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
+
+/** How long a width is used where no broker checks it; the stream may be recreated with another. */
+const WIDTH_TTL_MS = 5000;
 
 interface Parts {
   readonly core: ClientCore;
@@ -29,22 +33,33 @@ export async function askRouting(
       { operation, resource: route.resource, guard, ...(policy === undefined ? {} : { policy }) },
       () => queries.streamRouting(route.namespace, route.name),
     );
-    route.width = known.shards;
-    route.mapping = known.mapping;
+    route.learnRouting(known);
     return known;
   } finally {
     guard.dispose();
   }
 }
 
-/** The shard of a key; asks for the width if that is not known. */
+/** Asks again in the background for a width that is old. After a failure the old one stays. */
+export function refreshRouting({ queries }: Pick<Parts, "queries">, route: Route): void {
+  if (!isOld(route)) return;
+  route.widthAskedMs = monotonicMs();
+  queries.streamRouting(route.namespace, route.name)
+    .then((known) => route.learnRouting(known), () => {});
+}
+
+function isOld(route: Route): boolean {
+  return monotonicMs() - route.widthAskedMs >= WIDTH_TTL_MS;
+}
+
+/** The shard of a key; asks for the width if that is unknown or old. */
 export async function shardOfKey(
   parts: Parts,
   route: Route,
   key: Uint8Array,
   options: CallOptions,
 ): Promise<number> {
-  if (route.width === null) await askRouting(parts, route, options);
+  if (route.width === null || isOld(route)) await askRouting(parts, route, options);
   return route.shardOf(key) ?? 0;
 }
 

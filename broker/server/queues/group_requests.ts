@@ -30,6 +30,11 @@ type Row = JournalRow<Message>;
 
 /** What an owed answer counts. */
 const ANSWER_BYTES = 256;
+const RESHARDED: Refusal = {
+  code: "stale_width",
+  retry: "fatal",
+  message: "the stream was recreated with other shards, so the jobs were not added: add them again",
+};
 const DONE = Promise.resolve();
 
 type Refuse = (error: unknown) => void;
@@ -116,7 +121,8 @@ export class GroupRequests {
     const { call } = target;
     const shard = row.waits && this.#context.draining()
       ? REFUSAL.draining
-      : featureRefusal(this.#context, row.feature) ?? inSameLog(request, target.shard);
+      : featureRefusal(this.#context, row.feature) ?? this.#staleWidth(request) ??
+        inSameLog(request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
     const isPlainAck = request.type === "group_ack" && request.result === undefined;
     if ("code" in shard) {
@@ -128,6 +134,15 @@ export class GroupRequests {
       this.#answers.add(bytes, this.#holdOf(shard)?.then(begin) ?? begin(), answer, refuse);
     } else this.#ack(request, call, refuse);
     return true;
+  }
+
+  /** Jobs that were routed for other shards would lose their key order and deduplication. */
+  #staleWidth(request: GroupRequest): Refusal | null {
+    if (request.type !== "deno.job_add" || request.shards === undefined) return null;
+    const { tenant_id, namespace, stream, shards, routing = "modulo" } = request;
+    const known = this.#context.catalog.streams.find(tenant_id, namespace, stream)?.definition;
+    const isCurrent = known === undefined || (shards === known.shards && routing === known.routing);
+    return isCurrent ? null : RESHARDED;
   }
 
   #holdOf(shard: StreamShard): Promise<void> | null {
