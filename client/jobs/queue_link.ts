@@ -8,6 +8,7 @@ import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_sha
 import type { CallOptions } from "../types.ts";
 import type { Jobs } from "./jobs.ts";
 import type { JobCodec } from "./queue_types.ts";
+import type { WaitLink } from "./result_waits.ts";
 
 const ANSWERS = {
   "deno.job_cancel": "deno.job_changed",
@@ -28,12 +29,18 @@ type Body<T extends Type> = Omit<
 >;
 
 /** What a queue and its jobs share. */
-export class QueueLink {
+export class QueueLink implements WaitLink {
   readonly group: FelixGroup;
 
   constructor(readonly jobs: Jobs, readonly scope: GroupScope, readonly codec: JobCodec) {
     this.group = new FelixGroup(jobs.groups, scope, {});
   }
+
+  readonly waitForOne: WaitLink["waitForOne"] = (shard, body, options) =>
+    this.ask(shard, "deno.job_get", body, options);
+
+  readonly waitForAny: WaitLink["waitForAny"] = (shard, body, options, hurry) =>
+    this.ask(shard, "deno.job_wait", body, options, hurry);
 
   /** The numbers of all shards. */
   async shards(options: CallOptions): Promise<number[]> {

@@ -1,12 +1,13 @@
 // The `result()` calls of one client. A few wait on a stream each; beyond that, the jobs of a shard
 // share requests. Rule: a new wait starts at once, however many others are pending.
 
-import { JOB_LIMITS, type JobEntry } from "@felix/wire";
+import { JOB_LIMITS, type JobEntry, type JobPageMessage, type JobWaitedMessage } from "@felix/wire";
 import { Deque } from "../deque.ts";
 import { UnsupportedError } from "../failure/classes.ts";
+import type { GroupScope } from "../groups/group_scope.ts";
 import { isPassing } from "../groups/worker_plan.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import type { QueueLink } from "./queue_link.ts";
+import type { CallOptions } from "../types.ts";
 
 /** With this many requests in flight, further waits share theirs. */
 const SHARED_FROM = 32;
@@ -21,6 +22,22 @@ const UNSUPPORTED_MS = 600_000;
 /** How a request names a job. */
 export type JobReference = { readonly id: string } | { readonly offset: bigint };
 
+/** Sends the requests of one queue. */
+export interface WaitLink {
+  readonly scope: GroupScope;
+  waitForOne(
+    shard: number,
+    body: JobReference & { wait_ms: number },
+    options: CallOptions,
+  ): Promise<JobPageMessage>;
+  waitForAny(
+    shard: number,
+    body: { offsets: bigint[]; ids: string[]; wait_ms: number },
+    options: CallOptions,
+    hurry?: AbortSignal,
+  ): Promise<JobWaitedMessage>;
+}
+
 interface Waiter {
   readonly job: JobReference;
   readonly signal: AbortSignal;
@@ -31,7 +48,7 @@ interface Waiter {
 /** The shared waits of one group on one shard. */
 interface ShardWaits {
   readonly key: string;
-  readonly link: QueueLink;
+  readonly link: WaitLink;
   readonly shard: number;
   /** Waiters that are in no request. */
   unsent: Waiter[];
@@ -47,9 +64,9 @@ export class ResultWaits {
   #requests = 0;
   #unsupportedUntilMs = -Infinity;
 
-  /** The state of a job when it has ended, or earlier; `undefined` if the shard does not know it. */
+  /** The state of a job when it has ended, or earlier; `undefined` if it is unknown. */
   wait(
-    link: QueueLink,
+    link: WaitLink,
     shard: number,
     job: JobReference,
     signal: AbortSignal,
@@ -69,13 +86,13 @@ export class ResultWaits {
   }
 
   async #waitAlone(
-    link: QueueLink,
+    link: WaitLink,
     shard: number,
     job: JobReference,
     signal: AbortSignal,
   ): Promise<JobEntry | undefined> {
     const { jobs } = await this.#inTurn((wait_ms, timeoutMs) =>
-      link.ask(shard, "deno.job_get", { ...job, wait_ms }, { signal, timeoutMs })
+      link.waitForOne(shard, { ...job, wait_ms }, { signal, timeoutMs })
     );
     return jobs[0];
   }
@@ -107,7 +124,7 @@ export class ResultWaits {
     waits.requests++;
     try {
       const { ended, jobs, unknown } = await this.#inTurn((wait_ms, timeoutMs) =>
-        link.ask(shard, "deno.job_wait", { offsets, ids, wait_ms }, { timeoutMs }, partial?.signal)
+        link.waitForAny(shard, { offsets, ids, wait_ms }, { timeoutMs }, partial?.signal)
       );
       const answered = [...ended, ...unknown];
       answered.forEach((index, at) => sent[index]?.resolve(jobs[at]));

@@ -2,17 +2,20 @@
 
 import { assertEquals } from "@std/assert";
 import { UnsupportedError } from "../failure/classes.ts";
-import type { QueueLink } from "./queue_link.ts";
-import { ResultWaits } from "./result_waits.ts";
+import { ResultWaits, type WaitLink } from "./result_waits.ts";
 
 Deno.test("after `unsupported`, each job is waited for alone", async () => {
   let refusals = 0;
-  const ask = (_shard: number, type: string, { id }: { id: string }) => {
-    if (type === "deno.job_get") return Promise.resolve({ jobs: [{ id }] });
+  const waitForOne = (_shard: number, job: object) => Promise.resolve({ jobs: [job] });
+  const waitForAny = () => {
     refusals++;
-    return Promise.reject(new UnsupportedError({ message: "no", operation: type, feature: type }));
+    return Promise.reject(new UnsupportedError({ message: "no", operation: "", feature: "" }));
   };
-  const link = { ask, scope: { route: {}, group: "workers" } } as unknown as QueueLink;
+  const link = {
+    waitForOne,
+    waitForAny,
+    scope: { route: {}, group: "workers" },
+  } as unknown as WaitLink;
   const [waits, { signal }] = [new ResultWaits(), new AbortController()];
   const ids = Array.from({ length: 100 }, (_, n) => `${n}`);
   for (let round = 0; round < 2; round++) {

@@ -9,7 +9,7 @@ import { RawConnection } from "./raw_client.ts";
 const LATER = { delayMs: 3_600_000 };
 const WAIT = { timeoutMs: 60_000 };
 
-Deno.test("a refused add fails no other call of its request, and the others keep their order", async () => {
+Deno.test("a refused add fails no other call of its request, and keeps their order", async () => {
   const env = { FELIX_JOB_MEMORY_BYTES: "65536" };
   await using broker = await DevBroker.start({ durable: true, env });
   await using client = await connectTo(broker);

@@ -11,7 +11,7 @@ import { temporaryFolder } from "../support/temporary_folder.ts";
 const IDS = Array.from({ length: 20 }, (_, n) => `job-${n}`);
 
 for (const [before, after] of [[1, 4], [4, 2]] as const) {
-  Deno.test(`clients outlive a queue that is recreated with ${after} shards, not ${before}`, async () => {
+  Deno.test(`clients outlive a queue recreated with ${after} shards, not ${before}`, async () => {
     await using folder = await temporaryFolder();
     const file = `${folder.path}/catalog.json`;
     const write = (...counts: number[]) => {

@@ -90,7 +90,7 @@ Deno.test("the highest priority that key order allows runs next, behind any back
   }));
 });
 
-Deno.test("with full quotas, retries and cancels, keys stay in order and no job is lost", async () => {
+Deno.test("with full quotas, retries and cancels, key order holds and no job is lost", async () => {
   const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
   const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
   await fc.assert(fc.asyncProperty(steps, async (steps) => {
