@@ -1,6 +1,7 @@
 // The path of a test file decides its tier and its permissions.
 
 import { assertEquals } from "@std/assert";
+import config from "../../deno.json" with { type: "json" };
 import { isForTests, repositoryFiles } from "./repository.ts";
 import { CONFORMANCE, runsOf } from "./tiers.ts";
 
@@ -30,4 +31,11 @@ Deno.test("only the conformance suite skips tests for lack of permissions", asyn
     .filter(({ path }) => isForTests(path) && !path.startsWith(CONFORMANCE))
     .filter(({ text }) => /\btestWithPermissions\(|\bignore: IN_MEMORY\b/.test(text));
   assertEquals(skipping.map(({ path }) => path), []);
+});
+
+Deno.test("plain `deno test` leaves out the `_io` files of every folder that it runs", () => {
+  // Deno does not apply a single `!**/*_io_test.ts` inside the members of a workspace.
+  const { include } = config.test;
+  const folders = include.filter((entry) => entry.endsWith("/"));
+  assertEquals(folders.filter((folder) => !include.includes(`!${folder}**/*_io_test.ts`)), []);
 });
