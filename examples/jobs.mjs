@@ -4,7 +4,8 @@
 import { connect } from "@felix/client";
 
 const client = await connect();
-const mail = client.queue("mail", { create: true });
+// Finished jobs are kept for a day, dead ones until they are retried or discarded.
+const mail = client.queue("mail", { create: { retentionMs: 86_400_000 } });
 
 mail.work(({ data, attempts }) => {
   if (attempts === 1) throw new Error("the mail server is busy"); // retried with a back-off
