@@ -20,7 +20,7 @@ export async function connectBullmq({ hostname, port }: Target): Promise<QueueLo
   async function work(
     concurrency: number,
     use: (worker: Worker<Job>) => Promise<void>,
-    take: (job: Job) => void = () => {},
+    take: (job: Job) => void | Promise<void> = () => {},
   ): Promise<void> {
     const worker = new Worker<Job>(NAME, (job) => Promise.resolve(take(job.data)), {
       connection,

@@ -91,13 +91,13 @@ function felixes(): Contender[] {
   const allLater = { FELIX_DURABLE_FSYNC_MODE: "periodic" };
   return [
     felix(32, "before", ["work"]),
-    felix(0, "before", ["add", "work", "latency", ...DELAYED]),
+    felix(0, "before", ["add", "work", "handlers", "latency", ...DELAYED]),
     felix(0, "later", ["add", "latency", ...DELAYED], allLater),
     felix(1, "before", ["work", "latency"]),
     felix(1, "later", ["work"], acksLater),
     overlapping(felix(1, "before", ["work"])),
     overlapping(felix(1, "later", ["work"], acksLater)),
-    felix(0, "later", ["work"], acksLater),
+    felix(0, "later", ["work", "handlers"], acksLater),
     felix(1, "later", ["latency"], allLater),
   ];
 }
@@ -107,7 +107,7 @@ function bullmq(fsync: "always" | "everysec"): Contender {
     name: `BullMQ (fsync${fsync === "always" ? "" : " 1 s"})`,
     synced: fsync === "always" ? "before" : "later",
     use: { queue: "bullmq", batch: 1, notify: true },
-    kinds: ["add", "work", "latency", ...DELAYED],
+    kinds: ["add", "work", "handlers", "latency", ...DELAYED],
     backlog: 15_000,
     start: () => startBullmq(fsync),
   };

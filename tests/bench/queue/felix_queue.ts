@@ -55,17 +55,22 @@ export async function connectFelixQueue(
   const consume = consumerOf(group, batch, overlaps);
 
   /** What the worker acknowledged is known when it has stopped: only then do its jobs count. */
-  async function work(concurrency: number, tally: Tally, see?: (job: Job) => void): Promise<void> {
-    const handled = new Set<number>();
-    const all = Promise.withResolvers<void>();
-    const count = tally.left;
+  async function work(
+    concurrency: number,
+    tally: Tally,
+    see?: (job: Job) => void | Promise<void>,
+  ): Promise<void> {
+    const handled: number[] = [];
+    const finish = ({ number }: Job): void => {
+      handled.push(number);
+      tally.handled(number);
+    };
     tally.begin();
     const worker = queue.work(({ data }) => {
-      see?.(data);
-      handled.add(data.number);
-      if (handled.size === count) all.resolve();
+      const running = see?.(data);
+      return running ? running.then(() => finish(data)) : finish(data);
     }, { concurrency, waitMs: WAIT_MS });
-    await Promise.race([all.promise, worker.done]);
+    await Promise.race([tally.allHandled, worker.done]);
     await worker.stop();
     for (const number of handled) tally.acknowledged(number);
   }

@@ -37,6 +37,8 @@ export class Tally {
   readonly #first: number;
   readonly #seen: Uint8Array;
   readonly #done = Promise.withResolvers<void>();
+  readonly #handled = new Set<number>();
+  readonly #allHandled = Promise.withResolvers<void>();
   #left: number;
   #repeated = 0;
   #beganMs = 0;
@@ -49,9 +51,19 @@ export class Tally {
     this.#left = count;
   }
 
-  /** Right before the first fetch. */
+  /** Right before the first fetch of each worker. */
   begin(): void {
-    this.#beganMs = performance.now();
+    this.#beganMs ||= performance.now();
+  }
+
+  /** A handler has finished this job, whose ack is still to be answered. */
+  handled(number: number): void {
+    if (this.#handled.add(number).size === this.#seen.length) this.#allHandled.resolve();
+  }
+
+  /** Settles when every job has been handled. */
+  get allHandled(): Promise<void> {
+    return this.#allHandled.promise;
   }
 
   /** The server has taken the acknowledgement of this job. */

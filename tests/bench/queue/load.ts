@@ -2,7 +2,7 @@
 // every job is counted, by the bench and by the server; a run that lost one answers an error
 // instead.
 
-import { within } from "../../support/poll.ts";
+import { sleep, within } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
 import { sendLine } from "../worker.ts";
 import { connectBullmq } from "./bullmq_queue.ts";
@@ -10,7 +10,7 @@ import { connectFelixQueue } from "./felix_queue.ts";
 import { type Job, JobsLost, Tally } from "./job.ts";
 import { connectPgBoss } from "./pg_boss_queue.ts";
 import type { QueueLoad } from "./queue_load.ts";
-import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
+import type { QueueFigures, QueueTask } from "./task.ts";
 
 /** Part of a measurement that is done once before, untimed. */
 const WARM_UP = 0.1;
@@ -20,6 +20,8 @@ const HOUR_MS = 3_600_000;
 /** Consumers of delayed jobs, and the time between two timers whose lateness is measured. */
 const CONSUMERS = 64;
 const TIMER_GAP_MS = 2;
+/** The row `handlers`: workers with a connection each, and what their handlers wait for. */
+const HANDLERS = { workers: 4, concurrency: 8, waitMs: 5 };
 const NONE: QueueFigures = { rate: null, p50Ms: null, p99Ms: null, repeated: 0 };
 
 function connect({ use, target }: QueueTask): Promise<QueueLoad> {
@@ -46,6 +48,17 @@ async function work(
   } catch (error) {
     throw tally.complete ? error : new JobsLost(`${tally.left} of ${jobs} jobs left: ${error}`);
   }
+  return { ...NONE, rate: jobs / tally.elapsedMs * 1000, repeated: tally.repeated };
+}
+
+async function handle(task: QueueTask, first: number, jobs: number): Promise<QueueFigures> {
+  const loads = await Promise.all(Array.from({ length: HANDLERS.workers }, () => connect(task)));
+  await loads[0]!.fill(first, jobs);
+  const tally = new Tally(first, jobs);
+  const handler = (): Promise<void> => sleep(HANDLERS.waitMs);
+  const drains = loads.map((load) => load.drain(HANDLERS.concurrency, tally, handler));
+  await within(Promise.all(drains), "the backlog", DEADLINE_MS);
+  for (const load of loads) await load.close();
   return { ...NONE, rate: jobs / tally.elapsedMs * 1000, repeated: tally.repeated };
 }
 
@@ -80,15 +93,19 @@ async function fire(
   return { ...NONE, ...figures, repeated: tally.repeated };
 }
 
-async function measure(load: QueueLoad, measure: QueueMeasure): Promise<QueueFigures> {
-  const { kind, jobs } = measure;
+async function measure(load: QueueLoad, task: QueueTask): Promise<QueueFigures> {
+  const { measure, measure: { kind, jobs } } = task;
   // A burst is over within a second or two, which would otherwise go to compiling JavaScript.
   const warmUp = kind === "fire" ? jobs : Math.ceil(jobs * WARM_UP);
   if (kind === "latency") {
     await load.latency(warmUp);
     return { ...NONE, ...(await load.latency(jobs)).summary() };
   }
-  if (kind === "work") {
+  if (kind === "handlers") {
+    await handle(task, 0, warmUp);
+    return await handle(task, warmUp, jobs);
+  }
+  if (measure.kind === "work") {
     await work(load, 0, warmUp, measure.consumers);
     return await work(load, warmUp, jobs, measure.consumers);
   }
@@ -104,7 +121,7 @@ async function measure(load: QueueLoad, measure: QueueMeasure): Promise<QueueFig
 
 async function main(task: QueueTask): Promise<void> {
   const load = await connect(task);
-  const figures = await measure(load, task.measure);
+  const figures = await measure(load, task);
   const { kind, jobs } = task.measure;
   const due = kind === "add" || kind === "delay" ? jobs + Math.ceil(jobs * WARM_UP) : 0;
   const left = await load.left();

@@ -14,9 +14,9 @@ export interface QueueLoad {
   fill(first: number, count: number, dueMs?: (number: number) => number): Promise<void>;
   /**
    * Works through the jobs of `tally` with so many consumers at once, and stops them. A worker
-   * tells `see` of each job as its handler starts.
+   * calls `see` as its handler, and waits for what that returns.
    */
-  drain(consumers: number, tally: Tally, see?: (job: Job) => void): Promise<void>;
+  drain(consumers: number, tally: Tally, see?: (job: Job) => void | Promise<void>): Promise<void>;
   /** Times `count` jobs, one at a time, from adding each to a waiting consumer's having it. */
   latency(count: number): Promise<Samples>;
   /** Jobs that the server still keeps for a consumer. */

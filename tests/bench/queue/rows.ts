@@ -28,8 +28,8 @@ export interface QueueOptions {
 export const USAGE = `deno task bench-queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
                       [--transport tcp|quic]
 
-  row         add, work-1, work-8, work-64, latency; of delayed jobs: delay (adding), fire (all due
-              at once), timers (lateness); or the start of several
+  row         add, work-1, work-8, work-64, handlers (of 5 ms, on four workers), latency; of delayed
+              jobs: delay (adding), fire (all due at once), timers (lateness); or the start of several
   --transport of our client (tcp, as in Node)
   --smoke     everything for a moment, to see that it works; figures mean nothing
   --json      one JSON object a figure
@@ -43,11 +43,13 @@ const ROWS: readonly QueueRow[] = [
     kind: "work" as const,
     consumers,
   })),
+  { name: "handlers", kind: "handlers", consumers: 0 },
   { name: "latency", kind: "latency", consumers: 1 },
   ...(["delay", "fire", "timers"] as const).map((kind) => ({ name: kind, kind, consumers: 0 })),
 ];
 
 const ADDED = 50_000;
+const HANDLED = 20_000;
 const FIRED = 20_000;
 const TIMERS = 2000;
 const LATENCY_JOBS = 500;
@@ -91,7 +93,7 @@ export function measureOf(row: QueueRow, contender: Contender, smoke: boolean): 
   const { kind, consumers } = row;
   if (kind === "work") return { kind, consumers, jobs: smoke ? SMOKE_JOBS : contender.backlog };
   if (kind !== "latency") {
-    const jobs = { add: ADDED, delay: ADDED, fire: FIRED, timers: TIMERS }[kind];
+    const jobs = { add: ADDED, delay: ADDED, fire: FIRED, timers: TIMERS, handlers: HANDLED }[kind];
     return { kind, jobs: smoke ? SMOKE_JOBS : jobs };
   }
   const jobs = contender.use.notify ? LATENCY_JOBS : POLLED_JOBS;

@@ -8,7 +8,7 @@ const names = (...args: string[]): string[] => parseQueueOptions(args).rows.map(
 
 Deno.test("rows are chosen by name or by how it starts", () => {
   const delayed = ["delay", "fire", "timers"];
-  assertEquals(names(), ["add", "work-1", "work-8", "work-64", "latency", ...delayed]);
+  assertEquals(names(), ["add", "work-1", "work-8", "work-64", "handlers", "latency", ...delayed]);
   assertEquals(names("work-8", "add"), ["add", "work-8"]);
   assertEquals(names("work"), ["work-1", "work-8", "work-64"]);
 });

@@ -15,7 +15,7 @@ export interface QueueUse {
 
 /** What is measured. */
 export type QueueMeasure =
-  | { readonly kind: "add" | "delay" | "fire" | "timers"; readonly jobs: number }
+  | { readonly kind: "add" | "delay" | "fire" | "timers" | "handlers"; readonly jobs: number }
   | { readonly kind: "work"; readonly jobs: number; readonly consumers: number }
   | { readonly kind: "latency"; readonly jobs: number };
 
