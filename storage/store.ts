@@ -71,7 +71,7 @@ const CLOSED_AT_ONCE = 64;
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
   /** Makes the guard that retention asks before it removes records of a log. */
-  guardOf: ((key: ShardKey, log: SegmentLog, policy: RetentionPolicy) => RetentionGuard) | null =
+  guardOf: ((key: ShardKey, log: SegmentLog, policy?: RetentionPolicy) => RetentionGuard) | null =
     null;
   /** Gives a log's owner the chance to tighten its policy for one pass of retention. */
   policyOf:

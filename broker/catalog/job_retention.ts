@@ -46,7 +46,7 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     await Promise.race([moving, timeout.promise]).finally(cancel);
   };
 
-  store.guardOf = (key, log, { maxBytes = Infinity }) => async (until, hasHeaders) => {
+  store.guardOf = (key, log, { maxBytes = Infinity } = {}) => async (until, hasHeaders) => {
     await makeRoom(key, until, maxBytes);
     const journal = store.find("groups", key);
     if (journal === null && store.has("groups", key)) return 0;

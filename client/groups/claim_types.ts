@@ -66,7 +66,7 @@ export interface HeldClaim extends Claim {
   readonly token?: number | undefined;
   /** Its last worker was lost: the start is reported before the handler is called. */
   readonly wasLost?: boolean;
-  /** Acks it together with others of this turn; `false`: call `complete`, which is safe to repeat. */
+  /** Acks it with others of this turn; `false`: call `complete`, which is safe to repeat. */
   ackInBatch?(outcome: AckOutcome | undefined): Promise<boolean>;
   /** Acks it. */
   complete(outcome: AckOutcome | undefined): Promise<void>;

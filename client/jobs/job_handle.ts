@@ -1,6 +1,6 @@
 // A reference to one job. An id alone does not tell the shard, which a key may have chosen, so such
-// a reference asks every shard. Rule: once it has found its job, it names that one, even if the id is
-// used again.
+// a reference asks every shard. Rule: once it has found its job, it names that one, even if the id
+// is used again.
 
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
 import { fromUtf8 } from "../bytes.ts";
@@ -115,8 +115,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
       for (;;) {
         const { state = "unknown", result, result_error, reason } = await this.#wait(guard) ?? {};
         if (result_error !== undefined) {
-          const message =
-            `job ${this.id} has completed, but its result was not stored: ${result_error}`;
+          const message = `job ${this.id} completed with an unusable result: ${result_error}`;
           throw new JobError("result_unusable", { message, operation, resource });
         }
         if (state === "completed") {

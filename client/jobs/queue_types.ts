@@ -50,7 +50,7 @@ export interface JobCodec {
   decode(bytes: Uint8Array): unknown;
 }
 
-/** How long a queue keeps jobs that have ended; by default, until the stream's retention applies. */
+/** How long a queue keeps jobs that have ended; `null` or absent: without a limit of its own. */
 export interface QueueRetention {
   /** Completed and cancelled jobs are removed from disk once they were added this long ago. */
   readonly retentionMs?: number | null;
@@ -230,7 +230,7 @@ export interface QueueSettings extends QueueRetention {
   readonly rate: { readonly max: number; readonly perMs: number } | null;
   /** Deliveries before a job becomes a dead letter; default: the broker's, 5. */
   readonly attempts: number | null;
-  /** How long the state and result of a finished job are known; default `retentionMs`, or an hour. */
+  /** How long a finished job's state and result are known; default `retentionMs`, or an hour. */
   readonly resultTtlMs: number | null;
   /** `durable`: claims of plain group consumers survive a failover too. Every limit implies it. */
   readonly claims: "leader" | "durable";
@@ -270,7 +270,7 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     state: JobState,
     options?: CallOptions & { readonly newestFirst?: boolean },
   ): AsyncGenerator<JobInfo<Data, Result>>;
-  /** Cancels all waiting and retrying jobs, and with `delayed` those too; resolves to their number. */
+  /** Cancels all waiting and retrying jobs, on request delayed ones too, and counts them. */
   drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
   /** Counts unfinished and dead jobs. */
   counts(options?: CallOptions): Promise<JobCounts>;

@@ -33,13 +33,16 @@ testsOnOneBroker("job queues", { durable: true }, {
     ) => [job.id, job.data, job.key, job.header("lang"), job.attempts]);
     const expected = ["a", { to: "zoë" }, "k", "en", 1];
     assertEquals(await job.result({ timeoutMs: 30_000 }), expected);
-    assertEquals(await mail.job("a").info(), {
+    const { addedAt, startedAt, finishedAt, ...info } = (await mail.job("a").info())!;
+    assert(addedAt! <= startedAt! && startedAt! <= finishedAt!);
+    assertEquals(info, {
       id: "a",
+      ref: "0@0",
       state: "completed",
       data: { to: "zoë" },
       key: "k",
       priority: 0,
-      attempts: 0,
+      attempts: 1,
       result: expected,
     });
     assertEquals(await mail.counts(), EMPTY);

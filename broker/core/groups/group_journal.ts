@@ -152,7 +152,7 @@ export class GroupJournal {
     return oldest;
   }
 
-  /** The offsets in [from, to) that are unfinished or dead in a group with `keep`, and not moved. */
+  /** The unfinished and dead offsets in [from, to) of groups with `keep`, unless moved. */
   needed(from: number, to: number): OffsetSet {
     const needed = new OffsetSet();
     const { settings, moved } = this.jobs;
@@ -190,7 +190,7 @@ export class GroupJournal {
     return false;
   }
 
-  /** Raises the version to the newest one with job entries that it may have. @throws {StorageError} */
+  /** Raises the version to 4, or to 3 while the fleet lacks that. @throws {StorageError} */
   async enableJobs(): Promise<void> {
     this.#isUnified = true;
     const version = this.mayRecord ? Version.records : Version.jobs;

@@ -1,6 +1,6 @@
 // Deletes ids, producers and outcomes that are no longer needed, a part each second. Rule: an entry
-// outlives every retry of its request, measured on the monotonic clock; an id is archived before its
-// entry is deleted.
+// outlives every retry of its request, measured on the monotonic clock; an id is archived before
+// its entry is deleted.
 
 import type { GroupShard } from "../groups/group_types.ts";
 import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "./job_format.ts";

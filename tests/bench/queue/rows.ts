@@ -28,8 +28,9 @@ export interface QueueOptions {
 export const USAGE = `deno task bench-queue [row ...] [--smoke] [--json] [--trials N] [--queue TEXT]
                       [--transport tcp|quic]
 
-  row         add, work-1, work-8, work-64, handlers (of 5 ms, on four workers), latency; of delayed
-              jobs: delay (adding), fire (all due at once), timers (lateness); or the start of several
+  row         add, work-1, work-8, work-64, handlers (of 5 ms, on four workers), latency; of
+              delayed jobs: delay (adding), fire (all due at once), timers (lateness); or the start
+              of several
   --transport of our client (tcp, as in Node)
   --smoke     everything for a moment, to see that it works; figures mean nothing
   --json      one JSON object a figure
