@@ -77,13 +77,14 @@ export class HistorySweeper {
 
   /** Adds what can be deleted unread to `doomed`; returns the runs of parts to be rewritten. */
   #plan(page: Page, doomed: Part[]): Part[][] {
-    const { journal, environment: { wallMs } } = this.#on;
+    const { journal, history, environment: { wallMs } } = this.#on;
     const { group, created } = parseOwner(page.owner);
     const isDeleted = journal.groups.get(group)?.position?.created !== created;
     const [parts, horizonMs] = [this.#partsOf(page), this.#horizonMs(group)];
     const runs: Part[][] = [];
     let runBytes = Infinity;
     for (const part of parts) {
+      if (!history.seal(page.owner, part)) break;
       if (isDeleted || (part.newestMs <= horizonMs && !(part.kinds & EventKind.failed))) {
         doomed.push(part);
         continue;

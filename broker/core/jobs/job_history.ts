@@ -1,5 +1,5 @@
 // Writes and reads what has happened to the jobs of a shard: outcomes, times and errors
-// (spec/jobs.md §1). Each commit appends parts, and `HistorySweeper` merges and removes them.
+// (spec/jobs.md §1). Each commit writes parts, and `HistorySweeper` merges and removes them.
 
 import type { GroupJournal } from "../groups/group_journal.ts";
 import { pageOf } from "../groups/journal_format.ts";
@@ -13,6 +13,16 @@ export const MAX_ERRORS = 5;
 /** Decoded parts that are cached, for the pages of a list. */
 const CACHED_PARTS = 4;
 
+/** A part of fewer events and bytes is written again with the next ones: that spares a merge. */
+const OPEN = { events: 16, bytes: 256 };
+
+/** The newest part of a group, while it is small. */
+interface OpenPart {
+  readonly page: number;
+  readonly key: string;
+  readonly events: JobEvent[];
+}
+
 /** What is stored about one job. */
 export interface JobRecord {
   /** How it last finished. */
@@ -25,6 +35,10 @@ export interface JobRecord {
 export class JobHistory {
   readonly #journal: GroupJournal;
   readonly #cached = new Map<Part, readonly JobEvent[]>();
+  /** By owner; its last write is committed. */
+  readonly #open = new Map<string, OpenPart>();
+  /** Keys of the small parts that are being written. */
+  readonly #writing = new Set<string>();
 
   constructor(journal: GroupJournal) {
     this.#journal = journal;
@@ -32,6 +46,11 @@ export class JobHistory {
 
   /** Submits `events`, oldest first, in this turn. @throws {StorageError} */
   append(owner: string, events: readonly JobEvent[]): Promise<unknown> {
+    const first = pageOf(events[0]!.offset);
+    if (isSmall(events) && events.every(({ offset }) => pageOf(offset) === first)) {
+      return this.#extend(owner, first, events);
+    }
+    this.#open.delete(owner);
     const writes: Promise<unknown>[] = [];
     const open = new Map<number, { events: JobEvent[]; bytes: number }>();
     const write = (page: number): void => {
@@ -48,6 +67,12 @@ export class JobHistory {
     }
     for (const page of open.keys()) write(page);
     return writes.length === 1 ? writes[0]! : Promise.all(writes);
+  }
+
+  /** Makes sure that `append` leaves a part alone; false if it is writing it now. */
+  seal(owner: string, { key }: Part): boolean {
+    if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
+    return !this.#writing.has(key);
   }
 
   /** The committed events of one job. @throws {StorageError} */
@@ -83,4 +108,28 @@ export class JobHistory {
       return events;
     });
   }
+
+  #extend(owner: string, page: number, events: readonly JobEvent[]): Promise<unknown> {
+    const last = this.#open.get(owner);
+    const part = last?.page === page
+      ? last
+      : { page, key: this.#journal.jobs.history.nextKey(owner, page), events: [] };
+    part.events.push(...events);
+    this.#open.delete(owner);
+    this.#writing.add(part.key);
+    const sequence = this.#journal.jobs.history.lastSequence;
+    const written = this.#journal.write(part.key, encodePart(part.events));
+    written.then(() => {
+      this.#writing.delete(part.key);
+      // Newer events belong in a part with a higher number than any other.
+      const isNewest = sequence === this.#journal.jobs.history.lastSequence;
+      if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
+    }, () => this.#writing.delete(part.key));
+    return written;
+  }
+}
+
+function isSmall(events: readonly JobEvent[]): boolean {
+  return events.length < OPEN.events &&
+    events.reduce((bytes, { data }) => bytes + data.length, 0) < OPEN.bytes;
 }
