@@ -252,7 +252,7 @@ export class ClaimWorker implements GroupWorker {
     const mayRun = !job.claim.wasLost || await this.#confirm(job, startMs);
     const settlement = mayRun ? await this.#handle(job) : RELEASE;
     const nowMs = monotonicMs();
-    plan.ended(nowMs);
+    plan.ended(nowMs - startMs);
     plan.released(shard);
     // A worker that stopped waiting has given it back.
     if (job.state !== "running") return;
@@ -340,6 +340,7 @@ export class ClaimWorker implements GroupWorker {
   /** Returns a job whose handler never started. */
   #release(plan: WorkerPlan, job: WorkerJob): void {
     plan.released(job.claim.shard);
+    plan.overestimated();
     void this.#settle(plan, job, RELEASE);
   }
 

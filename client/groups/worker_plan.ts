@@ -14,8 +14,10 @@ const MAX_POLL_RECORDS = 256;
 const MAX_PREFETCH = 2 * MAX_POLL_RECORDS;
 /** Records whose settling is under way, from which on no more are claimed. */
 const MAX_SETTLING = 1024;
-/** The pace of the handlers is measured over this time. By default, half its work is prefetched. */
-const PACE_MS = 100;
+/** By default a worker prefetches what its handlers finish in this time. */
+const AHEAD_MS = 50;
+/** The weight of the latest handler in the mean of their durations. */
+const MEAN_WEIGHT = 1 / 16;
 const NO_POLLS: readonly PollOrder[] = [];
 /** How long a shard is left alone after a failed poll. */
 const BACKOFF: ResolvedPolicy = {
@@ -62,10 +64,10 @@ export class WorkerPlan {
   readonly #fixedPrefetch: number | null;
   /** The one that was polled longest ago comes first. */
   readonly #shards: Map<number, ShardPlan>;
-  /** Handlers that ended in the present and in the last span of `PACE_MS`. */
-  #ended = 0;
-  #endedBefore = 0;
-  #spanEndMs = -Infinity;
+  /** How long handlers have taken lately. */
+  #meanMs: number | null = null;
+  /** Handlers that have ended since a prefetched record last waited in vain. */
+  #streak = 0;
 
   /** Nothing polled yet. `prefetch`: `null` = as the pace of the handlers suggests. */
   constructor(concurrency: number, prefetch: number | null, shards: readonly number[]) {
@@ -93,22 +95,24 @@ export class WorkerPlan {
     return this.running < this.#concurrency;
   }
 
-  /** A handler has ended. */
-  ended(nowMs: number): void {
+  /** A handler has ended after `tookMs`. */
+  ended(tookMs: number): void {
     this.running--;
-    if (nowMs >= this.#spanEndMs) {
-      this.#endedBefore = nowMs < this.#spanEndMs + PACE_MS ? this.#ended : 0;
-      this.#ended = 0;
-      this.#spanEndMs = nowMs + PACE_MS;
-    }
-    this.#ended++;
+    this.#streak++;
+    this.#meanMs ??= tookMs;
+    this.#meanMs += MEAN_WEIGHT * (tookMs - this.#meanMs);
+  }
+
+  /** A record is given back because no handler became free for it. */
+  overestimated(): void {
+    this.#streak = 0;
   }
 
   /** Polls to send now; each is under way until `answered` or `failed`. */
   polls(nowMs: number): readonly PollOrder[] {
     if (this.settling >= MAX_SETTLING) return NO_POLLS;
     const { size } = this.#shards;
-    const prefetch = this.#prefetchAt(nowMs);
+    const prefetch = this.#prefetch;
     let [held, promised, due, busy] = [0, 0, 0, 0];
     for (const plan of this.#shards.values()) {
       held += plan.held;
@@ -190,12 +194,12 @@ export class WorkerPlan {
    * Records to hold beyond those being handled. Fast handlers would wait for a round trip with few;
    * slow ones would keep many from other workers.
    */
-  #prefetchAt(nowMs: number): number {
+  get #prefetch(): number {
     if (this.#fixedPrefetch !== null) return this.#fixedPrefetch;
-    if (this.isLimited || nowMs >= this.#spanEndMs + PACE_MS) return 0;
-    // Slow handlers too may all end together.
-    const pace = Math.max(this.#ended, this.#endedBefore) - this.#concurrency;
-    return Math.min(Math.max(0, Math.floor(pace / 2)), MAX_PREFETCH);
+    if (this.isLimited || this.#meanMs === null || this.#meanMs >= AHEAD_MS) return 0;
+    // A few fast handlers prove little, so it grows with their number.
+    const fitting = Math.floor(this.#concurrency * AHEAD_MS / this.#meanMs);
+    return Math.min(fitting, this.#streak, MAX_PREFETCH);
   }
 }
 

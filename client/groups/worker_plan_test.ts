@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { AuthError, ConnectionError, NotFoundError, TimeoutError } from "../failure/classes.ts";
-import { WorkerPlan } from "./worker_plan.ts";
+import { type PollOrder, WorkerPlan } from "./worker_plan.ts";
 import { settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 
 const about = { message: "test", operation: "group.poll" };
@@ -38,7 +38,7 @@ Deno.test("fast handlers get more records ahead, slow ones do not", () => {
     for (let done = 0; done < 60; done++) {
       plan.running++;
       nowMs += handlerMs;
-      plan.ended(nowMs);
+      plan.ended(handlerMs);
       plan.released(0);
       for (const { maxRecords } of plan.polls(nowMs)) plan.answered(0, maxRecords);
     }
@@ -48,10 +48,17 @@ Deno.test("fast handlers get more records ahead, slow ones do not", () => {
   assert(askedAfter(200) <= 2, `${askedAfter(200)} records ahead of slow handlers`);
 });
 
-Deno.test("handlers that were fast a while ago get nothing ahead", () => {
+Deno.test("fast handlers prefetch however slow the broker is, until a record waits in vain", () => {
   const plan = new WorkerPlan(1, null, [0]);
-  for (plan.running = 50; plan.running > 0;) plan.ended(0);
-  assertEquals(plan.polls(1000).map(({ maxRecords }) => maxRecords), [1]);
+  const round = (nowMs: number): number => {
+    const [{ maxRecords }] = plan.polls(nowMs) as [PollOrder];
+    plan.answered(0, 0);
+    for (plan.running = maxRecords; plan.running > 0;) plan.ended(1);
+    return maxRecords;
+  };
+  assertEquals([0, 1, 2, 3, 4, 5, 6].map((at) => round(1000 * at)), [1, 2, 4, 8, 16, 32, 51]);
+  plan.overestimated();
+  assertEquals(round(7000), 1);
 });
 
 Deno.test("idle shards are watched, and all the room goes to those with a backlog", () => {

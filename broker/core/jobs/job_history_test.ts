@@ -15,6 +15,11 @@ const statusOf = (world: GroupWorld, offset: number) => world.group().jobs.statu
 const partsIn = ({ journal }: GroupWorld) =>
   [...journal.jobs.history.owners.values()].flatMap((pages) => [...pages.values()].flat());
 
+/** A second at a time, since a step of the sweeper takes more turns than `pass` waits for. */
+async function sweep(world: GroupWorld, seconds: number) {
+  for (let second = 0; second < seconds; second++) await world.time.pass(1000);
+}
+
 async function fail(world: GroupWorld, offset: number, detail: string) {
   const { token } = await claim(world, 1);
   const { attempts } = await statusOf(world, offset);
@@ -64,7 +69,7 @@ Deno.test("memory grows by the page, not by the job, and is returned after the T
     if (offset === 1500) await fail(world, offset, "boom");
     else await world.poll(1).then(() => world.group().ack(offset, 1, bytes(`${offset}`)));
   }
-  await world.time.pass(30_000);
+  await sweep(world, 30);
   await world.crash();
   assertEquals(partsIn(world).length, 3);
   assertEquals((await statusOf(world, 2999)).result, bytes("2999"));
@@ -72,13 +77,13 @@ Deno.test("memory grows by the page, not by the job, and is returned after the T
   assertEquals(await listed(world, "completed"), completed);
   assertEquals(await listed(world, "completed", true), completed.toReversed());
 
-  await world.time.pass(40_000);
+  await sweep(world, 40);
   assertEquals(await statusOf(world, 2999), { state: "expired" });
   assertEquals(await listed(world, "completed"), []);
   assertEquals(partsIn(world).map(({ from, to }) => [from, to]), [[1500, 1501]]);
   assertEquals((await statusOf(world, 1500)).errors![0]!.text, "boom", "a dead job keeps it");
   await world.group().discard(1500);
-  await world.time.pass(70_000);
+  await sweep(world, 70);
   assertEquals(partsIn(world), []);
 });
 
