@@ -187,7 +187,7 @@ export class CopiedLog {
   ): Promise<number | null> {
     const theirs = from < to ? [...records] : [];
     for (let at = from; at < to;) {
-      const page = await this.log.read(at, { until: to });
+      const page = await this.log.readSome(at, { until: to });
       const held = page.records.find((record) => !isSame(record, theirs[record.offset - first]!));
       if (held !== undefined) return held.offset;
       at = page.next;

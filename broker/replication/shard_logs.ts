@@ -181,7 +181,7 @@ export class ShardLogs {
 async function recoverHistory(log: SegmentLog): Promise<void> {
   const epochs: Epoch[] = [];
   for (let from = log.base; from < log.tail;) {
-    const { records, next } = await log.read(from);
+    const { records, next } = await log.readSome(from);
     for (const { kind, payload, offset } of records) {
       if (kind !== RecordKind.generationStart) continue;
       const generation = new DataView(payload.buffer, payload.byteOffset).getBigUint64(0);

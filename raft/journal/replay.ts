@@ -51,7 +51,7 @@ export async function replayLog(log: SegmentLog, snapshots: SnapshotFiles): Prom
   const marks: Mark[] = [];
   let state = emptyState(log.base > 0);
   for (let next = log.base; next < log.tail;) {
-    const page = await log.read(next, { maxBytes: PAGE_BYTES });
+    const page = await log.readSome(next, { maxBytes: PAGE_BYTES });
     for (const { payload } of page.records) state = fold(state, decodeRecord(payload));
     next = page.next;
     marks.push({ offset: next, last: lastIndex(state) });

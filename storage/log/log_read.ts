@@ -77,6 +77,20 @@ export function readLog(state: LogState, start: number, limits: ReadLimits): Pro
   });
 }
 
+/**
+ * Like `readLog`, for a loop that has to reach an offset: an empty page is an error, because the
+ * log has failed or was truncated, and reading again would never end.
+ */
+export async function readSome(
+  state: LogState,
+  start: number,
+  limits: ReadLimits,
+): Promise<LogPage> {
+  const page = await readLog(state, start, limits);
+  if (page.next > start) return page;
+  throw state.failure ?? new StorageError("busy", `${state.label} was truncated`);
+}
+
 /** Shows `observer` every record from `from` to before `until`. */
 export async function observeLog(
   state: LogState,
@@ -85,7 +99,7 @@ export async function observeLog(
   until: number,
 ): Promise<void> {
   for (let next = from; next < until;) {
-    const page = await readLog(state, next, { until });
+    const page = await readSome(state, next, { until });
     for (const record of page.records) observer.observe(record.offset, record);
     next = page.next;
   }

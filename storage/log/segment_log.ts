@@ -14,7 +14,7 @@ import { resetLog, truncateLog } from "./cut.ts";
 import type { Generations } from "./generations.ts";
 import type { Landmarks } from "./landmarks.ts";
 import type { BodyShape } from "./log_bodies.ts";
-import { readBodies, readLog, readRun } from "./log_read.ts";
+import { readBodies, readLog, readRun, readSome } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
 import type { LogState } from "./log_state.ts";
 import { openLog } from "./open_log.ts";
@@ -226,6 +226,11 @@ export class SegmentLog {
   /** Reads from `start` on (spec/storage.md §9); generation starts and commits come as stored. */
   read(start: number, limits: ReadLimits = {}): Promise<LogPage> {
     return readLog(this.#state, start, limits);
+  }
+
+  /** Reads at least one record from `start` on; `busy` or the log's failure if there is none. */
+  readSome(start: number, limits: ReadLimits = {}): Promise<LogPage> {
+    return readSome(this.#state, start, limits);
   }
 
   /**

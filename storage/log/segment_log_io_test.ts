@@ -377,3 +377,13 @@ Deno.test("a commit of records that a cut removes is rejected, before or after t
     assertEquals(texts(await everything(log)), ["x", "y", "z"]);
     await log.close();
   }));
+
+Deno.test("a loop that reads up to an offset ends when a cut has removed it", () =>
+  withFolder(async (directory) => {
+    const log = await SegmentLog.open(environment(), directory, "log");
+    await log.append([plain("a"), plain("b")]);
+    const { next } = await log.readSome(0, { maxRecords: 1 });
+    await log.truncate(1);
+    await assertRejects(() => log.readSome(next, { until: 2 }), StorageError, "truncated");
+    await log.close();
+  }));

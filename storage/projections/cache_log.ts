@@ -357,8 +357,7 @@ export class CacheLog implements CacheIndex, Compactable {
   /** For compactions: the live puts below `cut` again, in the order of the log. */
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
     for (let from = this.#log.base; from < cut;) {
-      const { records, next } = await this.#log.read(from, { until: cut });
-      if (records.length === 0) throw new StorageError("busy", `${this.label} was truncated`);
+      const { records, next } = await this.#log.readSome(from, { until: cut });
       let bytes = 0;
       for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
         bytes += await this.#copy(records.slice(at, at + COPIES_PER_STEP));

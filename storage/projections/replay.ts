@@ -4,7 +4,7 @@
 
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
-import { StorageError, TrimmedError } from "../storage_error.ts";
+import { TrimmedError } from "../storage_error.ts";
 
 /** What a log is read into. */
 export interface Replayed {
@@ -51,10 +51,7 @@ export class Replay {
       }
       if (this.#next >= until) return;
       try {
-        const { records, next } = await this.#log.read(this.#next, { until });
-        if (records.length === 0) {
-          throw new StorageError("busy", `${this.#log.label} was truncated`);
-        }
+        const { records, next } = await this.#log.readSome(this.#next, { until });
         for (const record of records) this.#index.replay(record);
         this.#next = next;
       } catch (error) {

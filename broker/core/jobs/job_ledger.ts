@@ -78,7 +78,7 @@ export class JobLedger {
     this.#timerCount = timers.size;
     for (const entry of entries.values()) this.#charge(chargeOf(entry));
     for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
-      const { records, next } = await log.read(from, { until: log.tail });
+      const { records, next } = await log.readSome(from, { until: log.tail });
       for (const record of records) {
         const stamp = stampIn(blockOf(record));
         if (stamp === null) continue;
