@@ -113,6 +113,7 @@ export class SimulatedBroker {
       FELIX_DURABLE_SCRUB_INTERVAL_SECONDS: "20",
       FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "3",
       FELIX_GROUP_MAX_ATTEMPTS: `${MAX_ATTEMPTS}`,
+      FELIX_GROUP_VISIBILITY_TIMEOUT_MS: `${this.#profile.claimMs}`,
       ...this.#env,
     };
     const { settings } = loadConfig({ args: [], env, readFile: () => null }) as LoadedConfig;

@@ -25,6 +25,8 @@ export const SHARDS = 2;
 /** The queue with timers, ids and schedules, and the one with limits and retention. */
 export const TIMED = "timed";
 export const LIMITED = "limited";
+/** The queue whose workers crash, stop and stall. */
+export const WORKED = "worked";
 /** Two of the smallest segments: under a lower bound, retention may remove the newest records. */
 export const RETAINED_BYTES = 128 * 1024;
 
@@ -70,6 +72,7 @@ export class SimulatedCluster {
     const retention = { max_size_bytes: RETAINED_BYTES };
     await this.createStream(SHARDED, { shards: SHARDS, retention });
     await this.createStream(LIMITED, { retention });
+    await this.createStream(WORKED, { shards: SHARDS });
     await this.createCache(CACHE);
   }
 

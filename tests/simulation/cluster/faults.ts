@@ -68,7 +68,7 @@ const TABLE = {
   isolate: {
     isTolerated: true,
     begin: (scene) =>
-      partition(scene, (...ends) => ends.includes(scene.target.id) && !ends.includes("clients")),
+      partition(scene, (...ends) => ends.includes(scene.target.id) && !ends.some(isClient)),
   },
   "one-way": {
     isTolerated: true,
@@ -82,7 +82,7 @@ const TABLE = {
     },
   },
   "lost-replies": {
-    begin: (scene) => partition(scene, (from, to) => from === scene.target.id && to === "clients"),
+    begin: (scene) => partition(scene, (from, to) => from === scene.target.id && isClient(to)),
   },
   "control-plane": {
     begin(scene) {
@@ -201,6 +201,10 @@ export type FaultName = keyof typeof TABLE;
 
 /** All faults. */
 export const FAULTS: Readonly<Record<FaultName, Fault>> = TABLE;
+
+function isClient(name: string): boolean {
+  return name === "clients" || name.startsWith("worker");
+}
 
 /** Kills the target between two disk operations, or after a moment if it makes too few. */
 async function crash({ target, random }: Scene): Promise<void> {

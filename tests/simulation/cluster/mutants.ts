@@ -75,8 +75,29 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a new leader forgets durable claims",
     file: "core/groups/group_progress.ts",
-    from: "if (retry.claimMs) {",
+    from: "if (claimMs) {",
     to: "if (false) {",
     profile: "limits and key order",
+  },
+  {
+    name: "a new leader forgets the claims of a worker's poll",
+    file: "core/groups/group_progress.ts",
+    from: "this.#restoreBatches(stored);",
+    to: "",
+    profile: "stays with its worker",
+  },
+  {
+    name: "a claim counts as an attempt before its handler has started",
+    file: "core/groups/group_tracker.ts",
+    from: "started: token === 0,",
+    to: "started: true,",
+    profile: "kills its workers",
+  },
+  {
+    name: "a group forgets the jobs that were moved into the journal",
+    file: "core/groups/group.ts",
+    from: "this.policy.settings.keep ? moved :",
+    to: "false ? moved :",
+    profile: "outlive retention",
   },
 ];

@@ -19,6 +19,8 @@ export interface Profile {
   readonly compactBytes: number;
   /** How long a broker or its volume may be missing before its replicas are replaced. */
   readonly restoreAfterMs: number;
+  /** The brokers' default length of a claim. */
+  readonly claimMs: number;
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -34,6 +36,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     syncMs: random.pick([0.5, 4, 15]),
     compactBytes: random.pick([0, 1024, 4096]),
     restoreAfterMs: random.pick([20_000, 300_000]),
+    claimMs: random.pick([5000, 5000, 10_000, 10_000, 30_000]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

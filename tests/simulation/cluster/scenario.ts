@@ -40,6 +40,7 @@ export const SCENARIO_PROFILE: Profile = {
   syncMs: 4,
   compactBytes: 0,
   restoreAfterMs: 300_000,
+  claimMs: 30_000,
 };
 
 /** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */

@@ -17,6 +17,7 @@ import { LimitedJobs } from "./limited_jobs.ts";
 import { eventually, ignoreFailedCall, LIVENESS_MS } from "./liveness.ts";
 import { ROUTINES } from "./routines.ts";
 import { TimedJobs } from "./timed_jobs.ts";
+import { WorkedJobs } from "./worked_jobs.ts";
 
 const WRITERS = 3;
 const timeoutMs = CALL_MS;
@@ -36,7 +37,7 @@ export class Workload {
   readonly #replacedVersions = new Set<bigint | string>();
   /** The cache as its watcher has seen it; `null` once the watch has ended. */
   #watched: Map<string, string | null> | null = new Map();
-  #jobs: readonly (TimedJobs | LimitedJobs)[] = [];
+  #jobs: readonly (TimedJobs | LimitedJobs | WorkedJobs)[] = [];
   #values = 0;
   #isRunning = true;
 
@@ -152,12 +153,16 @@ export class Workload {
     const { client } = await this.#connect("jobs", { times: true });
     const timed = new TimedJobs(this.#cluster, client);
     const limited = new LimitedJobs(this.#cluster, client);
-    this.#jobs = [timed, limited];
-    await Promise.all([timed.start(this.#consumers[0]!.client), limited.start()]);
+    const worked = new WorkedJobs(this.#cluster, client);
+    this.#jobs = [timed, limited, worked];
+    await Promise.all([timed.start(this.#consumers[0]!.client), limited.start(), worked.start()]);
     this.#repeat(400, () => timed.step());
     this.#repeat(400, () => timed.step());
     this.#repeat(250, () => limited.add());
     for (const { client } of this.#consumers) this.#repeat(100, () => limited.work(client));
+    this.#repeat(300, () => worked.step());
+    this.#repeat(2000, () => worked.workers.disturb().then(() => sleep(2000)));
+    this.#repeat(2000, () => worked.pause().then(() => sleep(6000)));
   }
 
   async #connect(name: string, options: { times?: boolean } = {}): Promise<Caller> {

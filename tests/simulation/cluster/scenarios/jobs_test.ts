@@ -1,12 +1,15 @@
 // Jobs through changes of leader, daylight-saving changes and a clock that is set back.
 
 import { assertEquals } from "@std/assert";
-import { sleep } from "../../../support/poll.ts";
-import { LIMITED, type SimulatedCluster, TIMED } from "../cluster.ts";
+import { poll, sleep } from "../../../support/poll.ts";
+import type { SimulatedBroker } from "../broker.ts";
+import { LIMITED, type SimulatedCluster, TIMED, WORKED } from "../cluster.ts";
+import type { JobKind } from "../job_workers.ts";
 import { LimitedJobs } from "../limited_jobs.ts";
 import type { Scenario, Scenarios } from "../scenario.ts";
 import { TimedJobs } from "../timed_jobs.ts";
-import { create, nextLeader } from "./scene.ts";
+import { WorkedJobs } from "../worked_jobs.ts";
+import { create, moveTo, nextLeader } from "./scene.ts";
 import { asSteps } from "./steps.ts";
 
 const STEP_MS = 600_000;
@@ -61,6 +64,22 @@ function acrossChange(day: string, expected: Record<string, string[]>): Scenario
   };
 }
 
+/** Runs `script` with workers on a queue of one shard, then judges its jobs. */
+function withWorkers(
+  script: (cluster: SimulatedCluster, jobs: WorkedJobs) => Promise<void>,
+): Scenario {
+  return {
+    async run(cluster) {
+      await create(cluster, "stream", WORKED);
+      const jobs = new WorkedJobs(cluster, await cluster.connect());
+      await jobs.start();
+      await script(cluster, jobs);
+      await jobs.finish();
+      assertEquals(jobs.problems, []);
+    },
+  };
+}
+
 const HOURLY = ["00:30", "01:30", "02:30"];
 
 export const SCENARIOS: Scenarios = {
@@ -86,6 +105,57 @@ export const SCENARIOS: Scenarios = {
       assertEquals(jobs.problems, []);
     },
   },
+  "a running job stays with its worker through a failover, a restart and a move": withWorkers(
+    async (cluster, jobs) => {
+      const added = [];
+      const changes = [
+        () => failOver(cluster, WORKED),
+        async (leader: SimulatedBroker) => void await leader.stop().then(() => leader.start()),
+        (leader: SimulatedBroker) =>
+          moveTo(cluster, WORKED, cluster.brokers.find((other) => other !== leader)!),
+      ];
+      for (const change of changes) {
+        // The first has reported its start when the leader changes, and the second has not.
+        added.push(await jobs.add("stuck", 0));
+        await sleep(1500);
+        added.push(await jobs.add("stuck", 0));
+        await sleep(100);
+        await change(await cluster.leaderOf(WORKED));
+        await cluster.settled();
+      }
+      await sleep(cluster.profile.claimMs);
+      const runs = added.map((job) => jobs.workers.runs.get(job!.data.name)!);
+      assertEquals(
+        runs.map((each) => each.map((run) => run.abortedMs)),
+        runs.map(() => [Infinity]),
+      );
+    },
+  ),
+  "a stopped worker gives back the last attempt of a running job": withWorkers(async (_, jobs) => {
+    const job = await jobs.add("stuck", 0, { attempts: 1 });
+    const runs = await poll(() => jobs.workers.runs.get(job!.data.name));
+    await jobs.workers.stop(runs[0]!.host);
+    await poll(() => runs.length === 2, { deadlineMs: 2000, what: "a second run" });
+  }),
+  "only the job that kills its workers dies": withWorkers(async (_, jobs) => {
+    const add = (kind: JobKind) => jobs.add(kind, 0, { attempts: 1 });
+    const addPlain = () => Array.from({ length: 20 }, () => add("plain"));
+    await Promise.all(addPlain());
+    const added = await Promise.all([...addPlain(), add("poison"), ...addPlain()]);
+    const ends = await Promise.allSettled(added.map((job) => job!.handle.result()));
+    assertEquals(ends.flatMap(({ status }, at) => status === "rejected" ? at : []), [20]);
+  }),
+  "dead and stuck jobs outlive retention through failovers": withWorkers(async (cluster, jobs) => {
+    const [dead, stuck] = [await jobs.add("failing", 0), await jobs.add("stuck", 0)];
+    for (let round = 0; round < 3; round++) {
+      const added = await Promise.all(Array.from({ length: 10 }, () => jobs.add("plain", 0)));
+      const isRemoved = async () => (await jobs.inspect(added[0]))!.data === undefined;
+      await poll(isRemoved, { everyMs: 500, what: "retention" });
+      await failOver(cluster, WORKED);
+      assertEquals((await jobs.inspect(dead))?.state, "dead");
+      assertEquals((await jobs.inspect(stuck))?.state, "active");
+    }
+  }),
   "schedules when summer time begins": acrossChange("2025-03-30", {
     "30 2 * * *": ["01:00"],
     "30 * * * *": HOURLY,
