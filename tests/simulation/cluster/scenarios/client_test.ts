@@ -183,7 +183,7 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     await stream.publishBatch(["started", "prefetched"]);
     const group = stream.group("g", { assumedVisibilityMs: 5000 });
     const handler = () => sleep(4000).then(() => true as never);
-    const worker = group.consume(handler, { concurrency: 1 });
+    const worker = group.consume(handler, { concurrency: 1, prefetch: 1 });
     await poll(() => worker.stats().held === 2, { what: "both jobs" });
     await worker.stop();
     const [claim] = await group.poll();
