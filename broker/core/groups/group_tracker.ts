@@ -101,6 +101,8 @@ export class GroupTracker {
   readonly #lost = new LostJobs();
   /** What is still open below was spared by `trim`. */
   #trimmedTo = 0;
+  /** The lanes know the owed records below, which no scan of the log will find. */
+  #placedBelow = 0;
   /** Records in `#held` whose last delivery lapsed: to be set aside. */
   #spent: number[] = [];
   /** Nothing in `#held` is owed again before. */
@@ -209,7 +211,8 @@ export class GroupTracker {
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
     for (const offset of this.#held.keys()) lanes?.held(offset);
     // The scan finds what is owed from the cursor and the start of the log on.
-    for (const [from, to] of this.#owed.runs(0, Math.max(this.committed, this.#trimmedTo))) {
+    this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
+    for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
       for (let offset = from; offset < to; offset++) lanes?.owed(offset);
     }
   }
@@ -480,9 +483,10 @@ export class GroupTracker {
       const state = offset < base ? this.stateOf(offset) : "finished";
       if (state !== "finished") removed.delete(offset);
       // No scan will come to it.
-      if (state === "waiting" && !this.#owed.has(offset)) this.#owe(offset, 0);
+      const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
+      if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
     }
-    this.#trimmedTo = base;
+    this.#placedBelow = this.#trimmedTo = base;
     const { committed } = this;
     let trimmed = 0;
     for (const offset of this.#held.keys()) {

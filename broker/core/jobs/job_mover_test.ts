@@ -55,6 +55,19 @@ for (const restarts of [false, true]) {
   });
 }
 
+Deno.test("a moved job that is due for a retry joins its lane after a crash", async () => {
+  const world = await GroupWorld.open();
+  await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
+  await add(world, keyed("due", "a"));
+  await world.poll(1);
+  await finishMany(world);
+  await world.group().nack(0, 1, 0);
+  await retain(world);
+  assertEquals(world.log.base, world.log.tail);
+  await world.crash();
+  assertEquals(await world.poll(1), "0=due#2");
+});
+
 Deno.test("a backlog is not copied, nor more than the size limit", async () => {
   const world = await GroupWorld.open();
   await addNumbered(world, 10);
