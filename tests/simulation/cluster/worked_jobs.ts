@@ -122,7 +122,7 @@ export class WorkedJobs {
     if (job === undefined) return null;
     const { data, data: { name }, ended } = job;
     const info = await job.handle.info(CALL);
-    this.#check(info !== null, `${name} is unknown`);
+    this.#check(info !== null, `${name} (${job.handle.id}) is unknown`);
     if (info === null) return null;
     const isFinished = info.state === "completed" || info.state === "cancelled";
     this.#check(
