@@ -110,6 +110,8 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
 
     ledger.admit(newBytes);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
+    const archiving = ledger.archiveIds(timers.keys());
+    if (archiving !== null) await archiving;
     const writes: Promise<void>[] = [];
     timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
     if (appends.length > 0) writes.push(ledger.appender.append(appends));

@@ -7,6 +7,8 @@ import { type ArchivedId, decodeBlock, encodeBlock, type IdBlock, mayHold } from
 import { PREFIX } from "./job_format.ts";
 
 const BLOCK_IDS = 1024;
+/** A block with fewer ids is rewritten with the next ones, so that blocks stay few. */
+const SMALL_BLOCK_IDS = 64;
 /** While the journal takes no writes, ids beyond these are forgotten. */
 const MAX_PENDING = 64 * BLOCK_IDS;
 
@@ -15,6 +17,9 @@ export class IdArchive {
   readonly #journal: GroupJournal;
   /** Not committed yet, oldest first. */
   readonly #pending: ArchivedId[] = [];
+  /** The ids of the block that was written last, if it is small. */
+  #small: readonly ArchivedId[] = [];
+  #flushing: Promise<void> = Promise.resolve();
   /** The block that was read last. */
   #cached: { readonly block: IdBlock; readonly ids: readonly ArchivedId[] } | null = null;
 
@@ -27,14 +32,15 @@ export class IdArchive {
     if (this.#journal.hasRecords && this.#pending.length < MAX_PENDING) this.#pending.push(id);
   }
 
-  /** One call at a time. @throws {StorageError} */
-  async flush(wallMs: number): Promise<void> {
-    const { jobs } = this.#journal;
-    for (let left = this.#pending.length; left > 0; left -= BLOCK_IDS) {
-      const ids = this.#pending.slice(0, BLOCK_IDS);
-      await this.#journal.write(PREFIX.ids + ++jobs.lastIdBlock, encodeBlock(ids, wallMs));
-      this.#pending.splice(0, ids.length);
-    }
+  /** Whether some ids are not committed yet. */
+  get hasPending(): boolean {
+    return this.#pending.length > 0;
+  }
+
+  /** Resolves when the ids added so far are committed. @throws {StorageError} */
+  flush(wallMs: number): Promise<void> {
+    const write = () => this.#writePending(wallMs);
+    return this.#flushing = this.#flushing.then(write, write);
   }
 
   /** Deletes the blocks for which `isDoomed` holds. @throws {StorageError} */
@@ -62,6 +68,20 @@ export class IdArchive {
       if (found !== undefined) return found;
     }
     return undefined;
+  }
+
+  async #writePending(wallMs: number): Promise<void> {
+    const { jobs } = this.#journal;
+    for (let left = this.#pending.length; left > 0;) {
+      const before = jobs.idBlocks.has(jobs.lastIdBlock) ? this.#small : [];
+      const added = this.#pending.slice(0, BLOCK_IDS - before.length);
+      const ids = [...before, ...added];
+      if (before.length === 0) jobs.lastIdBlock++;
+      this.#small = [];
+      await this.#journal.write(PREFIX.ids + jobs.lastIdBlock, encodeBlock(ids, wallMs));
+      if (ids.length < SMALL_BLOCK_IDS) this.#small = ids;
+      left -= this.#pending.splice(0, added.length).length;
+    }
   }
 
   async #read(key: string, block: IdBlock): Promise<readonly ArchivedId[]> {

@@ -189,6 +189,29 @@ Deno.test("a reference names one job although its id is used again", async () =>
   assertEquals(await world.poll(1), "1=waiting#1");
 });
 
+for (const next of ["delayed", "cancelled"]) {
+  Deno.test(`a reference survives a crash just after a ${next} job has taken its id`, async () => {
+    const world = await GroupWorld.open();
+    const [first] = await add(world, job("first", { id: "a", dueMs: world.wallMs + 500 }));
+    await world.time.pass(2000);
+    await world.poll(1).then(() => world.group().ack(0));
+    const dueMs = next === "delayed" ? world.wallMs + 5000 : null;
+    await add(world, job("second", { id: "a", dueMs }));
+    if (next === "cancelled") await world.groups.actions.cancel(world.group(), 1);
+    await world.crash();
+    assertEquals(await world.groups.queries.locate({ id: "a", request: first!.request! }), 0);
+  });
+}
+
+Deno.test("ids that are archived one by one share blocks", async () => {
+  const world = await GroupWorld.open();
+  for (let count = 0; count < 40; count++) {
+    await add(world, job("", { id: "a", dueMs: world.wallMs + 5000 }));
+    await world.groups.actions.cancel(world.group(), { id: "a" });
+  }
+  assertEquals(world.journal.jobs.idBlocks.size, 1);
+});
+
 Deno.test("a drain cancels what is not running, and frees the ids", async () => {
   const world = await GroupWorld.open();
   const withId = (id: string, dueMs: number | null = null) => job(id, { id, dueMs, dedupeMs: 1e6 });

@@ -122,7 +122,7 @@ export class JobLedger {
   putTimer(key: string, timer: Timer, hadTimer: boolean): Promise<void> {
     const { dueMs } = timer;
     return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
-      this.#written(key, null, hadTimer, true);
+      this.#written(key, null, hadTimer);
       this.#timerCount++;
       this.#charge(chargeOf());
       const { timers } = this.#stored;
@@ -131,8 +131,21 @@ export class JobLedger {
     });
   }
 
+  /** Archives the ids at `keys`, which timers are about to overwrite. @throws {StorageError} */
+  archiveIds(keys: Iterable<string>): Promise<void> | null {
+    let isAnyUsed = false;
+    for (const key of keys) {
+      const entry = this.#stored.entries.get(key);
+      if (entry === undefined || !("request" in entry)) continue;
+      this.archive.add({ ...entry, id: key.slice(PREFIX.id.length) });
+      isAnyUsed = true;
+    }
+    return isAnyUsed ? this.#flushArchive() : null;
+  }
+
   /** Journals or deletes an entry, under the key's lock. @throws {StorageError} */
   async put(key: string, entry: Entry | null): Promise<void> {
+    if (this.archive.hasPending) await this.#flushArchive();
     const hadTimer = this.hasTimer(key);
     await this.#on.journal.write(key, entry && encodeEntry(entry));
     this.#written(key, entry, hadTimer);
@@ -183,7 +196,13 @@ export class JobLedger {
     this.#isClosed = true;
   }
 
+  /** Until an id's previous job is archived, only its entry in the journal can restore it. */
+  #flushArchive(): Promise<void> {
+    return this.archive.flush(this.#on.environment.wallMs());
+  }
+
   async #flush(keys: readonly string[]): Promise<void> {
+    if (this.archive.hasPending) await this.#flushArchive();
     await allEnded(keys.map((key) => {
       const entry = this.#flushing.get(key);
       return entry && this.#on.journal.write(key, encodeEntry(entry));
@@ -211,19 +230,18 @@ export class JobLedger {
     this.#dirty.set(key, entry);
   }
 
-  #written(key: string, entry: Entry | null, hadTimer: boolean, isTimer = false): void {
+  #written(key: string, entry: Entry | null, hadTimer: boolean): void {
     this.#dirty.delete(key);
     this.#flushing.delete(key);
-    this.#set(key, entry, hadTimer, isTimer);
+    this.#set(key, entry, hadTimer);
   }
 
-  /** `isTimer`: a timer takes the key, which so has no entry. */
-  #set(key: string, entry: Entry | null, hadTimer: boolean, isTimer = false): void {
+  #set(key: string, entry: Entry | null, hadTimer: boolean): void {
     const before = this.#stored.entries.get(key);
     if (hadTimer || before !== undefined) this.#charge(-chargeOf(before));
     if (entry !== null) this.#charge(chargeOf(entry));
     // The handle of the id's previous job must still find it.
-    if (before !== undefined && "request" in before && isReused(before, entry, isTimer)) {
+    if (before !== undefined && "request" in before && isReused(before, entry)) {
       this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
     }
     this.#stored.setEntry(key, entry);
@@ -240,8 +258,8 @@ export class JobLedger {
 }
 
 /** Whether another job takes the id of `before`. */
-function isReused(before: IdEntry, entry: Entry | null, isTimer: boolean): boolean {
-  return isTimer || (entry !== null && "request" in entry && entry.request !== before.request);
+function isReused(before: IdEntry, entry: Entry | null): boolean {
+  return entry !== null && "request" in entry && entry.request !== before.request;
 }
 
 /** The entry reflects no record from this offset on. */
