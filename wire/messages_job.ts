@@ -84,7 +84,7 @@ export interface JobEntry {
   readonly nonce?: number;
   /** `id` names a newer job by now. */
   readonly superseded?: boolean;
-  /** Unix time at which it entered the stream. */
+  /** Unix time at which it was added. */
   readonly added_ms?: bigint;
   /** Unix time of its latest delivery. */
   readonly started_ms?: bigint;

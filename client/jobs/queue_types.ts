@@ -52,7 +52,7 @@ export interface JobCodec {
 
 /** How long a queue keeps jobs that have ended; `null` or absent: without a limit of its own. */
 export interface QueueRetention {
-  /** Completed and cancelled jobs are removed from disk once they were added this long ago. */
+  /** Completed and cancelled jobs are removed from disk once they were due this long ago. */
   readonly retentionMs?: number | null;
   /** Dead jobs are discarded this long after they died. */
   readonly deadRetentionMs?: number | null;
@@ -141,7 +141,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly error?: string;
   /** Its last five failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
-  /** When it entered the queue; for a delayed job, when it became due. Absent with `data`. */
+  /** When it was added; absent once retention has removed its data. */
   readonly addedAt?: Date;
   /** When its latest attempt was handed to a worker. */
   readonly startedAt?: Date;

@@ -67,6 +67,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
     const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
     const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
     const nowMs = wallMs();
+    const addedMs = journal.hasRecords ? Math.floor(nowMs) : undefined;
     const appends: StampedJob[] = [];
     const timers = new Map<string, Timer>();
     const seen = new Set<string>();
@@ -104,7 +105,7 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       }
       if (owner === undefined) newBytes += chargeOf();
       if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
-      else timers.set(key, { dueMs, request, dedupeMs, body });
+      else timers.set(key, { dueMs, request, dedupeMs, addedMs, body });
       return false;
     });
 

@@ -171,9 +171,9 @@ export class JobClock {
 }
 
 function jobOf({ key, version }: CacheEntry, value: Uint8Array, nowMs: number): StampedJob {
-  const { request, dedupeMs, body, body: { priority, attempts } } = decodeTimer(value);
+  const { request, dedupeMs, addedMs, body, body: { priority, attempts } } = decodeTimer(value);
   const [kind, name, timeMs] = [StampKind.id, key.slice(PREFIX.id.length), nowMs + dedupeMs];
-  const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1 };
+  const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1, addedMs };
   return { key, body, stamp };
 }
 

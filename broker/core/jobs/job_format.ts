@@ -37,6 +37,8 @@ export interface Timer {
   /** Hash of the request that added it. */
   readonly request: number;
   readonly dedupeMs: number;
+  /** Unix time at which it was added. Needs version 4. */
+  readonly addedMs?: number | undefined;
   readonly body: JobBody;
 }
 
@@ -120,7 +122,7 @@ export interface Checkpoint {
 /** What version 3 stores about a finished job: its result, or that it was cancelled. */
 export type Outcome = Uint8Array | "cancelled";
 
-const Tag = { timer: 0, placed: 1, cancelled: 2 } as const;
+const Tag = { timer: 0, placed: 1, cancelled: 2, datedTimer: 3 } as const;
 const HEAD_BYTES = 17;
 const DEFAULT_RESULT_TTL_MS = 3_600_000;
 const encoder = new TextEncoder();
@@ -197,14 +199,17 @@ export function decodeJson<Value>(value: Uint8Array): Value {
 }
 
 /** The value of an id key while its job is delayed. */
-export function encodeTimer({ dueMs, request, dedupeMs, body }: Timer): Uint8Array {
-  const out = new FieldWriter(HEAD_BYTES + bodyBytes(body));
-  return writeBody(out.uint(1, Tag.timer).uint(6, dueMs).uint(4, request).uint(6, dedupeMs), body);
+export function encodeTimer({ dueMs, request, dedupeMs, addedMs, body }: Timer): Uint8Array {
+  const out = new FieldWriter(HEAD_BYTES + 6 + bodyBytes(body));
+  out.uint(1, addedMs === undefined ? Tag.timer : Tag.datedTimer);
+  out.uint(6, dueMs).uint(4, request).uint(6, dedupeMs);
+  return writeBody(addedMs === undefined ? out : out.uint(6, addedMs), body);
 }
 
 /** The due time in the value of an id key; `null`: it holds no timer. */
 export function dueIn(value: Uint8Array): number | null {
-  const isTimer = value[0] === Tag.timer && value.length > HEAD_BYTES;
+  const isTimer = (value[0] === Tag.timer || value[0] === Tag.datedTimer) &&
+    value.length > HEAD_BYTES;
   return isTimer ? new FieldReader(value, 1).uint(6) : null;
 }
 
@@ -212,7 +217,8 @@ export function dueIn(value: Uint8Array): number | null {
 export function decodeTimer(value: Uint8Array): Timer {
   const fields = new FieldReader(value, 1);
   const [dueMs, request, dedupeMs] = [fields.uint(6), fields.uint(4), fields.uint(6)];
-  return { dueMs, request, dedupeMs, body: readBody(fields) };
+  const addedMs = value[0] === Tag.datedTimer ? fields.uint(6) : undefined;
+  return { dueMs, request, dedupeMs, addedMs, body: readBody(fields) };
 }
 
 /** The value of an entry's key. */

@@ -61,6 +61,18 @@ Deno.test("a job has its times, attempts and last five errors in every state", a
   assertEquals((await texts()).length, 5);
 });
 
+Deno.test("a delayed job keeps the time at which it was added", async () => {
+  const world = await GroupWorld.open();
+  const addedMs = world.wallMs;
+  await add(world, job("later", { id: "a", dueMs: addedMs + 5000 }));
+  for (const state of ["delayed", "waiting"]) {
+    await world.crash();
+    const view = (await world.groups.queries.get(world.group(), { id: "a" }))!;
+    assertEquals([view.state, view.id, view.addedMs], [state, "a", addedMs]);
+    await world.time.pass(5000);
+  }
+});
+
 Deno.test("memory grows by the page, not by the job, and is returned after the TTL", async () => {
   const world = await GroupWorld.open();
   await world.groups.configure("workers", { result_ttl_ms: 60_000, keep: true });

@@ -22,8 +22,8 @@ export interface JobView extends JobStatus {
   readonly payload?: Uint8Array;
   readonly block?: Uint8Array;
   readonly priority?: number;
-  /** Unix time at which it entered the stream. */
-  readonly addedMs?: number;
+  /** Unix time at which it was added. */
+  readonly addedMs?: number | undefined;
 }
 
 /** An offset, or an id: its newest job, or the one that `request` added. */
@@ -205,9 +205,9 @@ export class JobQueries {
   async #delayed(keys: readonly string[]): Promise<JobView[]> {
     const values = await this.#on.journal.cache.valuesOf(keys);
     return keys.map((key) => {
-      const { dueMs, request, body: { payload, block, priority } } = decodeTimer(values.get(key)!);
-      const id = key.slice(PREFIX.id.length);
-      return { state: "delayed", id, request, dueMs, payload, block, priority };
+      const { dueMs, addedMs, request, body } = decodeTimer(values.get(key)!);
+      const [id, { payload, block, priority }] = [key.slice(PREFIX.id.length), body];
+      return { state: "delayed", id, request, dueMs, addedMs, payload, block, priority };
     });
   }
 
@@ -223,7 +223,8 @@ export class JobQueries {
       if (!payload) return null;
       const block = blockAt(page, offset);
       const stamp = stampIn(block);
-      const addedMs = Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
+      const addedMs = stamp?.addedMs ??
+        Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
       const view = { ...job, payload, block: withoutStamp(block), priority: stamp?.priority ?? 0 };
       if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
       const isSuperseded = await this.locate({ id: stamp.name }) !== offset;

@@ -20,12 +20,16 @@ export interface Stamp {
   readonly timeMs: number;
   /** Id: one more than the journal version of its timer, or 0. Schedule: the next tick. */
   readonly link: number;
+  /** Unix time at which a delayed job was added. Needs version 4 of the journal. */
+  readonly addedMs?: number | undefined;
 }
 
 /** The header's name, after its length. */
 const NAME = new TextEncoder().encode("\0\x0efelix.deno.job");
 /** Bytes of the header's value before the name. */
 const FIXED_BYTES = 20;
+/** Set in the kind if six bytes of `addedMs` precede the name. */
+const DATED = 0x80;
 
 /** The key in a well-formed block (spec/wire-next.md §4.2), as a view. */
 export function keyIn(block: Uint8Array): Uint8Array | null {
@@ -34,7 +38,7 @@ export function keyIn(block: Uint8Array): Uint8Array | null {
 
 /** An upper bound for what `writeStamped` writes. */
 export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
-  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 3 * name.length;
+  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
 }
 
 /** Writes the length of a block with the stamp as its first header, and then that block. */
@@ -44,8 +48,11 @@ export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp):
   if (block.length === 0) out.uint(1, 0).uint(4, 1);
   else out.bytes(block.subarray(0, at)).uint(4, new FieldReader(block, at).uint(4) + 1);
   const value = out.bytes(NAME).open();
-  out.uint(1, stamp.kind).uint(1, stamp.priority).uint(2, stamp.attempts).uint(4, stamp.request);
-  out.uint(6, stamp.timeMs).uint(6, stamp.link).text(stamp.name).close(value);
+  const { kind, addedMs } = stamp;
+  out.uint(1, addedMs === undefined ? kind : kind | DATED).uint(1, stamp.priority);
+  out.uint(2, stamp.attempts).uint(4, stamp.request).uint(6, stamp.timeMs).uint(6, stamp.link);
+  if (addedMs !== undefined) out.uint(6, addedMs);
+  out.text(stamp.name).close(value);
   if (block.length > at + 4) out.bytes(block.subarray(at + 4));
   out.close(whole);
 }
@@ -55,20 +62,22 @@ export function stampIn(block: Uint8Array): Stamp | null {
   const fields = fieldsOf(block);
   if (fields === null) return null;
   const nameBytes = fields.uint(4) - FIXED_BYTES;
+  const kind = fields.uint(1);
   return {
-    kind: fields.uint(1),
+    kind: kind & ~DATED,
     priority: fields.uint(1),
     attempts: fields.uint(2),
     request: fields.uint(4),
     timeMs: fields.uint(6),
     link: fields.uint(6),
-    name: fields.text(nameBytes),
+    ...kind & DATED ? { addedMs: fields.uint(6) } : {},
+    name: fields.text(kind & DATED ? nameBytes - 6 : nameBytes),
   };
 }
 
 /** `stampIn(block).kind` without decoding the rest; `producer` if there is no stamp. */
 export function kindIn(block: Uint8Array): number {
-  return fieldsOf(block)?.skip(4).uint(1) ?? StampKind.producer;
+  return (fieldsOf(block)?.skip(4).uint(1) ?? StampKind.producer) & ~DATED;
 }
 
 /** `stampIn(block).priority` without decoding the rest; 0 if there is no stamp. */

@@ -22,7 +22,8 @@ Deno.test("a stamp is read back, and leaves the key and headers as they were", (
     "00000000010001610000000131",
     "01000000026b31000000020001610000000131000262630000000378797a",
   ].map((hex) => Uint8Array.fromHex(hex));
-  fc.assert(fc.property(fc.record(stamp), fc.constantFrom(...blocks), (stamp, block) => {
+  const stamps = fc.oneof(fc.record(stamp), fc.record({ ...stamp, addedMs: time }));
+  fc.assert(fc.property(stamps, fc.constantFrom(...blocks), (stamp, block) => {
     const out = new FieldWriter(stampedBytes(block, stamp));
     writeStamped(out, block, stamp);
     const stamped = out.written.subarray(4);
@@ -34,8 +35,10 @@ Deno.test("a stamp is read back, and leaves the key and headers as they were", (
 Deno.test("a timer is read back as it was written", () => {
   const [payload, block, publisher] = [fc.uint8Array(), fc.uint8Array(), fc.option(name)];
   const body = fc.record({ payload, block, publisher, priority, attempts });
-  fc.assert(fc.property(time, request, time, body, (dueMs, request, dedupeMs, body) => {
-    const timer = { dueMs, request, dedupeMs, body: { ...body } };
+  const addedMs = fc.option(time, { nil: undefined });
+  const head = fc.record({ dueMs: time, request, dedupeMs: time, addedMs });
+  fc.assert(fc.property(head, body, (head, body) => {
+    const timer = { ...head, body: { ...body } };
     assertEquals(decodeTimer(encodeTimer(timer)), timer);
   }));
 });
