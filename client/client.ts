@@ -26,9 +26,10 @@ import { Groups } from "./groups/groups.ts";
 import { HookRunner } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
 import { Jobs } from "./jobs/jobs.ts";
+import { countQueues, findQueues } from "./jobs/list_queues.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
 import { retentionOf } from "./jobs/queue_settings.ts";
-import type { QueueHandle, QueueOptions } from "./jobs/queue_types.ts";
+import type { QueueHandle, QueueOptions, QueueSummary } from "./jobs/queue_types.ts";
 import { withCredentials } from "./credential_options.ts";
 import * as known from "./known_options.ts";
 import type { Broker } from "./link/broker.ts";
@@ -196,6 +197,7 @@ export class Client implements FelixClient {
       counters: (cache, options) => this.counters(cache, { ...options, namespace }),
       queue: <Data, Result>(queue: string, options?: QueueOptions<Data>) =>
         this.queue<Data, Result>(queue, { ...options, namespace }),
+      queues: (options) => this.queues({ ...options, namespace }),
       group: (stream, group, options) => this.group(stream, group, { ...options, namespace }),
     };
   }
@@ -277,6 +279,21 @@ export class Client implements FelixClient {
       creation,
     }, options);
     return creatingHandle(queue, creation);
+  }
+
+  async queues(
+    options: CallOptions & { readonly namespace?: string } = {},
+  ): Promise<QueueSummary[]> {
+    this.#core.hooks.optionNames.check("queues", options, known.OWNERS);
+    const { namespace: _, ...call } = options;
+    const namespace = this.#namespace(options);
+    const find = () => findQueues(this.#fleet, this.#queries, namespace);
+    const names = await this.#ask("queues", namespace, call, find);
+    return countQueues(
+      names,
+      ({ stream, group }) => this.queue(stream, { namespace, group }),
+      call,
+    );
   }
 
   endpoints(): readonly string[] {

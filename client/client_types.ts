@@ -6,7 +6,7 @@ import type { CounterHandle } from "./cache/counter_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import type { FeatureName } from "./features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
-import type { QueueHandle, QueueOptions, SchemaInput } from "./jobs/queue_types.ts";
+import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
@@ -42,6 +42,8 @@ export interface NamespaceView {
     name: string,
     options?: Omit<QueueOptions<Data>, "namespace">,
   ): QueueHandle<Data, Result>;
+  /** The job queues in it that the token may consume from, by name and then by group. */
+  queues(options?: CallOptions): Promise<QueueSummary[]>;
   /** A consumer group on a stream in it. */
   group(stream: string, group: string, options?: StreamGroupOptions): GroupHandle;
 }
@@ -74,6 +76,12 @@ export interface FelixClient extends AsyncDisposable {
     name: string,
     options?: QueueOptions<Data>,
   ): QueueHandle<Data, Result>;
+  /**
+   * The job queues of a namespace that the token may consume from, by name and then by group. A
+   * queue exists from its first job, worker or setting. `timeoutMs` applies to each request.
+   * @throws {UnsupportedError} a broker is older than 0.3.0
+   */
+  queues(options?: CallOptions & { readonly namespace?: string }): Promise<QueueSummary[]>;
   /** Addresses that it may use: the ones it was given and the ones it learned. */
   endpoints(): readonly string[];
   /** Asks the entry broker which brokers there are. @throws {UnsupportedError} it does not say */

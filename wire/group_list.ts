@@ -48,6 +48,8 @@ export interface GroupListEntry {
 export interface GroupListAnswer {
   /** By name, then by shard. */
   readonly groups: readonly GroupListEntry[];
+  /** The shards that this broker serves. A group without an entry for one has not read it yet. */
+  readonly shards?: readonly { readonly shard: number; readonly tail: number }[];
   /** There are more: `after` of the next request. */
   readonly next?: string;
 }
@@ -74,8 +76,12 @@ const NUMBERS = [
 
 /** Reads the body of an answer. @throws {WireError} `malformed` */
 export function readGroupListAnswer(body: unknown): GroupListAnswer {
-  const { groups, next } = members(body);
+  const { groups, shards, next } = members(body);
   if (!Array.isArray(groups) || typeof (next ?? "") !== "string") throw malformed();
+  const served = shards ?? [];
+  const isShard = (each: unknown) =>
+    ["shard", "tail"].every((name) => isCount(members(each)[name]));
+  if (!Array.isArray(served) || !served.every(isShard)) throw malformed();
   for (const each of groups) {
     const entry = members(each);
     const isEntry = typeof entry["group"] === "string" && isCount(entry["committed"] ?? 0) &&

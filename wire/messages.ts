@@ -111,6 +111,8 @@ import type {
   QueueDrainedMessage,
   QueueDrainMessage,
   QueueInfoMessage,
+  QueueListMessage,
+  QueuePageMessage,
   ScheduleDeleteMessage,
   ScheduleListMessage,
   SchedulePageMessage,
@@ -222,6 +224,8 @@ export type Message =
   | QueueConfigureMessage
   | QueueDescribeMessage
   | QueueInfoMessage
+  | QueueListMessage
+  | QueuePageMessage
   | SchedulePutMessage
   | ScheduleDeleteMessage
   | ScheduleListMessage

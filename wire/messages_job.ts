@@ -537,3 +537,39 @@ export interface GroupConfiguredMessage {
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }
+
+/** Asks for the queues of a namespace on the shards that a broker leads. */
+export interface QueueListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** The name of a queue. */
+export interface QueueEntry {
+  /** Stream. */
+  readonly stream: string;
+  /** Consumer group. */
+  readonly group: string;
+}
+
+/** The response to `deno.queue_list`. */
+export interface QueuePageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Queues that the token may consume from. */
+  readonly queues: readonly QueueEntry[];
+  /** Addresses of the other brokers that lead durable shards of the namespace. */
+  readonly leaders: readonly string[];
+  /** Where the list continues; absent: it has ended. */
+  readonly next?: string;
+}

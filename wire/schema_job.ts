@@ -9,6 +9,7 @@ import {
   JOB_ENTRY,
   JOB_RECEIPT,
   JOB_STATE,
+  QUEUE_ENTRY,
   ROUTING,
   SCHEDULE_ENTRY,
   SCHEDULE_RULE,
@@ -189,6 +190,20 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     "deno.schedule_page",
     required("request_id", U64),
     required("schedules", list(SCHEDULE_ENTRY)),
+    optional("next", TEXT),
+  ),
+  message(
+    "deno.queue_list",
+    required("tenant_id", TEXT),
+    required("namespace", TEXT),
+    required("request_id", U64),
+    optional("after", TEXT),
+  ),
+  message(
+    "deno.queue_page",
+    required("request_id", U64),
+    required("queues", list(QUEUE_ENTRY)),
+    required("leaders", list(TEXT)),
     optional("next", TEXT),
   ),
   message(

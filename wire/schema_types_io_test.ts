@@ -101,7 +101,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 23);
+  assertEquals(objects, 24);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

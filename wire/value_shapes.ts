@@ -285,3 +285,6 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("retention_ms", U64),
   optional("dead_retention_ms", U64),
 );
+
+/** The name of a queue. */
+export const QUEUE_ENTRY: JsonShape = object(required("stream", TEXT), required("group", TEXT));

@@ -6,6 +6,7 @@ import { listKeys } from "./caches/cache_keys.ts";
 import * as claims from "./queues/claim_requests.ts";
 import * as jobs from "./queues/job_requests.ts";
 import { waitBytes, waitForJobs } from "./queues/job_wait.ts";
+import { listQueues } from "./queues/list_queues.ts";
 import { configureGroup, manageGroup } from "./queues/manage_group.ts";
 import type { RequestRow, RequestTable } from "./request_types.ts";
 import { answerRead, readBytes } from "./streams/read_requests.ts";
@@ -76,6 +77,12 @@ const REQUESTS: RequestTable = {
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
   "deno.queue_describe": { ...CONSUME, handle: jobs.describe },
+  "deno.queue_list": {
+    owner: "handler",
+    inMemory: "always",
+    bytes: LIST.bytes,
+    handle: listQueues,
+  },
   "deno.schedule_put": {
     ...PRODUCE,
     bytes: ({ job }) => jobs.bytesOf([job]),

@@ -12,6 +12,16 @@ import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
 import type { StreamGroupShard } from "./group_types.ts";
 
+/** A group on a shard that it has not read. */
+const UNREAD = {
+  committed: null,
+  in_flight: 0,
+  owed: 0,
+  dead_letters: 0,
+  oldest_claim_ms: 0,
+  highest_attempts: 0,
+} as const;
+
 /** All groups of a stream. @throws {NotFoundError} @throws {UnsupportedError} */
 export async function listGroups(
   parts: { readonly core: ClientCore; readonly queries: Queries; readonly routes: Routes },
@@ -27,13 +37,22 @@ export async function listGroups(
   try {
     // By group and shard: a broker that has two addresses is asked at both.
     const found = new Map<string, StreamGroupShard>();
+    const tails = new Map<number, number>();
     for (const broker of await ask(() => routes.leaders(route))) {
       let after: string | undefined = "";
       while (after !== undefined) {
         const from: string = after;
         const page = await ask(() => queries.groups(broker, namespace, name, from));
         for (const each of page.groups) found.set(`${each.shard} ${each.group}`, entryOf(each));
+        for (const { shard, tail } of page.shards ?? []) tails.set(shard, tail);
         after = page.next;
+      }
+    }
+    // The leader of a shard does not know a group that has read only other shards.
+    for (const group of new Set(found.values().map(({ group }) => group))) {
+      for (const [shard, tail] of tails) {
+        const key = `${shard} ${group}`;
+        if (!found.has(key)) found.set(key, entryOf({ ...UNREAD, group, shard, tail }));
       }
     }
     if (found.size === 0) await ask(() => queries.streamRouting(namespace, name));

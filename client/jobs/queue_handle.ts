@@ -95,20 +95,13 @@ export class FelixQueue<Data, Result, Input = Data>
     options: CallOptions & { readonly newestFirst?: boolean } = {},
   ): AsyncGenerator<types.JobInfo<Data, Result>> {
     this.#core.hooks.optionNames.check("job.list", options, known.JOBS);
-    const order = options.newestFirst && { descending: true };
     if (!JOB_STATES.includes(state)) {
       refuse(`a state is one of ${JOB_STATES.join(", ")}`, "job.list");
     }
-    for (const shard of await this.#link.shards(options)) {
-      for (let from: { after?: string } | null = {}; from !== null;) {
-        const body: { state: types.JobState } = { state, ...from, ...order };
-        const page = await this.#link.ask(shard, "deno.job_list", body, options);
-        const { jobs, next } = page;
-        if (order && !page.descending) throw tooOld("newestFirst", "job.list");
-        for (const job of jobs) yield infoOf(this.#link.codec, shard, job);
-        from = next === undefined ? null : { after: next };
-      }
-    }
+    const shards = await this.#link.shards(options);
+    const lists = shards.map((shard) => this.#jobsOf(shard, state, options));
+    if (options.newestFirst) yield* mergeNewestFirst(lists);
+    else for (const list of lists) yield* list;
   }
 
   async counts(options: CallOptions = {}): Promise<types.JobCounts> {
@@ -242,6 +235,22 @@ export class FelixQueue<Data, Result, Input = Data>
     await this.configure({ paused: false }, options);
   }
 
+  async *#jobsOf(
+    shard: number,
+    state: types.JobState,
+    options: CallOptions & { readonly newestFirst?: boolean },
+  ): AsyncGenerator<types.JobInfo<Data, Result>> {
+    const order = options.newestFirst && { descending: true };
+    for (let from: { after?: string } | null = {}; from !== null;) {
+      const body: { state: types.JobState } = { state, ...from, ...order };
+      const page = await this.#link.ask(shard, "deno.job_list", body, options);
+      const { jobs, next } = page;
+      if (order && !page.descending) throw tooOld("newestFirst", "job.list");
+      for (const job of jobs) yield infoOf(this.#link.codec, shard, job);
+      from = next === undefined ? null : { after: next };
+    }
+  }
+
   async #add(
     operation: string,
     jobs: readonly NewJob<Input>[],
@@ -271,5 +280,23 @@ export class FelixQueue<Data, Result, Input = Data>
       job: contentOf(payload, block, job, this.#link.jobs.newId, operation),
       to: routingKey(key ?? id, operation),
     };
+  }
+}
+
+/** Merges lists that each start at their newest job. A job that has left the disk has no `addedAt`. */
+async function* mergeNewestFirst<Job extends types.JobInfo>(
+  lists: readonly AsyncGenerator<Job>[],
+): AsyncGenerator<Job> {
+  const nextOf = async (list: AsyncGenerator<Job>): Promise<Job | undefined> =>
+    (await list.next()).value;
+  const timeOf = (job: Job | undefined): number =>
+    job === undefined ? -1 : Number(job.addedAt ?? job.dueAt ?? job.finishedAt ?? 0);
+  const heads: (Job | undefined)[] = await Promise.all(lists.map(nextOf));
+  for (;;) {
+    const at = heads.reduce((best, job, at) => timeOf(job) > timeOf(heads[best]) ? at : best, 0);
+    const newest = heads[at];
+    if (newest === undefined) return;
+    yield newest;
+    heads[at] = await nextOf(lists[at]!);
   }
 }

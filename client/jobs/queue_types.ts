@@ -243,6 +243,16 @@ export interface QueueSettings extends QueueRetention {
 /** Unfinished and dead jobs by state. */
 export type JobCounts = Record<"delayed" | "waiting" | "active" | "retrying" | "dead", number>;
 
+/** A queue as `client.queues` lists it. */
+export interface QueueSummary {
+  /** The name of its stream. */
+  readonly name: string;
+  /** Its consumer group. */
+  readonly group: string;
+  /** Its unfinished and dead jobs, over all shards. */
+  readonly counts: JobCounts;
+}
+
 /** A durable stream and one of its consumer groups, used as a job queue. Producers pass `Input`. */
 export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   /** The name of its stream. */
@@ -265,7 +275,10 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
   ): GroupWorker;
   /** A job by its id; nothing is asked of a broker yet. */
   job(id: JobName): JobHandle<Data, Result>;
-  /** The jobs in one state, shard by shard, in the order in which they were added. */
+  /**
+   * The jobs in one state, shard by shard, in the order in which they were added. `newestFirst`
+   * reverses the order and merges the shards.
+   */
   jobs(
     state: JobState,
     options?: CallOptions & { readonly newestFirst?: boolean },

@@ -3,7 +3,12 @@
 // (spec/wire.md §4.3).
 
 import { GROUP_LIST, readGroupListAnswer } from "@felix/wire";
-import type { GroupListAnswer, Message, ShardOwnersViewMessage } from "@felix/wire";
+import type {
+  GroupListAnswer,
+  Message,
+  QueuePageMessage,
+  ShardOwnersViewMessage,
+} from "@felix/wire";
 import { NotFoundError, ProtocolError, UnsupportedError } from "../failure/classes.ts";
 import { serves } from "../features.ts";
 import type { FeatureName } from "../features.ts";
@@ -24,6 +29,7 @@ type Numbered = Extract<
       | "shard_inspect_info"
       | "subscriptions_list_info"
       | "deno.broker_stats_info"
+      | "deno.queue_page"
       | "extension";
   }
 >;
@@ -124,6 +130,13 @@ export class Queries {
     } catch (cause) {
       throw new ProtocolError({ message: String(cause), ...context, cause });
     }
+  }
+
+  /** A page of the queues of a namespace on the shards that `broker` leads. */
+  queues(broker: Broker, namespace: string, after: string): Promise<QueuePageMessage> {
+    const context = { operation: "queues", resource: namespace };
+    const request = { type: "deno.queue_list", ...this.#names(namespace), after } as const;
+    return this.ask("unsupported", "deno.queue_page", context, request, broker);
   }
 
   /** Brokers that a client may use, as `broker` tells. */

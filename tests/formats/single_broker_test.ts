@@ -62,7 +62,11 @@ async function groups(client: FelixClient, stored: SingleBroker): Promise<void> 
   const named = ({ group, shard }: { group: string; shard: number }) => `${group} ${shard}`;
   const sorted = <Row extends { group: string; shard: number }>(rows: readonly Row[]) =>
     rows.toSorted((a, b) => named(a) < named(b) ? -1 : 1);
-  assertEquals(sorted(listed), sorted(stored.groups));
+  // 0.1.0 left out the shards that a group had not read.
+  const known = new Set(stored.groups.map(named));
+  const unread = stored.groups.filter(({ group }) => !known.has(named({ group, shard: 1 })))
+    .map(({ group }) => ({ group, shard: 1, committed: null, tail: 9, deadLetters: 0 }));
+  assertEquals(sorted(listed), sorted([...stored.groups, ...unread]));
   for (const [name, offsets] of Object.entries(stored.letters)) {
     const letters = await jobs.group(name, { shards: 0 }).deadLetters();
     assertEquals(letters.map(({ offset }) => Number(offset)), offsets, name);

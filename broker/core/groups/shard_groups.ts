@@ -30,6 +30,16 @@ const MAX_GROUPS = 4096;
 const MAX_LOOKS = 16;
 /** Dead jobs of a group that expire in one second. */
 const MAX_EXPIRED = 1024;
+/** Queues of a shard that are measured; it has at most this many groups with settings. */
+const MAX_MEASURED = 256;
+
+/** One queue on one shard, for metrics. */
+export interface QueueReading {
+  readonly group: string;
+  readonly counts: Record<"waiting" | "active" | "retrying" | "delayed" | "dead", number>;
+  /** Age of its oldest waiting job, as of the last second; 0: none waits, or it is paused. */
+  readonly oldestWaitingMs: number;
+}
 
 interface Slot {
   readonly group: Group;
@@ -48,8 +58,8 @@ export class ShardGroups {
   #sweptMs: number;
   /** Dead letters from before version 4 have no time; their retention counts from this one. */
   readonly #openedWallMs: number;
-  /** The oldest job that waits in a configured group that is not paused, and its Unix time. */
-  #oldest = { offset: Infinity, timeMs: Infinity };
+  /** The oldest waiting job and its Unix time, by queue; paused queues have none. */
+  #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
 
   private constructor(on: GroupShard) {
     this.#on = on;
@@ -102,9 +112,18 @@ export class ShardGroups {
     return this.#on.journal.oldestKept;
   }
 
-  /** Age of the oldest waiting job, as of the last second; 0: none waits. */
+  /** Age of the oldest waiting job of the groups with settings, as of the last second, or 0. */
   get oldestWaitingMs(): number {
-    return Math.max(0, this.#on.environment.wallMs() - this.#oldest.timeMs);
+    const names = this.#on.journal.jobs.settings.keys();
+    return Math.max(0, ...names.map((name) => this.#waitedMs(name)));
+  }
+
+  /** Bytes of finished jobs that no `retention_ms` will remove, estimated from their number. */
+  get unlimitedBytes(): number {
+    const { journal, log: { base, tail, bytes } } = this.#on;
+    const keeping = [...journal.jobs.settings.values()].filter(({ keep }) => keep);
+    if (base === tail || keeping.every(({ retention_ms }) => retention_ms)) return 0;
+    return Math.round(bytes * (1 - journal.needed(base, tail).size / (tail - base)));
   }
 
   /** Groups held in memory. */
@@ -119,11 +138,26 @@ export class ShardGroups {
     return sum;
   }
 
-  /** Names of the groups that hold anything, in no order. */
+  /** Names of the groups that hold anything; those with settings come first. */
   names(): Set<string> {
-    const names = new Set(this.#on.journal.groups.keys());
+    const { groups, jobs: { settings } } = this.#on.journal;
+    const names = new Set([...settings.keys(), ...groups.keys()]);
     for (const [name, { group }] of this.#slots) if (group.inFlight > 0) names.add(name);
     return names;
+  }
+
+  /** The groups that are job queues: all of them, once the shard is used for jobs. */
+  queueNames(): string[] {
+    return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
+  }
+
+  /** The counts of the shard's queues, as of now. */
+  readQueues(): QueueReading[] {
+    return this.#measured().map((group) => ({
+      group,
+      counts: { ...this.group(group).jobs.counts(), delayed: this.jobs.ledger.timerCount },
+      oldestWaitingMs: this.#waitedMs(group),
+    }));
   }
 
   /** The group of this name, which `isGroupName` accepts. */
@@ -164,12 +198,7 @@ export class ShardGroups {
   async originsOf(records: readonly GroupRecord[]): Promise<(RecordOrigin | null)[]> {
     const origins: (RecordOrigin | null)[] = [];
     for (const { offset } of records) {
-      origins.push(
-        await this.#on.pages.originOf(offset).catch((error) => {
-          if (error instanceof TrimmedError) return null;
-          throw error;
-        }),
-      );
+      origins.push(await this.#on.pages.originOf(offset).catch(nullIfTrimmed));
     }
     return origins;
   }
@@ -209,15 +238,33 @@ export class ShardGroups {
     }
   }
 
+  #measured(): string[] {
+    return this.queueNames().slice(0, MAX_MEASURED);
+  }
+
+  #waitedMs(name: string): number {
+    const timeMs = this.#oldest.get(name)?.timeMs ?? Infinity;
+    return Math.max(0, this.#on.environment.wallMs() - timeMs);
+  }
+
   async #findOldest(): Promise<void> {
-    let offset = Infinity;
-    for (const [name, { paused }] of this.#on.journal.jobs.settings) {
-      const [first = Infinity] = paused ? [] : this.group(name).jobs.candidates("waiting", 0);
-      offset = Math.min(offset, first);
+    const { journal, pages } = this.#on;
+    // All groups are read before the first await, after which the shard may have another leader.
+    const firsts = this.#measured().flatMap((name) => {
+      if (journal.jobs.settings.get(name)?.paused) return [];
+      const [offset] = this.group(name).jobs.candidates("waiting", 0);
+      return offset === undefined ? [] : [{ name, offset }];
+    });
+    const oldest = new Map<string, { offset: number; timeMs: number }>();
+    for (const { name, offset } of firsts) {
+      const known = this.#oldest.get(name);
+      if (known?.offset === offset) oldest.set(name, known);
+      else {
+        const origin = await pages.originOf(offset).catch(nullIfTrimmed);
+        if (origin !== null) oldest.set(name, { offset, timeMs: origin.timestampMicros / 1000 });
+      }
     }
-    if (offset === this.#oldest.offset) return;
-    const origin = offset === Infinity ? null : await this.#on.pages.originOf(offset);
-    this.#oldest = { offset, timeMs: (origin?.timestampMicros ?? Infinity) / 1000 };
+    this.#oldest = oldest;
   }
 
   #makeRoom(): void {
@@ -237,6 +284,11 @@ export class ShardGroups {
       if (group.idle) this.#slots.delete(name);
     }
   }
+}
+
+function nullIfTrimmed(error: unknown): null {
+  if (error instanceof TrimmedError) return null;
+  throw error;
 }
 
 /** A power loss can cost a log its tail while the groups' logs keep theirs. */

@@ -19,9 +19,11 @@ export async function listGroups(
 ): Promise<GroupListAnswer> {
   const { streams, groups } = context.catalog;
   const shards: (ShardGroups | null)[] = [];
+  const served: { shard: number; tail: number }[] = [];
   for (const shard of streams.find(tenant_id, namespace, stream)?.shards ?? []) {
     const hasGroups = shard.active && shard.log !== null && groups !== null;
     shards.push(hasGroups ? await groups.existing(shard) : null);
+    if (hasGroups) served.push({ shard: shard.index, tail: Math.min(shard.tail, shard.eventsEnd) });
   }
   const names = new Set<string>();
   for (const shard of shards) for (const name of shard?.names() ?? []) names.add(name);
@@ -34,7 +36,7 @@ export async function listGroups(
     shards.flatMap((shard, index) => shard === null ? [] : [entryOf(shard, index, name)])
   );
   const isMore = page.length < sorted.length;
-  return { groups: entries, ...(isMore ? { next: page.at(-1)! } : {}) };
+  return { groups: entries, shards: served, ...(isMore ? { next: page.at(-1)! } : {}) };
 }
 
 function entryOf(shard: ShardGroups, index: number, group: string): GroupListEntry {

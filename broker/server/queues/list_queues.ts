@@ -1,0 +1,45 @@
+// Names the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). Rule: a
+// client learns only of queues that it may consume from, and listing creates nothing on disk.
+
+import type { QueueEntry, QueueListMessage } from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
+import type { Call, Reply } from "../request_types.ts";
+
+const PAGE_QUEUES = 500;
+
+/** Answers `deno.queue_list`. @throws {StorageError} */
+export async function listQueues(request: QueueListMessage, { context, peer }: Call): Reply {
+  const { tenant_id: tenant, namespace, after = "", request_id } = request;
+  const { catalog: { streams, groups }, cluster } = context;
+  const found = new Map<string, QueueEntry>();
+  const leaders = new Set<string>();
+  for (const { definition, shards } of streams.list()) {
+    const { stream, durable } = definition;
+    if (!durable || definition.tenant !== tenant || definition.namespace !== namespace) continue;
+    const path = objectPath(tenant, namespace, stream);
+    if (!peer.grants.sees("stream", path)) continue;
+    for (const shard of shards) {
+      if (!shard.active) {
+        const named = { tenant, namespace, name: stream, shard: shard.index };
+        const address = cluster?.ownerOf({ kind: "stream", ...named }).addr;
+        if (address) leaders.add(address);
+        continue;
+      }
+      for (const group of (await groups?.existing(shard))?.queueNames() ?? []) {
+        // No group name contains U+001F, so the key is unique.
+        const key = `${stream}\x1f${group}`;
+        if (key > after && peer.grants.allowsGroup("group.consume", path, group)) {
+          found.set(key, { stream, group });
+        }
+      }
+    }
+  }
+  const keys = [...found.keys()].sort().slice(0, PAGE_QUEUES);
+  return {
+    type: "deno.queue_page",
+    request_id,
+    queues: keys.map((key) => found.get(key)!),
+    leaders: [...leaders],
+    ...keys.length < found.size && { next: keys.at(-1)! },
+  };
+}

@@ -1,0 +1,61 @@
+// The queues of a namespace. Each broker names those on the shards that it leads, and the other
+// leaders. Rule: the counts are those of `queue.counts()`, never of only some shards.
+
+import type { QueueEntry } from "@felix/wire";
+import { parseToldAddress } from "../address.ts";
+import { NotFoundError } from "../failure/classes.ts";
+import type { Fleet } from "../link/fleet.ts";
+import type { Queries } from "../routing/queries.ts";
+import type { CallOptions } from "../types.ts";
+import type { QueueHandle, QueueSummary } from "./queue_types.ts";
+
+/** Queues that are counted at a time. */
+const COUNT_BATCH = 8;
+
+/** The names of the queues, by stream and then by group. @throws {UnsupportedError} */
+export async function findQueues(
+  fleet: Fleet,
+  queries: Queries,
+  namespace: string,
+): Promise<QueueEntry[]> {
+  const found = new Map<string, QueueEntry>();
+  const brokers = new Set([await fleet.reach()]);
+  // The loop also visits the brokers that it adds.
+  for (const broker of brokers) {
+    for (let after: string | undefined = ""; after !== undefined;) {
+      const page = await queries.queues(broker, namespace, after);
+      for (const queue of page.queues) found.set(`${queue.stream}\0${queue.group}`, queue);
+      for (const leader of page.leaders) {
+        const address = parseToldAddress(leader);
+        if (address !== null) brokers.add(fleet.broker(address));
+      }
+      after = page.next;
+    }
+  }
+  return [...found.keys()].sort().map((key) => found.get(key)!);
+}
+
+/** Adds the counts to each name. A queue whose stream was deleted meanwhile is left out. */
+export async function countQueues(
+  names: readonly QueueEntry[],
+  open: (name: QueueEntry) => Pick<QueueHandle, "counts">,
+  options: CallOptions,
+): Promise<QueueSummary[]> {
+  const summarize = async (entry: QueueEntry): Promise<QueueSummary[]> => {
+    try {
+      return [{
+        name: entry.stream,
+        group: entry.group,
+        counts: await open(entry).counts(options),
+      }];
+    } catch (error) {
+      if (error instanceof NotFoundError) return [];
+      throw error;
+    }
+  };
+  const all: QueueSummary[] = [];
+  for (let at = 0; at < names.length; at += COUNT_BATCH) {
+    all.push(...(await Promise.all(names.slice(at, at + COUNT_BATCH).map(summarize))).flat());
+  }
+  return all;
+}
