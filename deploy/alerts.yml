@@ -54,6 +54,14 @@ groups:
         expr: felix_jobs_oldest_waiting_seconds > 900
         for: 5m
         labels: { severity: warning }
+      - alert: FelixJobsDead
+        expr: sum by (queue, group) (felix_queue_jobs{state="dead"}) > 0
+        for: 5m
+        labels: { severity: warning }
+      - alert: FelixQueueWithoutRetention
+        expr: sum by (queue) (felix_queue_unlimited_bytes) > 1073741824
+        for: 15m
+        labels: { severity: warning }
       - alert: FelixTimersLate
         expr: felix_jobs_timer_lateness_seconds > 10
         for: 1m

@@ -77,6 +77,8 @@ export class LogStore {
   policyOf:
     | ((key: ShardKey, log: SegmentLog, policy: RetentionPolicy) => Promise<RetentionPolicy>)
     | null = null;
+  /** Called after each pass of retention. */
+  onRetained: (() => void) | null = null;
   /** Evidence of lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
   /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
@@ -238,6 +240,11 @@ export class LogStore {
     return this.#slots.get(this.directoryOf(kind, key))?.log ?? null;
   }
 
+  /** What an open log keeps; `null`: it is not open. */
+  retentionOf(kind: LogKind, key: ShardKey): RetentionPolicy | null {
+    return this.#slots.get(this.directoryOf(kind, key))?.retention ?? null;
+  }
+
   /** Changes what an open log keeps: its segments at once, what goes at the next pass. */
   setRetention(kind: LogKind, key: ShardKey, retention: RetentionPolicy): void {
     const slot = this.#slots.get(this.directoryOf(kind, key));
@@ -309,6 +316,7 @@ export class LogStore {
         if (!(error instanceof StorageError)) throw error;
       }
     }
+    this.onRetained?.();
   }
 
   /**

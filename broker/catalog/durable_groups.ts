@@ -5,9 +5,16 @@
 import { ownKeeper, shardLabel, StorageError } from "@felix/storage";
 import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { GroupJournal, ShardGroups } from "../core/mod.ts";
-import type { GroupEnvironment, JournalLeader, JournalLogName, StreamShard } from "../core/mod.ts";
+import type {
+  GroupEnvironment,
+  JournalLeader,
+  JournalLogName,
+  StreamDefinition,
+  StreamShard,
+} from "../core/mod.ts";
 import { guardJobs } from "./job_retention.ts";
 import { streamShardKey } from "./shard_keys.ts";
+import { unlimitedQueueCheck } from "./unlimited_queues.ts";
 
 /** What groups are kept by. */
 export interface DurableGroupsOptions {
@@ -53,12 +60,14 @@ export class DurableGroups {
 
   constructor(options: DurableGroupsOptions) {
     this.#options = options;
-    const { store, isCopied: isReplicated, groups: { after } } = options;
+    const { store, isCopied: isReplicated, groups: { after, warn } } = options;
     const groupsOf = (key: ShardKey): ShardGroups | undefined => {
       const log = store.find("streams", key);
       return this.open().find(([shard, groups]) => shard.active && groups.log === log)?.[1];
     };
     guardJobs({ store, after, isReplicated, groupsOf });
+    const check = unlimitedQueueCheck(warn);
+    store.onRetained = () => check(this.unlimitedBytes());
   }
 
   /** Memory and counters of jobs. */
@@ -71,6 +80,19 @@ export class DurableGroups {
     for (const [shard, groups] of this.#shards) {
       if (groups instanceof ShardGroups) yield [shard, groups];
     }
+  }
+
+  /** By queue stream, the bytes of finished jobs on the shards led here that nothing will remove. */
+  unlimitedBytes(): Map<StreamDefinition, number> {
+    const sums = new Map<StreamDefinition, number>();
+    for (const [shard, groups] of this.open()) {
+      if (!shard.active || groups.queueNames().length === 0) continue;
+      const policy = this.#options.store.retentionOf("streams", keyOf(shard));
+      const hasLimit = (policy?.maxBytes ?? policy?.maxAgeMicros) !== undefined;
+      const { definition } = shard.stream;
+      sums.set(definition, (sums.get(definition) ?? 0) + (hasLimit ? 0 : groups.unlimitedBytes));
+    }
+    return sums;
   }
 
   /** Records in flight, over all groups. */

@@ -21,6 +21,7 @@ import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
 import { jobFamilies } from "./job_families.ts";
+import { queueFamilies } from "./queue_families.ts";
 import { storageFamilies } from "./storage_families.ts";
 
 /** What the process knows beside its counters. */
@@ -55,6 +56,7 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...cacheFamilies(metrics, process),
     ...groupFamilies(metrics.groups, process.groupsInFlight),
     ...jobFamilies(process.groups ?? null),
+    ...queueFamilies(process.groups ?? null),
     ...authFamilies(metrics),
     ...processFamilies(metrics, process),
     ...(process.certificates == null ? [] : [process.certificates.family]),

@@ -111,3 +111,38 @@ tests:
       - eval_time: 6m
         alertname: FelixTimersLate
         exp_alerts: []
+  - name: dead jobs on two brokers are one alert, until they are retried
+    interval: 1m
+    input_series:
+      - series: felix_queue_jobs{instance="a",queue="q",group="g",state="dead"}
+        values: 0 1x8 0x3
+      - series: felix_queue_jobs{instance="b",queue="q",group="g",state="dead"}
+        values: 0 2x8 0x3
+      - series: felix_queue_jobs{instance="a",queue="r",group="g",state="waiting"}
+        values: 9x13
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FelixJobsDead
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FelixJobsDead
+        exp_alerts: [{ exp_labels: { severity: warning, queue: q, group: g } }]
+      - eval_time: 11m
+        alertname: FelixJobsDead
+        exp_alerts: []
+  - name: finished jobs exceed 1 GiB over two brokers, until a retention is set
+    interval: 1m
+    input_series:
+      - series: felix_queue_unlimited_bytes{instance="a",queue="q"}
+        values: 600000000x20 0x3
+      - series: felix_queue_unlimited_bytes{instance="b",queue="q"}
+        values: 600000000x20 0x3
+      - series: felix_queue_unlimited_bytes{instance="a",queue="r"}
+        values: 600000000x24
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: FelixQueueWithoutRetention
+        exp_alerts: [{ exp_labels: { severity: warning, queue: q } }]
+      - eval_time: 22m
+        alertname: FelixQueueWithoutRetention
+        exp_alerts: []

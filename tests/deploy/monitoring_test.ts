@@ -73,6 +73,7 @@ Deno.test("every number that is asked for is one that a cluster reports", async 
     await poll(() =>
       client.stream("events").publish("later", { delayMs: 600_000 }).then(() => true)
     );
+    await client.queue("events").add("now");
   }
   const samples = samplesOf(await pagesOfCluster(folder.path, dev.brokers));
   assertEquals(rules().flatMap(({ expr }) => faultsOf(expr, samples)), []);

@@ -1,0 +1,84 @@
+// The gauges per job queue (spec/operations.md §9.3). Rule: a broker reports only the shards that it
+// leads, and queues beyond the bound share one series, so a sum over brokers counts each job once.
+
+import { type Family, type Sample, samples } from "@felix/service";
+import type { DurableGroups } from "../catalog/durable_groups.ts";
+import type { StreamDefinition } from "../core/mod.ts";
+
+/** Queues that have series of their own: the first by name, so that the choice is stable. */
+const MAX_QUEUES = 500;
+/** The `queue` label of the rest. No queue has it, since its own contains slashes. */
+const OTHER = "other";
+
+/** A value of one queue on one shard. */
+interface Part {
+  readonly queue: string;
+  readonly group?: string;
+  readonly state?: string;
+  readonly value: number;
+}
+
+/** Every family that is labelled by queue. */
+export function queueFamilies(groups: DurableGroups | null): Family[] {
+  const readings = () =>
+    [...groups?.open() ?? []].filter(([shard]) => shard.active).flatMap(([{ stream }, shard]) =>
+      shard.readQueues().map((reading) => ({ queue: labelOf(stream.definition), ...reading }))
+    );
+  const gauge = (name: string, help: string, read: () => Part[], combine = add): Family =>
+    samples(name, help, () => combineParts(read(), combine), "gauge");
+  return [
+    gauge(
+      "felix_queue_jobs",
+      "Unfinished and dead jobs of a queue, on the shards that this broker leads",
+      () =>
+        readings().flatMap(({ queue, group, counts }) =>
+          Object.entries(counts).map(([state, value]) => ({ queue, group, state, value }))
+        ),
+    ),
+    gauge(
+      "felix_queue_oldest_waiting_seconds",
+      "Age of a queue's oldest waiting job; 0 while it is paused",
+      () =>
+        readings().map(({ queue, group, oldestWaitingMs }) => (
+          { queue, group, value: oldestWaitingMs / 1000 }
+        )),
+      Math.max,
+    ),
+    gauge(
+      "felix_queue_unlimited_bytes",
+      "Estimated bytes of a queue's finished jobs that no retention will remove",
+      () =>
+        [...groups?.unlimitedBytes() ?? []].map(([stream, value]) => (
+          { queue: labelOf(stream), value }
+        )),
+    ),
+  ];
+}
+
+/** Combines the parts that have the same labels, for at most `maxQueues` queues and the rest. */
+export function combineParts(
+  parts: readonly Part[],
+  combine: (one: number, other: number) => number,
+  maxQueues: number = MAX_QUEUES,
+): Sample[] {
+  const nameOf = ({ queue, group }: Part): string => `${queue}\0${group}`;
+  const named = new Set([...new Set(parts.map(nameOf))].sort().slice(0, maxQueues));
+  const series = new Map<string, Sample>();
+  for (const part of parts) {
+    const { value, ...own } = part;
+    const labels = named.has(nameOf(part))
+      ? own
+      : { ...own, queue: OTHER, ..."group" in own && { group: OTHER } };
+    const key = JSON.stringify(labels);
+    series.set(key, { labels, value: combine(series.get(key)?.value ?? 0, value) });
+  }
+  return [...series.values()];
+}
+
+function add(one: number, other: number): number {
+  return one + other;
+}
+
+function labelOf({ tenant, namespace, stream }: StreamDefinition): string {
+  return `${tenant}/${namespace}/${stream}`;
+}
