@@ -1,4 +1,4 @@
-// `felix job`: add, inspect, cancel and retry jobs. Data and results are printed as they are
+// `felix job`: add, inspect, cancel, retry and promote jobs. Data and results are printed as they are
 // stored, so the commands also work on queues with another codec than JSON.
 
 import { fromUtf8 } from "../bytes.ts";
@@ -66,15 +66,23 @@ export function preview(data: Uint8Array | undefined): string {
   return fromUtf8(data.subarray(0, PREVIEW_BYTES)) + (data.length > PREVIEW_BYTES ? "…" : "");
 }
 
-function objectOf({ id, state, key, priority, attempts, dueAt, error, data, result }: RawJob) {
+function objectOf(job: RawJob) {
+  const { id, state, key, priority, attempts, dueAt, error, errors = [], data, result } = job;
   return {
     id,
+    ref: job.ref ?? null,
+    former_id: job.formerId ?? null,
     state,
     key: key ?? null,
     priority,
     attempts,
     due_at: dueAt?.toISOString() ?? null,
+    added_at: job.addedAt?.toISOString() ?? null,
+    started_at: job.startedAt?.toISOString() ?? null,
+    finished_at: job.finishedAt?.toISOString() ?? null,
     error: error ?? null,
+    errors: errors.map((failure) => ({ ...failure, at: failure.at.toISOString() })),
+    result_error: job.resultError ?? null,
     ...data && bytesMember("data", data),
     ...result && bytesMember("result", result),
   };
@@ -105,12 +113,15 @@ async function list(call: Call): Promise<void> {
     misused(`--state takes one of ${JOB_STATES.join(", ")}`);
   }
   const max = call.flags.count("max") ?? DEFAULT_LISTED;
+  const order = { newestFirst: call.flags.has("newest") };
   const unfinished = ["active", "retrying", "dead", "waiting", "delayed"] as const;
   await using client = await call.connect();
   const jobs: RawJob[] = [];
   for (const each of state === undefined ? unfinished : [state]) {
     if (jobs.length > max) break;
-    for await (const job of queueOf(client, call).jobs(each)) if (jobs.push(job) > max) break;
+    for await (const job of queueOf(client, call).jobs(each, order)) {
+      if (jobs.push(job) > max) break;
+    }
   }
   const more = jobs.splice(max).length > 0;
   const rows = jobs.map((
@@ -125,12 +136,17 @@ async function show(call: Call): Promise<void> {
   const job = await queueOf(client, call).job(call.args[1]!).info();
   if (job === null) throw unknownJob(call, call.args[1]!);
   const { data, result, ...facts } = job;
-  const lines = Object.entries({ ...objectOf(facts), data, result }).map(([name, value]) => {
+  const { errors, ...fields } = objectOf(facts);
+  const lines = Object.entries({ ...fields, data, result }).map(([name, value]) => {
     if (value === null || value === undefined) return "";
     const text = value instanceof Uint8Array ? printable(value, true) : visible(`${value}`);
-    return `${name.padEnd(10)}${text}\n`;
+    return `${name.padEnd(14)}${text}\n`;
   });
-  call.print(objectOf(job), lines.join(""));
+  // Every line of a stack is indented, so that it cannot pass for a field.
+  const failures = errors.map(({ attempt, at, stack }) =>
+    `\nattempt ${attempt} failed at ${at}\n  ${visible(stack, "\n").replaceAll("\n", "\n  ")}\n`
+  );
+  call.print(objectOf(job), [...lines, ...failures].join(""));
 }
 
 async function result(call: Call): Promise<void> {
@@ -140,7 +156,11 @@ async function result(call: Call): Promise<void> {
   call.printRecord({ id }, "result", value ?? new Uint8Array(), null);
 }
 
-async function change(call: Call, verb: "cancel" | "retry", done: string): Promise<void> {
+async function change(
+  call: Call,
+  verb: "cancel" | "retry" | "promote",
+  done: string,
+): Promise<void> {
   await using client = await call.connect();
   for (const id of call.args.slice(1)) {
     const job = queueOf(client, call).job(id);
@@ -184,16 +204,21 @@ export const JOB_COMMANDS: readonly Command[] = [
     summary: "list unfinished and dead jobs, or those in one state",
     flags: {
       state: { takes: "STATE", summary: "for example delayed, dead or completed" },
+      newest: { summary: "start at the newest job of each state" },
       max: { takes: "N", summary: `maximum number of jobs; default ${DEFAULT_LISTED}` },
       ...GROUP,
     },
-    examples: ["job list events", "job list events --state dead --json"],
+    examples: [
+      "job list events",
+      "job list events --state dead --json",
+      "job list events --state completed --newest",
+    ],
     run: list,
   },
   {
     name: "job show",
     takes: "QUEUE ID",
-    summary: "show a job with its data, and its result or error",
+    summary: "show a job with its data, times, result and recent errors",
     flags: GROUP,
     examples: ["job show events welcome-ada"],
     run: show,
@@ -221,5 +246,13 @@ export const JOB_COMMANDS: readonly Command[] = [
     flags: { all: { summary: "every dead job" }, ...GROUP },
     examples: ["job retry events welcome-ada", "job retry events --all"],
     run: retry,
+  },
+  {
+    name: "job promote",
+    takes: "QUEUE ID...",
+    summary: "make delayed or retrying jobs due now",
+    flags: GROUP,
+    examples: ["job promote events welcome-ada"],
+    run: (call) => change(call, "promote", "promoted"),
   },
 ];

@@ -68,6 +68,10 @@ const JOB = {
   state: "dead",
   key: HOSTILE,
   error: HOSTILE,
+  ref: HOSTILE,
+  formerId: HOSTILE,
+  resultError: HOSTILE,
+  errors: [{ attempt: 1, at: new Date(0), message: HOSTILE, stack: HOSTILE }],
   data: new TextEncoder().encode(HOSTILE),
 };
 
@@ -93,6 +97,7 @@ const CLIENT = {
     job: () => ({ info: () => Promise.resolve(JOB) }),
     schedules: () => Promise.resolve([{ name: HOSTILE, cron: HOSTILE, data: JOB.data }]),
   }),
+  queues: () => Promise.resolve([{ name: HOSTILE, group: HOSTILE, counts: {} }]),
   supports: () => true,
   refreshTopology: () => Promise.resolve([{ nodeId: HOSTILE, addr: HOSTILE }]),
   shardOwners: () =>

@@ -2,6 +2,7 @@
 
 import { NotFoundError } from "../failure/classes.ts";
 import type { QueueSettings, ScheduleRule } from "../jobs/queue_types.ts";
+import { YES } from "./arguments.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { type FlagValues, misused } from "./flags.ts";
@@ -14,7 +15,28 @@ const LIMITS = {
   keyConcurrency: "key-concurrency",
   attempts: "attempts",
   resultTtlMs: "result-ttl-ms",
+  retentionMs: "retention-ms",
+  deadRetentionMs: "dead-retention-ms",
 } as const;
+
+const COUNTED = ["waiting", "active", "retrying", "delayed", "dead"] as const;
+
+async function list(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const queues = (await client.queues()).map(({ counts, ...names }) => ({ ...names, ...counts }));
+  const head = ["QUEUE", "GROUP", ...COUNTED.map((state) => state.toUpperCase())];
+  const rows = queues.map((each) => [each.name, each.group, ...COUNTED.map((at) => `${each[at]}`)]);
+  call.print({ queues }, table(head, rows));
+}
+
+async function drain(call: Call): Promise<void> {
+  const delayed = call.flags.has("delayed");
+  const states = delayed ? "waiting, retrying and delayed" : "waiting and retrying";
+  call.confirm(`Cancel all ${states} jobs of ${call.args[0]}? They will never run.`);
+  await using client = await call.connect();
+  const cancelled = await queueOf(client, call).drain({ delayed });
+  call.printLine({ cancelled }, `cancelled ${cancelled}`);
+}
 
 /** Changes the settings, if `change` names any, and prints the queue. */
 async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> {
@@ -30,10 +52,12 @@ async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> 
     rate: rate && `${rate.max}/${rate.perMs}`,
     attempts,
     result_ttl_ms: resultTtlMs,
+    retention_ms: settings.retentionMs,
+    dead_retention_ms: settings.deadRetentionMs,
     claims,
     keep: settings.keep,
   };
-  const lines = Object.entries(state).map(([name, value]) => `${name.padEnd(17)}${value ?? "-"}\n`);
+  const lines = Object.entries(state).map(([name, value]) => `${name.padEnd(19)}${value ?? "-"}\n`);
   call.print(state, lines.join(""));
 }
 
@@ -99,6 +123,13 @@ async function deleteSchedule(call: Call): Promise<void> {
 /** Commands about whole queues and their schedules. */
 export const QUEUE_COMMANDS: readonly Command[] = [
   {
+    name: "queue list",
+    takes: "",
+    summary: "list the queues of the namespace with their jobs by state",
+    examples: ["queue list", "queue list --json"],
+    run: list,
+  },
+  {
     name: "queue show",
     takes: "QUEUE",
     summary: "count jobs by state, and show the settings",
@@ -116,11 +147,19 @@ export const QUEUE_COMMANDS: readonly Command[] = [
       rate: { takes: "MAX/MS", summary: "rate limit: at most MAX deliveries per MS milliseconds" },
       attempts: JOB_FLAGS["attempts"]!,
       "result-ttl-ms": { takes: "MS", summary: "how long results are stored" },
+      "retention-ms": {
+        takes: "MS",
+        summary: "remove finished jobs this long after they were added",
+      },
+      "dead-retention-ms": { takes: "MS", summary: "discard dead jobs this long after they died" },
       claims: { takes: "MODE", summary: "leader, or durable to survive a failover" },
       keep: { takes: "BOOLEAN", summary: "whether retention spares unfinished and dead jobs" },
       ...GROUP,
     },
-    examples: ["queue update events --key-concurrency 1 --rate 100/1000"],
+    examples: [
+      "queue update events --key-concurrency 1 --rate 100/1000",
+      "queue update events --retention-ms 86400000",
+    ],
     run: (call) => show(call, changeOf(call.flags)),
   },
   {
@@ -138,6 +177,14 @@ export const QUEUE_COMMANDS: readonly Command[] = [
     flags: GROUP,
     examples: ["queue resume events"],
     run: (call) => show(call, { paused: false }),
+  },
+  {
+    name: "queue drain",
+    takes: "QUEUE",
+    summary: "cancel all waiting and retrying jobs",
+    flags: { delayed: { summary: "also cancel delayed jobs, for every group" }, ...GROUP, ...YES },
+    examples: ["queue drain events --delayed --yes"],
+    run: drain,
   },
   {
     name: "schedule create",

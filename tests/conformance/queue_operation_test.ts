@@ -1,0 +1,161 @@
+// What an operator sees of queues: their list, their gauges and the commands (spec/jobs.md §6,
+// spec/operations.md §9.3).
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { done, fails, felixIn } from "../support/felix_command.ts";
+import { testWithPermissions } from "../support/permissions.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const NONE = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
+const HOUR_MS = 3_600_000;
+
+Deno.test("a queue is listed from its first job, to those who may consume from it", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  const wide = { name: "wide", group: "mail", counts: { ...NONE, waiting: 20 } };
+  const all = [{ name: "events", group: "workers", counts: { ...NONE, delayed: 1 } }, wide];
+  {
+    await using client = await connectTo(broker);
+    await client.stream("events").publish("no job");
+    await (await client.group("events", "plain").poll())[0]!.ack();
+    assertEquals(await client.queues(), []);
+    await client.group("events", "plain").delete();
+    await client.queue("events").add(1, { delayMs: HOUR_MS });
+    await client.queue("events").drain();
+    await client.queue("wide", { group: "mail" }).addMany(Array(20).fill({ data: 1 }));
+    assertEquals(await client.queues(), all);
+    assertEquals(await client.namespace("another").queues(), []);
+    assertEquals((await client.stream("events").groups()).map(({ group }) => group), ["workers"]);
+  }
+  await broker.kill();
+  await broker.restart();
+  await using client = await connectTo(broker);
+  assertEquals(await client.queues(), all);
+  const path = `${broker.tenant}/${broker.namespace}`;
+  const token = await broker.mintToken([
+    `group.consume:group:${path}/wide/mail`,
+    `stream.publish:stream:${path}/events`,
+  ]);
+  await using limited = await connectTo(broker, { token });
+  assertEquals(await limited.queues(), [wide]);
+});
+
+Deno.test("a group that has read one shard lags on the others too", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const wide = client.stream("wide");
+  await Promise.all(Array.from({ length: 100 }, (_, at) => wide.publish("x", { key: `k${at}` })));
+  await (await wide.group("billing", { shards: 0 }).poll({ maxRecords: 1 }))[0]!.ack();
+  assertEquals((await wide.groups()).reduce((sum, { lag }) => sum + lag, 0n), 99n);
+});
+
+Deno.test("newestFirst merges the shards", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue<number>("wide");
+  for (let n = 0; n < 20; n++) {
+    await queue.add(n);
+    const addedMs = Date.now();
+    await poll(() => Date.now() > addedMs + 1);
+  }
+  const listed = await Array.fromAsync(queue.jobs("waiting", { newestFirst: true }));
+  assertEquals(listed.map(({ data }) => data), Array.from({ length: 20 }, (_, at) => 19 - at));
+});
+
+Deno.test("the gauges of a queue sum over its shards", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using client = await connectTo(broker);
+  const queue = client.queue("wide");
+  await queue.addMany(Array(40).fill({ data: 1 }));
+  await queue.addMany(Array(9).fill({ data: 1, delayMs: HOUR_MS }));
+  const claims = await client.group("wide", "workers", { shards: 0 }).poll({ maxRecords: 4 });
+  await claims[0]!.deadLetter();
+  await claims[1]!.nack({ delayMs: HOUR_MS });
+  const counts = { waiting: 36, active: 2, retrying: 1, delayed: 9, dead: 1 };
+  assertEquals(await queue.counts(), counts);
+  const labels = `queue="${broker.tenant}/${broker.namespace}/wide",group="workers"`;
+  const { text } = await broker.page("/metrics");
+  assertEquals(
+    text.match(/^felix_queue_jobs\{.*/gm)!.toSorted(),
+    Object.entries(counts).map(([state, n]) => `felix_queue_jobs{${labels},state="${state}"} ${n}`)
+      .sort(),
+  );
+  await poll(async () => await broker.metric("felix_queue_oldest_waiting_seconds", labels) > 0);
+  await queue.pause();
+  await poll(async () => await broker.metric("felix_queue_oldest_waiting_seconds", labels) === 0);
+});
+
+Deno.test("finished jobs count as unlimited only without any retention", async () => {
+  for (const env of [{}, { FELIX_DURABLE_RETENTION_SECONDS: "3600" }]) {
+    await using broker = await DevBroker.start({ durable: true, env });
+    await using client = await connectTo(broker);
+    const unlimited = () => broker.metric("felix_queue_unlimited_bytes");
+    const queue = client.queue("events");
+    await queue.addMany(Array(10).fill({ data: "x".repeat(10_000) }));
+    assertEquals(await unlimited(), 0);
+    const group = client.group("events", "workers");
+    const [dead, ...finished] = await group.poll({ maxRecords: 5 });
+    await dead!.deadLetter();
+    await group.ackAll(finished);
+    const bytes = await unlimited();
+    assert(
+      Object.keys(env).length > 0 ? bytes === 0 : bytes > 40_000 && bytes < 45_000,
+      `${bytes}`,
+    );
+    await queue.configure({ retentionMs: HOUR_MS });
+    assertEquals(await unlimited(), 0);
+  }
+});
+
+testWithPermissions("felix lists, drains and promotes, and shows a job's record", async () => {
+  await using broker = await DevBroker.start({ durable: true });
+  await using folder = await temporaryFolder();
+  await Deno.symlink(broker.state, `${folder.path}/.felix`);
+  const felix = felixIn(folder.path);
+  const json = async (line: string) => JSON.parse(await done(felix, `${line} --json`));
+
+  for (const id of ["a", "b"]) await done(felix, `job add events 1 --id ${id}`);
+  for (const id of ["c", "d"]) await done(felix, `job add events 1 --id ${id} --delay-ms 900000`);
+  assertEquals(
+    await done(felix, "queue list"),
+    "QUEUE   GROUP    WAITING  ACTIVE  RETRYING  DELAYED  DEAD\n" +
+      "events  workers        2       0         0        2     0\n",
+  );
+  assertEquals((await json("job list events --newest --max 1")).jobs[0].id, "b");
+  assertMatch(await fails(felix, 1, "job promote events a"), /is waiting/);
+  assertEquals(await done(felix, "job promote events c"), "promoted c\n");
+  await poll(async () => (await json("queue list")).queues[0].waiting === 3);
+  assertMatch(await fails(felix, 2, "queue drain events"), /--yes/);
+  assertEquals(await done(felix, "queue drain events --yes"), "cancelled 3\n");
+  assertEquals(await json("queue drain events --delayed --yes"), { cancelled: 1 });
+
+  const kept = await json(
+    "queue update events --retention-ms 7776000000 --dead-retention-ms 9000000",
+  );
+  assertEquals([kept.retention_ms, kept.dead_retention_ms], [7_776_000_000, 9_000_000]);
+  await done(felix, "queue update events --retention-ms 0");
+  assertMatch(
+    await done(felix, "queue show events"),
+    /^retention_ms +-\ndead_retention_ms +9000000$/m,
+  );
+
+  await using client = await connectTo(broker);
+  const queue = client.queue("events");
+  const job = await queue.add(1, { id: "a" });
+  await using _worker = queue.work(({ attempts }) => {
+    if (attempts === 1) throw new Error("bad\x1b[2J", { cause: new Error("root") });
+    return 1n;
+  }, { onError: () => ({ nack: { delayMs: 1 } }) });
+  await poll(async () => (await job.info())?.state === "completed");
+  const shown = await json("job show events a");
+  assertEquals([shown.ref, shown.former_id, shown.errors.length], ["0@3", null, 1]);
+  assert(shown.added_at <= shown.started_at && shown.started_at <= shown.finished_at);
+  assertMatch(shown.result_error, /BigInt/);
+  assertMatch(
+    await done(felix, "job show events a"),
+    /^attempt 1 failed at .*\n {2}Error: bad\\x1b\[2J\n +at [^]*^ {2}Caused by: Error: root/m,
+  );
+  assertEquals((await json("job show events 0@0")).former_id, "a");
+});
