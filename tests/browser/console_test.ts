@@ -94,8 +94,8 @@ async function queues({ tab, client }: Setting): Promise<void> {
   await tab.lists(failing);
   await tab.sees(MARKUP, tab.row("job-a"));
   await tab.audit();
-  await tab.act("Retry", "felix job retry events job-a", { within: tab.row("job-a") });
-  await tab.act("Discard", "felix job cancel events job-b", { within: tab.row("job-b") });
+  await tab.act("Retry", "felix job retry events 0@0", { within: tab.row("job-a") });
+  await tab.act("Discard", "felix job cancel events 0@1", { within: tab.row("job-b") });
   await tab.lists(["job-c", "job-d"]);
   await tab.act("Retry all", "felix job retry events --all");
   await tab.sees("No dead jobs");
@@ -115,6 +115,51 @@ async function queues({ tab, client }: Setting): Promise<void> {
   await tab.sees("No schedules");
   await tab.go("queues");
   await tab.lists(["events / workers"]);
+}
+
+async function jobActions({ tab, client }: Setting): Promise<void> {
+  await tab.go("streams");
+  await tab.act("Create stream", "felix stream create mail --shards 1", {
+    fields: { Name: "mail" },
+  });
+  const queue = client.queue<string>("mail");
+  const group = client.group("mail", "workers");
+  await queue.add("first", { id: "reused", dedupeMs: 0, attempts: 1 });
+  await tab.go("queues");
+  await tab.lists(["events / workers", "mail / workers"]);
+
+  await (await group.poll())[0]!.deadLetter();
+  await queue.job("reused").cancel();
+  await queue.add("second", { id: "reused" });
+  await tab.go("queues/mail/workers/cancelled");
+  await tab.lists(["reused (0@0)"]);
+
+  // The dialog of one job is open while a newer job takes its id.
+  await tab.go("queues/mail/workers/waiting");
+  await tab.click("Discard", tab.row("second"));
+  await tab.sees("felix job cancel mail 0@1");
+  await queue.job("reused").cancel();
+  await queue.add("third", { id: "reused" });
+  await tab.sees("third");
+  assertEquals(await tab.page.getByRole("dialog").count(), 0);
+
+  {
+    const onError = () => ({ nack: { delayMs: 3_600_000 } });
+    await using _worker = queue.work(() => Promise.reject(new Error(MARKUP)), { onError });
+    await eventually(async () => (await queue.counts()).retrying === 1, "a retrying job");
+  }
+  await tab.go("queues/mail/workers/retrying");
+  await tab.sees(MARKUP, tab.row("reused"));
+  await tab.audit();
+  await tab.act("Run now", "felix job promote mail 0@2");
+  const later = await queue.add("fourth", { id: "later", delayMs: 3_600_000 });
+  await tab.go("queues/mail/workers/delayed");
+  await tab.lists(["later"]);
+  await tab.act("Run now", "felix job promote mail");
+  await using _worker = queue.work(() => {});
+  await later.result();
+  await tab.go("queues/mail/workers/completed");
+  await tab.lists(["later", "reused"]);
 }
 
 async function caches({ tab, client }: Setting): Promise<void> {
@@ -290,6 +335,7 @@ testWith("chromium", "the console of a development broker", async (test) => {
   const steps = {
     "streams are created, read, followed, edited and deleted": streams,
     "dead jobs need attention, and are retried or discarded": queues,
+    "a queue needs no worker, and actions name exactly one job": jobActions,
     "keys are listed live, put and deleted": caches,
     "publishes, deliveries, jobs and cache requests are charted": charts,
     "a link works once, and a read-only token only reads": readOnlyToken,

@@ -18,11 +18,22 @@ type Job = JobInfo<Uint8Array, Uint8Array>;
 /** Dead jobs that are discarded at a time. */
 const DISCARD_BATCH = 64;
 
+/** Names this job only: by the time of a click, its id may belong to a newer one. */
+function refOf({ ref, id }: Job): string {
+  return ref ?? id;
+}
+
+/** The id that a job was added with, and its `ref` if a newer job has that id. */
+function nameOf({ id, formerId }: Job): string {
+  return formerId === undefined ? id : `${formerId} (${id})`;
+}
+
 /** One page, and one job more if another page follows. */
 async function readJobs(queue: Queue, state: JobState, page: number): Promise<Job[]> {
   const jobs: Job[] = [];
   let skipped = 0;
-  for await (const job of (await queue.handle()).jobs(state)) {
+  const newestFirst = state === "completed" || state === "cancelled";
+  for await (const job of (await queue.handle()).jobs(state, { newestFirst })) {
     if (skipped++ >= page * PAGE_ROWS && jobs.push(job) > PAGE_ROWS) break;
   }
   return jobs;
@@ -56,7 +67,7 @@ export function Jobs(
     waiting: [["Priority", (job) => job.priority, "number"], actions],
     active: [attempts],
     delayed: [due, actions],
-    retrying: [attempts, due, actions],
+    retrying: [error, attempts, due, actions],
     dead: [error, attempts, actions],
     completed: [result],
   };
@@ -76,10 +87,10 @@ export function Jobs(
             <Table
               label="Jobs"
               rows={rows.slice(0, PAGE_ROWS)}
-              rowKey={({ id }) => id}
+              rowKey={refOf}
               empty={<Empty title={`No ${state} jobs`} advice="This list updates by itself." />}
               columns={[
-                ["ID", ({ id }) => <span class="mono">{id}</span>],
+                ["ID", (job) => <span class="mono">{nameOf(job)}</span>],
                 ["Data", ({ data }) => <Payload bytes={data} format={format} />, "wide"],
                 ["Key", ({ key }) => key ?? "–"],
                 ...columns[state] ?? [],
@@ -100,10 +111,11 @@ export function Jobs(
 }
 
 function JobActions(
-  { queue, job: { id, state }, onDone }: { queue: Queue; job: Job; onDone: () => void },
+  { queue, job, onDone }: { queue: Queue; job: Job; onDone: () => void },
 ): JSX.Element {
-  const change = async (verb: "retry" | "cancel", done: string): Promise<string> =>
-    await (await queue.handle()).job(id)[verb]()
+  const [id, ref, { state }] = [nameOf(job), refOf(job), job];
+  const change = async (verb: "retry" | "promote" | "cancel", done: string): Promise<string> =>
+    await (await queue.handle()).job(ref)[verb]()
       ? `${done} ${id}`
       : `Nothing was changed: ${id} is no longer ${state}`;
   return (
@@ -113,8 +125,18 @@ function JobActions(
           label="Retry"
           title={`Retry ${id}?`}
           effect="It gets all its attempts again."
-          command={() => queue.command("job", "retry", id)}
+          command={() => queue.command("job", "retry", ref)}
           run={() => change("retry", "Retried")}
+          onDone={onDone}
+        />
+      )}
+      {(state === "delayed" || state === "retrying") && (
+        <Action
+          label="Run now"
+          title={`Run ${id} now?`}
+          effect="It is due at once, and runs when a worker is free."
+          command={() => queue.command("job", "promote", ref)}
+          run={() => change("promote", "Promoted")}
           onDone={onDone}
         />
       )}
@@ -123,7 +145,7 @@ function JobActions(
         title={`Discard ${id}?`}
         tone="danger"
         effect="It is cancelled and will never run."
-        command={() => queue.command("job", "cancel", id)}
+        command={() => queue.command("job", "cancel", ref)}
         run={() => change("cancel", "Discarded")}
         onDone={onDone}
       />
