@@ -82,7 +82,7 @@ export class DurableGroups {
     }
   }
 
-  /** By queue stream, the bytes of finished jobs on the shards led here that nothing will remove. */
+  /** Bytes of finished jobs that nothing will remove, by stream, on the shards led here. */
   unlimitedBytes(): Map<StreamDefinition, number> {
     const sums = new Map<StreamDefinition, number>();
     for (const [shard, groups] of this.open()) {

@@ -1,5 +1,5 @@
-// Warns of queues whose finished jobs fill the disk because nothing removes them (spec/operations.md
-// §9.3). Rule: one warning per queue, and another only after it was below the threshold again.
+// Warns of queues whose finished jobs nothing removes (spec/operations.md §9.3).
+// Rule: one warning per queue, and another only after it was below the threshold again.
 
 import type { StreamDefinition } from "../core/mod.ts";
 

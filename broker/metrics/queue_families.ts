@@ -1,4 +1,4 @@
-// The gauges per job queue (spec/operations.md §9.3). Rule: a broker reports only the shards that it
+// The gauges per job queue (spec/operations.md §9.3). Rule: a broker reports only the shards it
 // leads, and queues beyond the bound share one series, so a sum over brokers counts each job once.
 
 import { type Family, type Sample, samples } from "@felix/service";

@@ -1,4 +1,4 @@
-// `felix job`: add, inspect, cancel, retry and promote jobs. Data and results are printed as they are
+// `felix job`: add, inspect, cancel, retry and promote jobs. Data and results are printed as
 // stored, so the commands also work on queues with another codec than JSON.
 
 import { fromUtf8 } from "../bytes.ts";

@@ -283,7 +283,7 @@ export class FelixQueue<Data, Result, Input = Data>
   }
 }
 
-/** Merges lists that each start at their newest job. A job that has left the disk has no `addedAt`. */
+/** Merges lists that each start at their newest job. A removed record has no `addedAt`. */
 async function* mergeNewestFirst<Job extends types.JobInfo>(
   lists: readonly AsyncGenerator<Job>[],
 ): AsyncGenerator<Job> {
