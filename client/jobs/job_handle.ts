@@ -84,7 +84,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   #reference: JobReference;
   readonly #followsId: boolean;
 
-  /** Needs an id or a `ref`, a place, or both. `followsId`: a debounced job and its replacements are one. */
+  /** Needs an id or a `ref`, a place, or both. `followsId`: a replacement is the same job. */
   constructor(link: QueueLink, id: string | undefined, placed?: PlacedJob, followsId = false) {
     const parsed = placed === undefined ? POSITION_ID.exec(id!) ?? TIMER_REF.exec(id!) : null;
     const [, shard, number, name] = parsed ?? [];
