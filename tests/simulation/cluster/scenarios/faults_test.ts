@@ -100,7 +100,8 @@ export const SCENARIOS = underLoad({
     leader.process.delaysMs.set(followers[1].id, SLOW_MS);
     const bothMs = await medianAckMs(load);
     assert(bothMs >= SLOW_MS, `${bothMs} ms, and no follower can have answered`);
-    assert(bothMs < 2 * SLOW_MS, `${bothMs} ms with two slow links`);
+    // A record may wait for the batch in flight, and each batch also takes the usual time.
+    assert(bothMs < 2 * (SLOW_MS + usualMs), `${bothMs} ms with two slow links`);
     assertEquals(load.failedSince(0), []);
   },
   "F19 the leader's disk is full": async (scene) => {
