@@ -14,8 +14,8 @@ const RESTART_MS = 500;
 const TICK_MS = 101;
 
 /**
- * What a handler does. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until its
- * signal fires. `poison` kills its process after `durationMs`.
+ * What a handler does. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until
+ * its signal fires. `poison` kills its process after `durationMs`.
  */
 export type JobKind = "plain" | "flaky" | "failing" | "stuck" | "poison";
 
