@@ -3,7 +3,7 @@
 
 import type { JobInfo } from "@felix/client";
 import type { JobData, Run, WorkerProcess } from "./job_workers.ts";
-import type { Period } from "./verdict.ts";
+import type { Period } from "./scheduler.ts";
 
 /** A worker reports the start of a handler, or the return of a job, within this time. */
 const REPORT_MS = 2000;

@@ -5,8 +5,7 @@ import type { GroupWorker, Job } from "@felix/client";
 import { ClosedError } from "@felix/client/errors";
 import { poll, sleep } from "../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "./cluster.ts";
-import { SimulatedProcess } from "./scheduler.ts";
-import type { Period } from "./verdict.ts";
+import { type Period, SimulatedProcess } from "./scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;

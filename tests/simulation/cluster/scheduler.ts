@@ -15,6 +15,12 @@ const context = new AsyncLocalStorage<SimulatedProcess>();
 /** The process that the calling code runs in; `undefined` outside a simulation. */
 export const currentProcess = (): SimulatedProcess | undefined => context.getStore();
 
+/** A period of virtual time. */
+export interface Period {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 /** The clock, randomness, network and trace of one run. */
 export class Scheduler {
   readonly events = new EventQueue();

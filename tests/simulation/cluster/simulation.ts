@@ -12,8 +12,8 @@ import { Nemesis } from "./nemesis.ts";
 import { type Profile, profileOf } from "./profile.ts";
 import { anyFileOf, replicaDifference } from "./replicas.ts";
 import { type Scenario, SCENARIO_PROFILE, type ScenarioTask } from "./scenario.ts";
-import { Scheduler, SimulatedProcess } from "./scheduler.ts";
-import { judgeHistory, lossPeriods, type Period } from "./verdict.ts";
+import { type Period, Scheduler, SimulatedProcess } from "./scheduler.ts";
+import { judgeHistory, lossPeriods } from "./verdict.ts";
 import { Workload } from "./workload.ts";
 
 /** What to simulate. */

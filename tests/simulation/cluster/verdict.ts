@@ -11,12 +11,7 @@ import { STREAMS } from "./cluster.ts";
 import { FAULTS } from "./faults.ts";
 import type { Round } from "./nemesis.ts";
 import type { Profile } from "./profile.ts";
-
-/** A period of virtual time. */
-export interface Period {
-  readonly startMs: number;
-  readonly endMs: number;
-}
+import type { Period } from "./scheduler.ts";
 
 /** On a healthy cluster a write is replicated, and periodically fsynced, within this time. */
 const EXPOSURE_MS = 1000;

@@ -10,7 +10,7 @@ import { type SimulatedCluster, WORKED } from "./cluster.ts";
 import { type Info, isLapse, type JobLife, judgeJobs, overlaps } from "./job_rules.ts";
 import { type JobData, type JobKind, JobWorkers } from "./job_workers.ts";
 import { eventually, ignoreFailedCall } from "./liveness.ts";
-import type { Period } from "./verdict.ts";
+import type { Period } from "./scheduler.ts";
 
 const CALL = { timeoutMs: CALL_MS };
 /** Longer than a run and any jump of a clock. */
