@@ -5,8 +5,7 @@ import type { GroupWorker, Job } from "@felix/client";
 import { ClosedError } from "@felix/client/errors";
 import { poll, sleep } from "../../support/poll.ts";
 import { type SimulatedCluster, WORKED } from "./cluster.ts";
-import { SimulatedProcess } from "./scheduler.ts";
-import type { Period } from "./verdict.ts";
+import { type Period, SimulatedProcess } from "./scheduler.ts";
 
 const WORKERS = 3;
 const RESTART_MS = 500;
@@ -14,8 +13,8 @@ const RESTART_MS = 500;
 const TICK_MS = 101;
 
 /**
- * What a handler does. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until its
- * signal fires. `poison` kills its process after `durationMs`.
+ * What a handler does. `flaky` throws in its first attempt, `failing` in all. `stuck` runs until
+ * its signal fires. `poison` kills its process after `durationMs`.
  */
 export type JobKind = "plain" | "flaky" | "failing" | "stuck" | "poison";
 
