@@ -16,6 +16,8 @@ export interface GroupListRequest {
   readonly stream: string;
   /** Names up to this one, included, are left out. */
   readonly after?: string;
+  /** Asks for `shards` in the answer. */
+  readonly with_shards?: boolean;
 }
 
 /** One group on one shard. */
@@ -48,7 +50,7 @@ export interface GroupListEntry {
 export interface GroupListAnswer {
   /** By name, then by shard. */
   readonly groups: readonly GroupListEntry[];
-  /** The shards that this broker serves. A group without an entry for one has not read it yet. */
+  /** The shards that this broker serves, on request. A group without an entry has not read one. */
   readonly shards?: readonly { readonly shard: number; readonly tail: number }[];
   /** There are more: `after` of the next request. */
   readonly next?: string;

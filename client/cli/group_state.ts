@@ -55,8 +55,13 @@ function objectOf(state: ShardState) {
 async function list(call: Call): Promise<void> {
   await using client = await call.connect();
   const states = await client.stream(call.args[0]!).groups();
+  const objects = (unread?: true) =>
+    states.filter((state) => state.unread === unread)
+      .map((state) => ({ group: state.group, ...objectOf(state) }));
+  const unread = objects(true);
   call.print(
-    { groups: states.map((state) => ({ group: state.group, ...objectOf(state) })) },
+    // Scripts rely on `groups` having only the shards on which a group has state.
+    { groups: objects(), ...unread.length > 0 && { unread } },
     table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)])),
   );
 }

@@ -68,6 +68,8 @@ export interface StreamGroupShard extends GroupShard {
   readonly highestAttempts: number;
   /** Polls that wait for records; 0 where the broker does not say. */
   readonly waiting: number;
+  /** The group has only read other shards so far. */
+  readonly unread?: true;
 }
 
 /** State of a group. */

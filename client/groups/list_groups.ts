@@ -52,7 +52,8 @@ export async function listGroups(
     for (const group of new Set(found.values().map(({ group }) => group))) {
       for (const [shard, tail] of tails) {
         const key = `${shard} ${group}`;
-        if (!found.has(key)) found.set(key, entryOf({ ...UNREAD, group, shard, tail }));
+        if (found.has(key)) continue;
+        found.set(key, { ...entryOf({ ...UNREAD, group, shard, tail }), unread: true });
       }
     }
     if (found.size === 0) await ask(() => queries.streamRouting(namespace, name));

@@ -145,7 +145,7 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly addedAt?: Date;
   /** When its latest attempt was handed to a worker. */
   readonly startedAt?: Date;
-  /** When it was completed or cancelled, or died. */
+  /** When it was completed or cancelled, or died; absent if it was cancelled while delayed. */
   readonly finishedAt?: Date;
 }
 

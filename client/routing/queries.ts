@@ -123,7 +123,7 @@ export class Queries {
       type: "extension",
       name: GROUP_LIST,
       request_id,
-      body: { ...names, stream, ...(after === "" ? {} : { after }) },
+      body: { ...names, stream, with_shards: true, ...(after === "" ? {} : { after }) },
     }, broker);
     try {
       return readGroupListAnswer(body);

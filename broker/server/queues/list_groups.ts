@@ -15,7 +15,7 @@ const PAGE_GROUPS = 500;
 export async function listGroups(
   context: BrokerContext,
   peer: Peer,
-  { tenant_id, namespace, stream, after = "" }: GroupListRequest,
+  { tenant_id, namespace, stream, after = "", with_shards }: GroupListRequest,
 ): Promise<GroupListAnswer> {
   const { streams, groups } = context.catalog;
   const shards: (ShardGroups | null)[] = [];
@@ -36,7 +36,13 @@ export async function listGroups(
     shards.flatMap((shard, index) => shard === null ? [] : [entryOf(shard, index, name)])
   );
   const isMore = page.length < sorted.length;
-  return { groups: entries, shards: served, ...(isMore ? { next: page.at(-1)! } : {}) };
+  const mayRead = page.length > 0 || peer.grants.allows("stream.subscribe", `stream:${scope}`);
+  const tellsShards = with_shards === true && mayRead;
+  return {
+    groups: entries,
+    ...tellsShards && { shards: served },
+    ...(isMore ? { next: page.at(-1)! } : {}),
+  };
 }
 
 function entryOf(shard: ShardGroups, index: number, group: string): GroupListEntry {
