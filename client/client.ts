@@ -265,19 +265,20 @@ export class Client implements FelixClient {
     const route = this.#routes.route("stream", this.#namespace(options), stream);
     const group = requireName(options.group ?? "workers", "group", "queue");
     const scope = { tenant: this.tenant, group, route };
-    const { create } = options;
-    if (typeof create !== "object" || create === null) {
+    const { create = false } = options;
+    if (create === false || (create !== true && Object(create) !== create)) {
       const queue = new FelixQueue<Data, Result>(this.#jobs, scope, options);
       return this.#handle(queue, route, options as HandleOptions);
     }
-    const retention = retentionOf(create, "queue");
-    const key = JSON.stringify([group, retention]);
-    const setUp = (): Promise<void> => queue.ensureRetention(retention);
-    const creation = this.#creator.withSetUp(route, key, setUp);
-    const queue: FelixQueue<Data, Result> = new FelixQueue<Data, Result>(this.#jobs, {
-      ...scope,
-      creation,
-    }, options);
+    const retention = create === true ? null : retentionOf(create, "queue");
+    const setUp = (): Promise<void> =>
+      retention === null ? Promise.resolve() : queue.ensureRetention(retention);
+    const creation = this.#creator.withSetUp(route, JSON.stringify([group, retention]), setUp);
+    const queue: FelixQueue<Data, Result> = new FelixQueue(
+      this.#jobs,
+      { ...scope, creation },
+      options,
+    );
     return creatingHandle(queue, creation);
   }
 

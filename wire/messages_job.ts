@@ -180,6 +180,8 @@ export interface JobAddedMessage {
   readonly request_id: bigint;
   /** In the order of the request. */
   readonly jobs: readonly JobReceipt[];
+  /** The log that the offsets belong to, if the request had `shards`. */
+  readonly log_id?: string;
 }
 
 /** The members of one `group_ack`. */
@@ -240,6 +242,8 @@ export interface JobCancelMessage {
   readonly offset?: bigint;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
 }
 
 /** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
@@ -264,6 +268,8 @@ export interface JobPromoteMessage {
   readonly offset?: bigint;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
 }
 
 /** Cancels some jobs that are not running; answered by `deno.queue_drained`. */
@@ -334,6 +340,8 @@ export interface JobGetMessage {
   readonly wait_ms?: number;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
 }
 
 /** Asks for the jobs in one state; answered by `deno.job_page`. */

@@ -26,6 +26,8 @@ export interface JobWaitMessage {
   readonly nonces?: readonly number[];
   /** The longest wait. It also ends when the client finishes its side of the stream. */
   readonly wait_ms: number;
+  /** The log that all of `offsets` were added to. */
+  readonly log_id?: string;
 }
 
 /** The jobs of a `deno.job_wait` that have ended, up to 1 MiB of results. */

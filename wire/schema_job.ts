@@ -35,6 +35,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     "deno.job_added",
     required("request_id", U64),
     required("jobs", list(JOB_RECEIPT)),
+    optional("log_id", TEXT),
   ),
   message(
     "deno.job_ack",
@@ -58,6 +59,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("id", TEXT),
     optional("offset", U64),
     optional("nonce", U32),
+    optional("log_id", TEXT),
   ),
   message(
     "deno.job_promote",
@@ -70,6 +72,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("id", TEXT),
     optional("offset", U64),
     optional("nonce", U32),
+    optional("log_id", TEXT),
   ),
   message(
     "deno.queue_drain",
@@ -105,6 +108,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("offset", U64),
     optional("wait_ms", U32),
     optional("nonce", U32),
+    optional("log_id", TEXT),
   ),
   message(
     "deno.job_list",

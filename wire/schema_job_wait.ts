@@ -18,6 +18,7 @@ export const JOB_WAIT_MESSAGES: readonly MessageSchema[] = [
     required("ids", list(TEXT)),
     optional("nonces", list(U32)),
     required("wait_ms", U32),
+    optional("log_id", TEXT),
   ),
   message(
     "deno.job_waited",

@@ -65,11 +65,11 @@ export class Creator {
 
   #once(creation: Creation, work: (guard: CallGuard) => Promise<void>): void {
     let attempt: Promise<void> | null = null;
-    creation.ensure ??= () =>
-      attempt ??= this.#start(work).then(() => void (creation.isEnsured = true), (error) => {
-        attempt = null;
-        throw error;
-      });
+    creation.ensure ??= () => {
+      if (creation.isEnsured) return Promise.resolve();
+      return attempt ??= this.#start(work).then(() => void (creation.isEnsured = true))
+        .finally(() => attempt = null);
+    };
   }
 
   async #start(work: (guard: CallGuard) => Promise<void>): Promise<void> {

@@ -17,7 +17,7 @@ export interface GroupScope {
   readonly group: string;
   /** Where its stream lives. */
   readonly route: Route;
-  /** What a worker waits for, if that is more than the creation of the stream. */
+  /** Set for a queue with `create`: the creation of its stream, and its settings. */
   readonly creation?: Creation;
 }
 

@@ -5,7 +5,7 @@
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
 import { fromUtf8 } from "../bytes.ts";
 import { CallGuard } from "../call_guard.ts";
-import { JobError, NotFoundError } from "../failure/classes.ts";
+import { JobError, NotFoundError, StaleClaimError } from "../failure/classes.ts";
 import { isPassing } from "../groups/worker_plan.ts";
 import * as known from "../known_options.ts";
 import type { CallOptions } from "../types.ts";
@@ -70,6 +70,12 @@ export function infoOf<Data, Result>(
   };
 }
 
+/** The job's record was lost in a failover, or its queue was recreated: the job is unknown. */
+function ifGone(error: unknown): undefined {
+  if (!(error instanceof StaleClaimError)) throw error;
+  return undefined;
+}
+
 /** What precedes the stack and the causes. */
 function summaryOf(text: string): string {
   return text.split(/\n(?:\s+at |Caused by: )/, 1)[0]!;
@@ -98,7 +104,10 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
       : name === undefined
       ? { offset: BigInt(number!) }
       : { id: name, nonce: parseInt(number!, 16) };
-    if (placed !== undefined) this.#pin(placed.receipt, !followsId);
+    if (placed === undefined) return;
+    const { receipt, receipt: { offset }, logId: log_id } = placed;
+    if (offset !== undefined && log_id !== undefined) this.#reference = { offset, log_id };
+    else this.#pin(receipt, !followsId);
   }
 
   async info(options: CallOptions = {}): Promise<JobInfo<Data, Result> | null> {
@@ -132,13 +141,11 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
   }
 
   async cancel(options: CallOptions = {}): Promise<boolean> {
-    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return false;
-    return (await this.#link.ask(this.#shard!, "deno.job_cancel", this.#reference, options)).found;
+    return await this.#change("deno.job_cancel", options);
   }
 
   async promote(options: CallOptions = {}): Promise<boolean> {
-    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return false;
-    return (await this.#link.ask(this.#shard!, "deno.job_promote", this.#reference, options)).found;
+    return await this.#change("deno.job_promote", options);
   }
 
   async retry(options: CallOptions = {}): Promise<boolean> {
@@ -148,8 +155,18 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     return true;
   }
 
+  async #change(
+    type: "deno.job_cancel" | "deno.job_promote",
+    options: CallOptions,
+  ): Promise<boolean> {
+    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return false;
+    const answer = await this.#link.ask(this.#shard!, type, this.#reference, options).catch(ifGone);
+    return answer?.found ?? false;
+  }
+
   /** From now on it names the job that a broker has described. */
   #pin({ offset, nonce }: Pick<JobEntry, "offset" | "nonce">, evenIfDelayed: boolean): void {
+    if ("offset" in this.#reference) return;
     if (offset !== undefined) this.#reference = { offset };
     else if (nonce !== undefined && evenIfDelayed) this.#reference = { id: this.id, nonce };
   }
@@ -182,7 +199,7 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     options: CallOptions,
   ): Promise<JobEntry | undefined> {
     const shards = this.#shard === undefined ? await this.#link.shards(options) : [this.#shard];
-    const entries = await Promise.all(shards.map(ask));
+    const entries = await Promise.all(shards.map((shard) => ask(shard).catch(ifGone)));
     const at = entries.findIndex((entry) => entry !== undefined);
     if (at < 0) return undefined;
     this.#shard = shards[at];

@@ -21,7 +21,7 @@ export interface AddCall {
   readonly isOver: boolean;
   /** Whether any of its jobs has gone into a request. */
   isSent: boolean;
-  added(index: number, receipt: JobReceipt): void;
+  added(index: number, receipt: JobReceipt, logId: string | undefined): void;
   fail(error: unknown): void;
 }
 
@@ -79,8 +79,8 @@ export class JobProducer {
     const sent = { count: 0 };
     try {
       const jobs = batch.map(({ job }) => job);
-      const receipts = await this.#send(jobs, batch[0]!.call.operation, sent);
-      batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!));
+      const { jobs: receipts, log_id } = await this.#send(jobs, batch[0]!.call.operation, sent);
+      batch.forEach(({ call, index }, at) => call.added(index, receipts[at]!, log_id));
     } catch (error) {
       const calls = [...new Set(batch.map(({ call }) => call))];
       // If it was sent before, that may have added jobs, which a new sequence would add again.
@@ -114,7 +114,7 @@ export class JobProducer {
     jobs: readonly JobContent[],
     operation: string,
     sent: { count: number },
-  ): Promise<readonly JobReceipt[]> {
+  ): Promise<JobAddedMessage> {
     const [scope, shard, sequence] = [this.#scope, this.#shard, this.#sequence++ % 2 ** 32];
     const producer = this.#name = sequence === 0 ? randomName() : this.#name;
     const { group, ...fields } = groupFields(scope, shard);
@@ -136,8 +136,8 @@ export class JobProducer {
           return { type: "deno.job_add", ...fields, ...group !== "" && { group }, ...body };
         },
       }, settings.requestTimeoutMs > MAX_RETRY_MS ? { timeoutMs: MAX_RETRY_MS } : {});
-      const { jobs: receipts } = answer as JobAddedMessage;
-      if (receipts.length === jobs.length) return receipts;
+      const added = answer as JobAddedMessage;
+      if (added.jobs.length === jobs.length) return added;
       throw new ProtocolError({ message: "the response does not match the jobs sent", ...about });
     } catch (cause) {
       if (cause instanceof FelixError && cause.code === "stale_width") scope.route.reset();

@@ -25,6 +25,8 @@ export interface RoutedJob {
 export interface PlacedJob {
   readonly shard: number;
   readonly receipt: JobReceipt;
+  /** The log that it was added to, if the broker said. */
+  readonly logId?: string | undefined;
 }
 
 /** The job machinery of one client. */
@@ -92,8 +94,8 @@ export class Jobs {
     let left = jobs.length;
     let call!: AddCall & { isOver: boolean };
     const done = new Promise<PlacedJob[]>((resolve, reject) => {
-      const added = (index: number, receipt: JobReceipt): void => {
-        placed[index] = { shard: shards[index]!, receipt };
+      const added = (index: number, receipt: JobReceipt, logId: string | undefined): void => {
+        placed[index] = { shard: shards[index]!, receipt, logId };
         if (--left === 0) resolve(placed);
       };
       const fail = (error: unknown): void => {

@@ -3,6 +3,7 @@
 
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { requireKey, requireText, routingKey } from "../bytes.ts";
+import { NotFoundError } from "../failure/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { GroupWorker } from "../groups/worker_types.ts";
 import * as known from "../known_options.ts";
@@ -264,7 +265,15 @@ export class FelixQueue<Data, Result, Input = Data>
       const checked = validateStored(schema, link.codec, jobs[at]!.data, payload, operation);
       if (checked instanceof Promise) await checked;
     }
-    const placed = await link.jobs.add(link.scope, routed, operation, options);
+    const { route, creation } = link.scope;
+    const add = () => link.jobs.add(link.scope, routed, operation, options);
+    const placed = await (creation === undefined ? add() : add().catch(async (error) => {
+      if (!(error instanceof NotFoundError)) throw error;
+      // The queue was deleted since it was created; a new client would create it.
+      route.isEnsured = creation.isEnsured = false;
+      await creation.ensure!();
+      return await add();
+    }));
     return placed.map((place, at) => {
       const { id, replace } = routed[at]!.job;
       return new FelixJob(link, id, place, replace);

@@ -22,6 +22,7 @@ const UNSUPPORTED_MS = 600_000;
 /** How a request names a job. */
 export type JobReference = { readonly id: string; readonly nonce?: number } | {
   readonly offset: bigint;
+  readonly log_id?: string;
 };
 
 /** Sends the requests of one queue. */
@@ -77,7 +78,8 @@ export class ResultWaits {
       return this.#waitAlone(link, shard, job, signal);
     }
     const { route, group } = link.scope;
-    const key = JSON.stringify([route.namespace, route.name, group, shard]);
+    const logId = "offset" in job ? job.log_id : undefined;
+    const key = JSON.stringify([route.namespace, route.name, group, shard, logId]);
     const waits = this.#shards.get(key) ??
       { key, link, shard, unsent: [], partial: null, requests: 0 };
     this.#shards.set(key, waits);
@@ -123,11 +125,18 @@ export class ResultWaits {
     const offsets = batch.flatMap(({ job }) => "offset" in job ? [job.offset] : []);
     const ids = batch.flatMap(({ job }) => "offset" in job ? [] : [job.id]);
     const nonces = batch.flatMap(({ job }) => "offset" in job ? [] : [job.nonce ?? 0]);
+    const [{ job: first }] = batch as [Waiter];
+    const log = "offset" in first && first.log_id !== undefined && { log_id: first.log_id };
     const sent = batch.toSorted((one, other) => +("offset" in other.job) - +("offset" in one.job));
     waits.requests++;
     try {
       const { ended, jobs, unknown } = await this.#inTurn((wait_ms, timeoutMs) =>
-        link.waitForAny(shard, { offsets, ids, nonces, wait_ms }, { timeoutMs }, partial?.signal)
+        link.waitForAny(
+          shard,
+          { offsets, ids, nonces, wait_ms, ...log },
+          { timeoutMs },
+          partial?.signal,
+        )
       );
       const answered = [...ended, ...unknown];
       answered.forEach((index, at) => sent[index]?.resolve(jobs[at]));

@@ -41,6 +41,18 @@ testWithPermissions(
       assertEquals(await Array.fromAsync(client.queue("listed", create).jobs("dead")), []);
     });
 
+    await test.step("an add creates a deleted queue again, with its retention", async () => {
+      const queue = client.queue("deleted", { create: { retentionMs: 60_000 } });
+      const old = await queue.add(1);
+      await admin.streams.delete("deleted");
+      await poll(async () => !(await client.queues()).some(({ name }) => name === "deleted"));
+      await queue.add(2);
+      assertEquals(await Array.fromAsync(queue.jobs("waiting"), ({ data }) => data), [2]);
+      assertEquals((await queue.settings()).retentionMs, 60_000);
+      assertEquals([await old.info(), await old.cancel()], [null, false]);
+      assertEquals(await codeOf(old.result()), "job_unknown");
+    });
+
     await test.step("a worker alone creates its queue", async () => {
       const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
       assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);

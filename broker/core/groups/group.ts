@@ -621,10 +621,10 @@ export class Group {
     worker: WorkerPoll | undefined,
   ): Promise<unknown> | undefined {
     const { isDurable } = this.policy;
-    if (worker !== undefined && (isDurable || worker.isDurable) && this.#on.journal.hasRecords) {
-      state.claimedByWorker(claims, worker.token, visibilityMs);
-    } else if (isDurable) { for (const { offset } of claims) state.claimed(offset, visibilityMs); }
-    else return undefined;
+    const asWorker = this.#on.journal.hasRecords ? worker : undefined;
+    if (!isDurable && !asWorker?.isDurable) return undefined;
+    if (asWorker !== undefined) state.claimedByWorker(claims, asWorker.token, visibilityMs);
+    else for (const { offset } of claims) state.claimed(offset, visibilityMs);
     const stored = Promise.all([state.commit(), this.policy.storeRate()]);
     stored.catch(() => {});
     return stored;

@@ -145,7 +145,7 @@ export class GroupJobs {
     for (const [offset, { state }] of journal.deadLetters(this.#name)) {
       if (state === "redriven") addIfOpen(offset);
     }
-    if (committed < base) { for (const offset of journal.jobs.moved.keys()) addIfOpen(offset); }
+    for (const offset of committed < base ? journal.jobs.moved.keys() : []) addIfOpen(offset);
     // These offsets hold a generation start or a trim instead of a job.
     for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
       if (at && !tracker.held.has(at)) open.delete(at);

@@ -158,7 +158,7 @@ export class GroupJournal {
     const { settings, moved } = this.jobs;
     const add = (start: number, end: number): void => {
       [start, end] = [Math.max(start, from), Math.min(end, to)];
-      for (; start < end && moved.has(start);) start++;
+      while (start < end && moved.has(start)) start++;
       if (start < end) needed.add(start, end);
     };
     for (const [name, { keep }] of settings) {

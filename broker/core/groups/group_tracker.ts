@@ -98,7 +98,7 @@ export class GroupTracker {
   #reserved = 0;
   /** Records in `#held` that were returned for later: nobody has them, so they take no place. */
   #delayed = 0;
-  readonly #lost = new LostJobs();
+  readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
   /** What is still open below was spared by `trim`. */
   #trimmedTo = 0;
   /** The lanes know the owed records below, which no scan of the log will find. */
@@ -287,7 +287,7 @@ export class GroupTracker {
 
   /** Lets go of everything whose time is up. */
   expire(nowMs: number): void {
-    this.#lost.expire(nowMs);
+    this.#lost.advance(nowMs);
     if (nowMs < this.#nextLapseMs) return;
     let next = Infinity;
     let nextSpent = Infinity;
@@ -350,7 +350,7 @@ export class GroupTracker {
         isPrefetched: claims.length >= free,
         wasLost,
       });
-      if (wasLost) this.#lost.delivered(offset, attempts, nowMs);
+      if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.#limitOf(offset));
       claims.push({ offset, attempts: attempts + 1 });
     };
     for (const offset of this.#reservedFor(holder.connection)) {

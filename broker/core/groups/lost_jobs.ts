@@ -1,34 +1,60 @@
 // Jobs whose worker stopped responding (spec/jobs.md §4). One of them may have killed it, so they
-// are delivered one at a time, and the others do not use up their attempts beside it. Pure. Rule:
-// the next one waits until the last has ended or has run for a time that grows with its attempts.
+// are delivered one at a time. Pure. Rules: the next one waits until the others have ended or have
+// run for a while; that is long only around a last attempt, so that no job dies beside the culprit.
 
 /** The gap after a job that has used no attempt, and its growth with each attempt. */
 const FIRST_GAP_MS = 50;
 const GAP_FACTOR = 5;
-/** Many lost jobs share this time, so that all of them return within minutes. */
-const SHARED_MS = 60_000;
-/** How long the next one waits for the last one's handler to start. */
+/** The gap before and after a last attempt. */
+const LAST_GAP_MS = 60_000;
+/** Many lost jobs share these times, so that all of them return within a bounded time. */
+const SHARED_MS = { usual: 60_000, last: 600_000 };
+/** How long the next one waits for a delivered one's handler to start. */
 const START_MS = 1000;
+
+interface Delivery {
+  /** Attempts that it had used before. */
+  readonly attempts: number;
+  readonly isLast: boolean;
+  /** When its handler started, or is expected to have. */
+  startMs: number;
+}
 
 /** The lost jobs of one group, first in, first out. */
 export class LostJobs {
+  readonly #isLast: (offset: number) => boolean;
   readonly #offsets = new Set<number>();
-  /** The last one delivered, until it ends or its gap has passed. */
-  #last: { readonly offset: number; readonly gapMs: number; untilMs: number } | null = null;
+  /** Delivered ones, until they end or no gap can apply to them any more. */
+  readonly #delivered = new Map<number, Delivery>();
+  #nowMs = 0;
+
+  /** `isLast`: whether the next attempt of a job that waits here is its last. */
+  constructor(isLast: (offset: number) => boolean) {
+    this.#isLast = isLast;
+  }
 
   get size(): number {
     return this.#offsets.size;
   }
 
-  /** The job to deliver now. */
+  /** The job to deliver, as of the last `advance`. */
   get next(): number | undefined {
-    if (this.#last !== null || this.#offsets.size === 0) return undefined;
+    if (this.#offsets.size === 0 || this.dueMs !== Infinity) return undefined;
     return this.#offsets.values().next().value;
   }
 
-  /** When `expire` is due. */
+  /** When the first job may be delivered, if it has to wait; otherwise `Infinity`. */
   get dueMs(): number {
-    return this.#last?.untilMs ?? Infinity;
+    if (this.#offsets.size === 0) return Infinity;
+    const isNextLast = this.#isLast(this.#offsets.values().next().value!);
+    let readyMs = -Infinity;
+    for (const { attempts, isLast, startMs } of this.#delivered.values()) {
+      const gapMs = isLast || isNextLast
+        ? Math.min(LAST_GAP_MS, SHARED_MS.last / this.size)
+        : Math.min(FIRST_GAP_MS * GAP_FACTOR ** attempts, SHARED_MS.usual / this.size);
+      readyMs = Math.max(readyMs, startMs + gapMs);
+    }
+    return readyMs > this.#nowMs ? readyMs : Infinity;
   }
 
   add(offset: number): void {
@@ -38,20 +64,24 @@ export class LostJobs {
   /** A job no longer waits here, or its delivery has ended. */
   delete(offset: number): void {
     this.#offsets.delete(offset);
-    if (this.#last?.offset === offset) this.#last = null;
+    this.#delivered.delete(offset);
   }
 
   /** A job that had used `attempts` is being delivered. */
-  delivered(offset: number, attempts: number, nowMs: number): void {
-    const gapMs = Math.min(FIRST_GAP_MS * GAP_FACTOR ** attempts, SHARED_MS / (this.size + 1));
-    this.#last = { offset, gapMs, untilMs: nowMs + Math.max(gapMs, START_MS) };
+  delivered(offset: number, attempts: number, isLast: boolean): void {
+    this.#delivered.set(offset, { attempts, isLast, startMs: this.#nowMs + START_MS });
   }
 
   started(offset: number, nowMs: number): void {
-    if (this.#last?.offset === offset) this.#last.untilMs = nowMs + this.#last.gapMs;
+    const delivery = this.#delivered.get(offset);
+    if (delivery !== undefined) delivery.startMs = nowMs;
   }
 
-  expire(nowMs: number): void {
-    if (nowMs >= this.dueMs) this.#last = null;
+  advance(nowMs: number): void {
+    this.#nowMs = nowMs;
+    for (const [offset, { startMs }] of this.#delivered) {
+      if (startMs + LAST_GAP_MS > nowMs) break;
+      this.#delivered.delete(offset);
+    }
   }
 }

@@ -42,6 +42,33 @@ Deno.test("only the job that kills its worker dies, and the others use no attemp
   assertEquals([reason, errors!.map(({ text }) => text)], [WORKER_LOST, [WORKER_LOST]]);
 });
 
+Deno.test("no job dies beside one that kills its worker, however long they run", async () => {
+  for (const [attempts, killsAfterMs] of [[1, 0], [2, 3000], [3, 3000], [5, 20_000]] as const) {
+    const world = await worldWith(8, attempts);
+    const killer = 3;
+    let running: { offset: number; attempts: number; token: number; endMs: number }[] = [];
+    for (let second = 0; second < 1500; second++) {
+      const { got, token } = await claim(world, 8);
+      for (const [, offset, attempts] of got.matchAll(/(\d+)#(\d+)/g)) {
+        const endMs = world.time.nowMs + (+offset! === killer ? killsAfterMs : 40_000);
+        running.push({ offset: +offset!, attempts: +attempts!, token, endMs });
+      }
+      const hasEnded = ({ endMs }: { endMs: number }) => endMs <= world.time.nowMs;
+      const isKilled = running.some((job) => job.offset === killer && hasEnded(job));
+      // A worker that dies at once has reported no start, except that of a lost job.
+      for (const job of isKilled && second === 0 ? [] : running) {
+        if (job.offset === killer || !hasEnded(job)) {
+          await start(world, job.offset, job.attempts, job.token);
+        } else await world.group().ack(job.offset, job.attempts, undefined, job.token);
+      }
+      running = isKilled ? [] : running.filter((job) => !hasEnded(job));
+      await world.time.pass(1000);
+    }
+    assertEquals(world.group().deadLetters(), [killer], `${attempts} attempts`);
+    assertEquals(world.group().jobs.counts(), { waiting: 0, active: 0, retrying: 0, dead: 1 });
+  }
+});
+
 Deno.test("a long lost job holds up the next only briefly, and new jobs not at all", async () => {
   const world = await worldWith(2);
   await claim(world, 2);

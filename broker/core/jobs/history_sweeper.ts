@@ -89,8 +89,12 @@ export class HistorySweeper {
         doomed.push(part);
         continue;
       }
-      if ((runBytes += part.bytes) <= PART_BYTES) runs.at(-1)!.push(part);
-      else [runBytes] = [part.bytes, runs.push([part])];
+      if (runBytes + part.bytes > PART_BYTES) {
+        runs.push([]);
+        runBytes = 0;
+      }
+      runs.at(-1)!.push(part);
+      runBytes += part.bytes;
     }
     const isQuiet = parts.every(({ newestMs }) => Math.abs(wallMs() - newestMs) > QUIET_MS);
     const isPinned = ({ pinnedBy }: Part): boolean =>

@@ -254,8 +254,10 @@ export class GroupRequests {
 function inSameLog(request: GroupRequest, shard: StreamShard | Refusal): StreamShard | Refusal {
   if ("code" in shard || !("log_id" in request) || request.log_id === undefined) return shard;
   const [log, id] = [LogIdentity.of(shard), request.log_id];
-  const settled = "acks" in request ? request.acks : [request];
-  if (settled.every(({ offset }) => log.shares(id, offset))) return shard;
+  const offsets = "offsets" in request
+    ? request.offsets
+    : ("acks" in request ? request.acks : [request]).map(({ offset }) => offset);
+  if (offsets.every((offset) => offset === undefined || log.shares(id, offset))) return shard;
   const message = "the claimed record was lost in a failover, or its stream was recreated";
   return { code: "stale_claim", retry: "fatal", message };
 }

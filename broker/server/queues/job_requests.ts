@@ -14,6 +14,7 @@ import type * as wire from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import { GroupRefused, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
 import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
+import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
@@ -49,7 +50,8 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
     tenant.publishedBytes += jobs[at]!.payload.length;
     return receipt;
   });
-  return { type: "deno.job_added", request_id, jobs: receipts };
+  const log = request.shards !== undefined && { log_id: LogIdentity.of(call.shard).id };
+  return { type: "deno.job_added", request_id, jobs: receipts, ...log };
 }
 
 /** Answers `deno.job_cancel`. */
