@@ -43,14 +43,12 @@ testWithPermissions(
 
     await test.step("an add creates a deleted queue again, with its retention", async () => {
       const queue = client.queue("deleted", { create: { retentionMs: 60_000 } });
-      const old = await queue.add(1);
+      await queue.add(1);
       await admin.streams.delete("deleted");
       await poll(async () => !(await client.queues()).some(({ name }) => name === "deleted"));
       await queue.add(2);
       assertEquals(await Array.fromAsync(queue.jobs("waiting"), ({ data }) => data), [2]);
       assertEquals((await queue.settings()).retentionMs, 60_000);
-      assertEquals([await old.info(), await old.cancel()], [null, false]);
-      assertEquals(await codeOf(old.result()), "job_unknown");
     });
 
     await test.step("a worker alone creates its queue", async () => {

@@ -156,6 +156,20 @@ export const SCENARIOS: Scenarios = {
       assertEquals((await jobs.inspect(stuck))?.state, "active");
     }
   }),
+  "a handle of a deleted queue names no job of its successor": {
+    async run(cluster) {
+      await create(cluster, "stream", "mail");
+      await using client = await cluster.connect();
+      const old = await client.queue("mail").add("old");
+      await cluster.deleteStream("mail");
+      await sleep(5000);
+      await create(cluster, "stream", "mail");
+      await client.queue("mail").addMany([{ data: "new" }, { data: "new" }]);
+      assertEquals((await client.queue("mail").job(old.id).info())?.data, "new");
+      assertEquals([await old.info(), await old.cancel()], [null, false]);
+      assertEquals(await old.result().catch(({ code }) => code), "job_unknown");
+    },
+  },
   "schedules when summer time begins": acrossChange("2025-03-30", {
     "30 2 * * *": ["01:00"],
     "30 * * * *": HOURLY,
