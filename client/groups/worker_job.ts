@@ -86,7 +86,7 @@ export class WorkerJob {
     return this.isFenced && this.#reason === undefined && this.claim.lapsesMs - nowMs < marginMs;
   }
 
-  /** The same record came again while it is still in hand: continues under the new claim. */
+  /** Continues under a new claim on a record that is still in hand. */
   adopt(claim: HeldClaim, nowMs: number): void {
     this.claim = claim;
     this.#wantedMs = this.#lifeMs = claim.lapsesMs - nowMs;

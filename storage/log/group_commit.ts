@@ -46,7 +46,7 @@ export class GroupCommit {
   }
 
   /**
-   * Resolves when everything below `target` is durable. `isUrgent`: somebody waits for it.
+   * Resolves when everything below `target` is durable. `isUrgent`: a client waits for it.
    * Rejects with `stale_generation` if a cut has removed some of those records.
    */
   wait(target: number, isUrgent = false): Promise<void> {
