@@ -25,6 +25,8 @@ export class CacheShardLogs implements CacheOnLogs {
   #sums: CounterLog | null = null;
   #counters: Promise<ServedCounters> | null = null;
   #turn: Promise<void> = Promise.resolve();
+  /** The end of the latest pause that began while the shard was not served. */
+  #pauseEnd: Promise<void> | null = null;
 
   /** Opens nothing yet. */
   constructor(options: DurableCachesOptions, key: ShardKey) {
@@ -50,8 +52,14 @@ export class CacheShardLogs implements CacheOnLogs {
   lead({ cache, counters, isLed }: LedCache): Promise<void> {
     return this.#inTurn(async () => {
       const [values, sums] = [this.#valuesOn(cache.log), this.#sumsOn(counters.log)];
-      await values.projection.begin(cache.keeper);
-      await sums.projection.begin(counters.keeper);
+      // A generation may start while the logs are read, and writes have to follow its record.
+      do {
+        const pauseEnd = this.#pauseEnd;
+        this.#pauseEnd = null;
+        await pauseEnd;
+        await values.projection.begin(cache.keeper);
+        await sums.projection.begin(counters.keeper);
+      } while (this.#pauseEnd !== null);
       if (!isLed()) return await this.#end();
       this.served = new CopiedCache(values, cache.lead);
       this.#counters = Promise.resolve(new CopiedCounters(sums, counters.lead));
@@ -76,9 +84,12 @@ export class CacheShardLogs implements CacheOnLogs {
   }
 
   pause(log: "cache" | "counters"): () => void {
-    const isServed = this.served !== null;
-    const paused = log === "cache" ? this.#values : this.#sums;
-    return isServed && paused !== null ? paused.projection.pause() : () => {};
+    if (this.served !== null) {
+      return (log === "cache" ? this.#values : this.#sums)?.projection.pause() ?? (() => {});
+    }
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#pauseEnd = Promise.all([this.#pauseEnd, promise]).then(() => {});
+    return resolve;
   }
 
   leave(isLeft: boolean): Promise<void> {

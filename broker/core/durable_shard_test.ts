@@ -276,3 +276,11 @@ Deno.test("a publish held by a stuck move is refused and never written", async (
   shard.log!.proceed();
   assertEquals(await later, written(0));
 });
+
+Deno.test("a publish is refused if another record takes its offset [B12]", async () => {
+  const { log, publish } = await world();
+  const starting = log.beginGeneration(1);
+  const outcome = await publish("a");
+  assertEquals([outcome.kind, await starting, log.tail], ["failed", 0, 1]);
+  assertEquals(await publish("a"), written(1));
+});

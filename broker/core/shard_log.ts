@@ -228,7 +228,8 @@ export class ShardLog {
 
   /** The same for the payload of a trim record, which takes effect when it is handed on. */
   stageTrim(payload: Uint8Array, done: AppendDone): Promise<void> | null {
-    return this.#write(() => this.#log.stage([{ payload, kind: RecordKind.trim }]), null, done);
+    const records = [{ payload, kind: RecordKind.trim }];
+    return this.#write(() => this.#log.stage(records, this.tail), null, done);
   }
 
   #write(
@@ -303,10 +304,11 @@ export class ShardLog {
   }
 
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
-    const { storage, count, blocks, publisher } = envelope;
+    // The log refuses the append if another record takes `base`, the offset that is acknowledged.
+    const { base, storage, count, blocks, publisher } = envelope;
     return form === null && blocks === null && publisher === null
-      ? this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count)
-      : this.#log.stage(storedRecords(envelope, form));
+      ? this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count, base)
+      : this.#log.stage(storedRecords(envelope, form), base);
   }
 
   /** Waits for what has just been written: an envelope, or else a trim. */

@@ -84,6 +84,7 @@ export class Leader implements ShardLeader {
   /** While the lease is lapsed: when the last successful leadership round began. */
   #doubt: { confirmedMs: number; isAsking: boolean } | null = null;
   #endSleep: (() => void) | null = null;
+  #isOpeningDeferred = false;
 
   /** Replicates nothing before `begin`. */
   constructor(setup: ReplicaSetup, shard: ReplicatedShard, set: ReplicaSet, events: LeaderEvents) {
@@ -145,6 +146,18 @@ export class Leader implements ShardLeader {
     for (const shipper of this.shippers) shipper.wake();
     this.#probeUnverified();
     this.#settle();
+  }
+
+  /**
+   * Keeps a shard that is not served from being served until the result is called. Only writers
+   * that exist can be paused, so none may appear while a generation start is being appended.
+   */
+  deferOpening(): () => void {
+    this.#isOpeningDeferred = true;
+    return () => {
+      this.#isOpeningDeferred = false;
+      this.#settle();
+    };
   }
 
   /** Replicates a group log that was created during the current generation. */
@@ -221,7 +234,7 @@ export class Leader implements ShardLeader {
     const isCutOff = lapsed !== null && this.#isCutOff(lapsed);
     if (isCutOff && this.#phase === "serving") this.#enter("suspended");
     // Readers start at the end of the log, so all of it has to be committed first.
-    const mayResume = !isCutOff && this.#phase === "suspended" &&
+    const mayResume = !isCutOff && this.#phase === "suspended" && !this.#isOpeningDeferred &&
       this.#logs.entries().every(([name, { copy }]) => this.committed(name) >= copy.log.tail);
     if (mayResume) this.#enter("serving");
   }
@@ -324,7 +337,7 @@ export class Leader implements ShardLeader {
   }
 
   #settle(): void {
-    if (this.#phase !== "settling") return;
+    if (this.#phase !== "settling" || this.#isOpeningDeferred) return;
     if (this.shippers.every(({ mark, inherited }) => mark >= inherited)) this.#enter("serving");
   }
 

@@ -125,3 +125,34 @@ Deno.test("lease: a suspension ends with its leadership", async () => {
   await brokers.assign({ generation: 3 });
   assert(await serves(60_000));
 });
+
+Deno.test("a shard does not begin to be served while a generation start is appended", async () => {
+  const { brokers, a, serves } = await open();
+  brokers.cutOff = ["a"];
+  assertEquals([await serves(0), await serves(5000)], [true, false]);
+  brokers.cutOff = [];
+  const { promise, resolve } = Promise.withResolvers<void>();
+  a.disk.beforeSync = () => promise;
+  await brokers.assign({ generation: 2, replicas: ["b", "d"] });
+  assertEquals(await serves(6000, true), false);
+  resolve();
+  await brokers.elapse();
+  assert(await serves(7000, true));
+});
+
+Deno.test("nor does a shard whose first generation is committed during that time", async () => {
+  const { brokers, a } = await open();
+  await a.write(RECORD);
+  brokers.intercept = (_, __, { kind }) => kind === "records" ? null : undefined;
+  await brokers.assign({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  const b = brokers.of("b");
+  const { promise, resolve } = Promise.withResolvers<void>();
+  b.disk.beforeSync = () => promise;
+  await brokers.assign({ generation: 3, leader: "b", replicas: ["a", "c"] });
+  brokers.intercept = () => undefined;
+  await brokers.elapse();
+  assertEquals([b.leader!.state.mark, b.leader!.isServing], [2, false]);
+  resolve();
+  await brokers.elapse();
+  assertEquals([b.leader!.set.generation, b.leader!.isServing], [3, true]);
+});

@@ -466,6 +466,7 @@ export class Replica {
     const resumes = LOGS_OF[this.shard.kind].map((name) =>
       this.#setup.server.pause(this.shard, name)
     );
+    if (state.kind === "leader") resumes.push(state.leader.deferOpening());
     try {
       const outcome = await elect(this.#setup, this.shard, logs, set, voters);
       if (this.#state !== state) return true;
