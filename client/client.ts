@@ -146,6 +146,11 @@ export class Client implements FelixClient {
     this.inspect = inspectorOf(context, this.#queries, this.#ask.bind(this));
   }
 
+  /** The brokers of a client, for the commands that speak to them directly. */
+  static fleetOf(client: FelixClient): Fleet {
+    return (client as Client).#fleet;
+  }
+
   /** Connects to the first broker that can be reached, for as long as the policy says. */
   async open(options: CallOptions): Promise<void> {
     const { settings } = this.#core;

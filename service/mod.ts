@@ -19,7 +19,13 @@ export { exitOnInternalErrors } from "./process/internal_errors.ts";
 export { ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
 export { boundedText } from "./rights/bounded_text.ts";
-export { BROKER_ACTIONS, splitKeys, splitPermission, VIEW_CLUSTER } from "./rights/permission.ts";
+export {
+  BROKER_ACTIONS,
+  MANAGE_CLUSTER,
+  splitKeys,
+  splitPermission,
+  VIEW_CLUSTER,
+} from "./rights/permission.ts";
 export * from "./rights/token_parts.ts";
 export { readArguments } from "./settings/arguments.ts";
 export { ConfigError } from "./settings/config_error.ts";

@@ -1,5 +1,7 @@
 // The segment log's only door.
 
+export type { IncomingLog } from "./backup/incoming_log.ts";
+export type { LogSnapshot } from "./backup/log_snapshot.ts";
 export type { Disk, DiskFile, DiskLock, OpenMode } from "./disk/disk.ts";
 export { RealDisk } from "./disk/real_disk.ts";
 export { CRASH_SHAPES, SimulatedCrash, SimulatedDisk } from "./disk/simulated_disk.ts";

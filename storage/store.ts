@@ -3,6 +3,7 @@
 // directory; what would refuse to open is known before the process serves (spec/storage.md §2,
 // §15).
 
+import { INCOMING, IncomingLog } from "./backup/incoming_log.ts";
 import { RestingFiles } from "./disk/resting_files.ts";
 import type { Disk, DiskLock } from "./disk/disk.ts";
 import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
@@ -91,6 +92,7 @@ export class LogStore {
   readonly #slots = new Map<string, Slot>();
   /** Directories of logs that are damaged and do not open. */
   readonly #damaged = new Set<string>();
+  #incomingLogs = 0;
   #closed = false;
 
   private constructor(
@@ -132,6 +134,9 @@ export class LogStore {
     };
     const store = new LogStore(environment, options, lock, files);
     if (lock === null) return store;
+    for (const name of disk.list(`${root}/${INCOMING}`) ?? []) {
+      await removeLog(disk, `${root}/${INCOMING}/${name}`);
+    }
     if (!lastOwner.endsWith(OWNER_SUFFIX)) await store.replicas.forgetBases(store.directories());
     const restored = await store.replicas.detectRestore(store.directories());
     if (restored > 0) warn?.(`${root} was copied or restored: ${restored} logs may lack records`);
@@ -233,6 +238,21 @@ export class LogStore {
       () => this.#slots.delete(directory),
     );
     return slot.opening;
+  }
+
+  /** Starts to rebuild a log from a backup, apart from the one that it is to replace. */
+  async receiveLog(
+    kind: LogKind,
+    key: ShardKey,
+    base: number,
+    retention: RetentionPolicy,
+  ): Promise<IncomingLog> {
+    const name = `${kind}.${shardDirectoryName(key)}.${this.#incomingLogs++}`;
+    const directory = `${this.#root}/${INCOMING}/${name}`;
+    const label = `${kind}/${shardLabel(key)}`;
+    const log = await SegmentLog.open(this.#of(kind), directory, label, base, kind === "streams");
+    log.segmentBytes = partBytes(retention, this.settings.segmentBytes);
+    return new IncomingLog(this.#environment.disk, log, directory, this.directoryOf(kind, key));
   }
 
   /** A log, if it is open. */

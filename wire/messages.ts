@@ -119,6 +119,16 @@ import type {
   SchedulePutMessage,
 } from "./messages_job.ts";
 import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
+import type {
+  BackupCatalogMessage,
+  BackupListMessage,
+  BackupOpenedMessage,
+  BackupOpenMessage,
+  BackupReadMessage,
+  RestoreCommitMessage,
+  RestoreLogMessage,
+  RestoreOpenMessage,
+} from "./messages_backup.ts";
 import type { BrokerStatsInfoMessage, BrokerStatsMessage } from "./messages_stats.ts";
 
 /** A JSON message. */
@@ -204,6 +214,14 @@ export type Message =
   | ShardInspectInfoMessage
   | SubscriptionsListMessage
   | SubscriptionsListInfoMessage
+  | BackupCatalogMessage
+  | BackupListMessage
+  | BackupOpenedMessage
+  | BackupOpenMessage
+  | BackupReadMessage
+  | RestoreCommitMessage
+  | RestoreLogMessage
+  | RestoreOpenMessage
   | BrokerStatsMessage
   | BrokerStatsInfoMessage
   | CacheKeysMessage

@@ -199,7 +199,7 @@ Deno.test("a table has at most 30 members and no name twice", () => {
     assertEquals(new Set(names).size, names.length, type);
   }
   // Every message of spec/wire.md §4 and spec/jobs.md §6, and one of spec/wire-next.md §3.1.
-  assertEquals(SCHEMAS.size, 109);
+  assertEquals(SCHEMAS.size, 117);
 });
 
 Deno.test("an assignment has its replicas even when there are none: readers need them", () => {

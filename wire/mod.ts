@@ -25,6 +25,7 @@ export * from "./messages_cache.ts";
 export * from "./messages_group.ts";
 export * from "./messages_job.ts";
 export * from "./messages_job_wait.ts";
+export * from "./messages_backup.ts";
 export * from "./messages_stats.ts";
 export * from "./job_limits.ts";
 export * from "./group_list.ts";

@@ -15,6 +15,7 @@ const FILES = [
   "messages_group.ts",
   "messages_job.ts",
   "messages_job_wait.ts",
+  "messages_backup.ts",
   "messages_stats.ts",
 ];
 
@@ -101,7 +102,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 24);
+  assertEquals(objects, 28);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

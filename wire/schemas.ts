@@ -2,6 +2,7 @@
 // decoder and encoder know nothing else.
 
 import type { MessageSchema } from "./json_schema.ts";
+import { BACKUP_MESSAGES } from "./schema_backup.ts";
 import { CACHE_MESSAGES } from "./schema_cache.ts";
 import { GROUP_MESSAGES } from "./schema_group.ts";
 import { JOB_MESSAGES } from "./schema_job.ts";
@@ -22,6 +23,7 @@ export const SCHEMAS: ReadonlyMap<string, MessageSchema> = new Map(
     ...JOB_MESSAGES,
     ...JOB_WAIT_MESSAGES,
     ...STATS_MESSAGES,
+    ...BACKUP_MESSAGES,
   ]
     .map((schema) => [schema.type, schema]),
 );

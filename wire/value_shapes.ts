@@ -288,3 +288,34 @@ export const GROUP_LIMITS: JsonShape = object(
 
 /** The name of a queue. */
 export const QUEUE_ENTRY: JsonShape = object(required("stream", TEXT), required("group", TEXT));
+
+/** A shard in a backup or restore. */
+export const BACKUP_SHARD: JsonShape = object(
+  required("kind", word("stream", "cache")),
+  required("tenant_id", TEXT),
+  required("namespace", TEXT),
+  required("name", TEXT),
+  required("shard", U32),
+  optional("incarnation", U64),
+);
+
+const LOG_NAME = required("log", word("streams", "groups", "dead-letters", "caches", "counters"));
+
+/** Where a generation began. */
+export const BACKUP_EPOCH: JsonShape = object(required("generation", U64), required("start", U64));
+
+/** The extent of a log. */
+export const BACKUP_LOG: JsonShape = object(
+  LOG_NAME,
+  required("base", U64),
+  required("next", U64),
+  required("epochs", list(BACKUP_EPOCH)),
+  optional("first", U64),
+);
+
+/** The end of what a backup has of a log. */
+export const HELD_LOG: JsonShape = object(
+  LOG_NAME,
+  required("next", U64),
+  required("fingerprint", U32),
+);

@@ -69,6 +69,8 @@ export interface Grants {
   readonly expiresAtSeconds: number;
   /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
   readonly viewsCluster?: boolean;
+  /** Whether every tenant's logs may be backed up and restored; absent: they may not. */
+  readonly managesCluster?: boolean;
   /**
    * Whether `action` over `object` is allowed, as
    * `allows("stream.publish", "stream:t1/ns/events")`.

@@ -2,7 +2,13 @@
 // its object stands for any run of bytes, `/` included. A permission with an action that this
 // broker does not know grants nothing and takes nothing from the others (spec/auth.md §4.2).
 
-import { BROKER_ACTIONS, splitKeys, splitPermission, VIEW_CLUSTER } from "@felix/service";
+import {
+  BROKER_ACTIONS,
+  MANAGE_CLUSTER,
+  splitKeys,
+  splitPermission,
+  VIEW_CLUSTER,
+} from "@felix/service";
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
@@ -55,6 +61,7 @@ class TokenGrants implements Grants {
   readonly subject: string;
   readonly expiresAtSeconds: number;
   readonly viewsCluster: boolean;
+  readonly managesCluster: boolean;
   readonly #patterns: ReadonlyMap<string, ObjectPatterns>;
   readonly #memo = new Map<string, Map<string, boolean>>();
 
@@ -63,6 +70,7 @@ class TokenGrants implements Grants {
     this.subject = claims.subject;
     this.expiresAtSeconds = claims.expiresAtSeconds;
     this.viewsCluster = claims.permissions.includes(VIEW_CLUSTER);
+    this.managesCluster = claims.permissions.includes(MANAGE_CLUSTER);
     this.#patterns = patterns;
   }
 

@@ -1,3 +1,5 @@
+// The logs of a cache shard while a leadership begins.
+
 import { assertEquals } from "@std/assert";
 import { LogStore, ownKeeper, Pace, SimulatedDisk, ValueMemory } from "@felix/storage";
 import { CacheShardLogs } from "./cache_shard_logs.ts";

@@ -4,7 +4,6 @@
 
 import type {
   CacheEnvironment,
-  LogKind,
   LogStore,
   RetentionPolicy,
   SegmentLog,
@@ -30,7 +29,8 @@ import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
 import { beside, cacheName, register, streamName, unlessDamaged } from "./list_change.ts";
 import type { Change, Refusal } from "./list_change.ts";
-import { identityOf, shardKeysOf, streamShardKey } from "./shard_keys.ts";
+import { ShardBackups } from "./shard_backups.ts";
+import { identityOf, LOGS_ON_DISK, shardKeysOf, streamShardKey } from "./shard_keys.ts";
 
 /** What one broker serves. */
 export interface Catalog {
@@ -40,6 +40,8 @@ export interface Catalog {
   readonly caches: CacheRegistry;
   /** Consumer groups of durable streams; `null`: nothing is kept, so there are none. */
   readonly groups: DurableGroups | null;
+  /** Backup and restore of its shards; `null` or absent: nothing is stored. */
+  readonly backups?: ShardBackups | null;
 }
 
 /** What applying a catalog file did. */
@@ -86,6 +88,7 @@ export class ListedCatalog implements Catalog {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
   readonly groups: DurableGroups | null;
+  readonly backups: ShardBackups | null;
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
@@ -106,6 +109,7 @@ export class ListedCatalog implements Catalog {
     this.#store = store;
     this.#durableCaches = null;
     this.groups = null;
+    this.backups = store && new ShardBackups(this, store);
     if (store === null) return;
     if (logs === undefined || groups === undefined) {
       throw new TypeError("a catalog with a store needs cacheEnvironment and groupEnvironment");
@@ -278,6 +282,12 @@ export class ListedCatalog implements Catalog {
     };
   }
 
+  /** What a stream keeps, the broker's own limits included. */
+  retentionOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): RetentionPolicy {
+    const stream = this.streams.find(tenant, namespace, name);
+    return (stream && this.#kept.get(identityOf(stream.definition))) ?? {};
+  }
+
   /** Whether a shard is served here now. */
   isServed(shard: CatalogShard): boolean {
     if (shard.kind === "stream") return this.#find(shard)?.served === true;
@@ -323,7 +333,7 @@ export class ListedCatalog implements Catalog {
     change: Change,
   ): Promise<void> {
     const isStream = "stream" in definition;
-    const kinds = isStream ? STREAM_LOGS : CACHE_LOGS;
+    const kinds = LOGS_ON_DISK[isStream ? "stream" : "cache"];
     try {
       for (const key of shardKeysOf(definition)) {
         for (const kind of kinds) await this.#store?.removeLog(kind, key);
@@ -447,7 +457,3 @@ export class ListedCatalog implements Catalog {
     });
   }
 }
-
-/** What there may be on disk of each shard; the records go last, so that none is without. */
-const STREAM_LOGS: readonly LogKind[] = ["groups", "dead-letters", "streams"];
-const CACHE_LOGS: readonly LogKind[] = ["counters", "caches"];

@@ -1,8 +1,14 @@
 // Under which keys the logs of a stream or cache are kept, and what tells one from another. Rule:
 // a name alone is never enough: it may have belonged to somebody else.
 
-import type { ShardKey } from "@felix/storage";
+import type { LogKind, ShardKey } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
+
+/** The logs that a shard may have. The main one is last, and is removed or installed last. */
+export const LOGS_ON_DISK: Readonly<Record<"stream" | "cache", readonly LogKind[]>> = {
+  stream: ["groups", "dead-letters", "streams"],
+  cache: ["counters", "caches"],
+};
 
 export function streamShardKey(definition: StreamDefinition, shard: number): ShardKey {
   const { tenant, namespace, stream: name, incarnation } = definition;

@@ -63,6 +63,7 @@ export function developmentPermissions(tenant: string): string[] {
     ...["cache.read", "cache.write"].map((action) => `${action}:cache:${tenant}/*/*`),
     ...groups.map((action) => `${action}:group:${tenant}/*/*/*`),
     "node.view:cluster:*",
+    "rbac.policy.manage:cluster:*",
   ];
 }
 

@@ -4,8 +4,9 @@
 
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
-import type { LogKind, LogStore } from "@felix/storage";
+import type { LogStore } from "@felix/storage";
 import type { CatalogShard } from "../catalog/catalog.ts";
+import { LOGS_ON_DISK as KINDS } from "../catalog/shard_keys.ts";
 import { labelOf } from "../replication/mod.ts";
 import type { AssignedCopies, AssignedShard } from "../replication/mod.ts";
 import type { Assignment } from "./assignment.ts";
@@ -19,12 +20,6 @@ const SCAN_MS = 600_000;
 /** Back-off between two checks whether the new members of a shard have all of it. */
 const CHECK_MS = 2000;
 const MAX_CHECK_MS = 300_000;
-
-/** The logs of a shard, the main one last. */
-const KINDS: Readonly<Record<CatalogShard["kind"], readonly LogKind[]>> = {
-  stream: ["groups", "dead-letters", "streams"],
-  cache: ["counters", "caches"],
-};
 
 /** What collecting needs. */
 export interface LogCollectorOptions {

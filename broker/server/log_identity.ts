@@ -15,7 +15,8 @@ interface Generations {
 const RECREATED: Refusal = {
   code: "not_found",
   retry: "fatal",
-  message: "the stream or cache was deleted and recreated: open a new reader without an old offset",
+  message: "the stream or cache was deleted and recreated, or restored from a backup: " +
+    "open a new reader without an old offset",
 };
 
 /** The identity of a shard's log, as one client was told. */
@@ -73,9 +74,10 @@ export class LogIdentity {
     if (id === "") return Infinity;
     const match = /^(\d{1,16})(?:\.(\d{1,16})\.(\d{1,16}))?$/.exec(id);
     if (match === null || Number(match[1]) !== this.#incarnation) return null;
-    if (match[2] === undefined) return Infinity;
-    const generation = Number(match[2]);
+    const generation = Number(match[2] ?? 0);
     const history = this.#generations?.history ?? [];
+    // Only a restore records generation 0, for records that were written without one.
+    if (match[2] === undefined && history[0]?.generation !== 0) return Infinity;
     const end = history.find((epoch) => epoch.generation > generation)?.start ?? Infinity;
     const before = history.findLast((epoch) => epoch.generation <= generation);
     const neverArrived = before !== undefined && before.generation < generation;

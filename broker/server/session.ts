@@ -14,6 +14,7 @@ import {
 import type { AuthMessage, Frame, Message } from "@felix/wire";
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
+import { Transfer } from "./backup/transfer.ts";
 import { watchCache } from "./caches/cache_watch.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
@@ -50,6 +51,7 @@ export class Session {
   readonly #openedWhileDraining: boolean;
   #peer: Peer | null = null;
   #publisher: Publisher | null = null;
+  #transfer: Transfer | null = null;
   #ended = false;
   #finishing: Promise<void> | null = null;
 
@@ -63,8 +65,9 @@ export class Session {
     this.#openedWhileDraining = context.draining();
   }
 
+  /** The client whose token has to stay valid. The transfer of a shard outlives its token. */
   get peer(): Peer | null {
-    return this.#peer;
+    return this.#transfer?.hasShard ? null : this.#peer;
   }
 
   /** Whether answers are still owed or on their way. */
@@ -147,6 +150,7 @@ export class Session {
   }
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
+    if (this.#transfer !== null) return this.#transferFrame(this.#transfer, { flags, payload });
     const peer = this.#peer;
     const mayBeExtended = peer?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
     if ((flags & ~KNOWN_FLAGS) !== 0 && !mayBeExtended) {
@@ -203,6 +207,14 @@ export class Session {
         const answer = inspect(this.#context, peer, message);
         return "type" in answer ? this.#say(answer) : this.#error(answer);
       }
+      case "deno.backup_list":
+      case "deno.backup_open":
+      case "deno.restore_open": {
+        if (this.#owes) return this.#end(REFUSAL.unexpectedType);
+        const onIdle = (refusal: Refusal) => this.endWith(refusal);
+        this.#transfer = new Transfer(this.#context, peer, this.#outbox, onIdle);
+        return this.#transferFrame(this.#transfer, { flags: 0, payload });
+      }
       case "publish_width":
         this.#publish(peer).declareWidth(message);
         return null;
@@ -216,6 +228,11 @@ export class Session {
       default:
         return this.#request(peer, message);
     }
+  }
+
+  async #transferFrame(transfer: Transfer, frame: Frame): Promise<void> {
+    if (!await transfer.serve(frame)) this.#ended = true;
+    await this.#pressure();
   }
 
   #request(peer: Peer, message: Message): Promise<void> | null {
@@ -350,6 +367,7 @@ export class Session {
   async #endStream(refusal: Refusal | null): Promise<void> {
     this.#ended = true;
     await this.#allAnswered();
+    if (this.#transfer !== null) await this.#transfer.close();
     if (refusal !== null) this.#error(refusal);
     await this.#outbox.finish();
     this.#stream.cancel();

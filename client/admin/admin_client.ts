@@ -160,18 +160,9 @@ export class AdminClient implements Disposable {
    */
   constructor(options: AdminOptions | CredentialAdminOptions = ambientAdminOptions()) {
     if ("credentials" in options) options = adminOptionsOf(options);
-    const { url, token, tenant, namespace = "default", caCerts } = options;
+    const { namespace = "default", caCerts } = options;
     this.#trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
-    const rest = new Rest({
-      urls: typeof url === "string" ? [url] : url,
-      token: typeof token === "string" ? staticToken(token) : token,
-      tenant,
-      timeoutMs: options.timeoutMs ?? 10_000,
-      retries: options.retries ?? 2,
-      fetch: options.fetch ?? this.#trusting?.fetch ?? fetch,
-      pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
-      warn: options.onWarning ?? printWarning,
-    });
+    const rest = restOf(options, this.#trusting);
     rest.optionNames.check("AdminClient", options, OPTIONS);
     this.#rest = rest;
     this.tenants = tenantsOver(rest);
@@ -211,4 +202,19 @@ export class AdminClient implements Disposable {
   [Symbol.dispose](): void {
     this.#trusting?.close();
   }
+}
+
+/** The REST API that `options` name. The caller closes `trusting`. */
+export function restOf(options: AdminOptions, trusting: TrustingFetch | null): Rest {
+  const { url, token, tenant } = options;
+  return new Rest({
+    urls: typeof url === "string" ? [url] : url,
+    token: typeof token === "string" ? staticToken(token) : token,
+    tenant,
+    timeoutMs: options.timeoutMs ?? 10_000,
+    retries: options.retries ?? 2,
+    fetch: options.fetch ?? trusting?.fetch ?? fetch,
+    pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+    warn: options.onWarning ?? printWarning,
+  });
 }

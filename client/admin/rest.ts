@@ -41,6 +41,8 @@ export interface Ask {
   readonly query?: Query;
   /** Members as TypeScript has them. */
   readonly body?: object;
+  /** The request's and the response's body keep the API's own member names. */
+  readonly isVerbatim?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
   /** How long the control plane may take on purpose, in milliseconds. */
   readonly waitMs?: number;
@@ -128,7 +130,7 @@ export class Rest {
 
   async #send<Answer>(method: "GET" | Change, path: string, ask: Ask): Promise<Answer> {
     const { urls, token: provider, timeoutMs, fetch, warn } = this.#options;
-    const { query = {}, body, headers = {}, waitMs = 0, signal } = ask;
+    const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
     signal?.throwIfAborted();
     const token = await provider.token();
     const tenant = path.includes("{tenant}") ? encodeURIComponent(await this.tenant()) : "";
@@ -143,7 +145,7 @@ export class Rest {
         ...(body === undefined ? {} : { "content-type": "application/json" }),
         ...headers,
       },
-      ...(body === undefined ? {} : { body: JSON.stringify(toBody(body)) }),
+      ...(body === undefined ? {} : { body: JSON.stringify(isVerbatim ? body : toBody(body)) }),
       redirect: "manual",
     };
     const answer = await receive({
@@ -158,7 +160,7 @@ export class Rest {
         if (error instanceof AdminError && error.status === 401) provider.invalidate?.(token);
         throw error;
       });
-    return fromBody(answer) as Answer;
+    return (isVerbatim ? answer : fromBody(answer)) as Answer;
   }
 }
 

@@ -69,11 +69,11 @@ export class Call {
   }
 
   /** Connects; the command closes. */
-  async connect(): Promise<FelixClient> {
+  async connect(defaults: Partial<ConnectOptions> = {}): Promise<FelixClient> {
     const options = await this.connectOptions();
     // To the client a file that cannot be read is a token that was refused.
     if (typeof options.token === "object") await options.token.token();
-    return await connect({ ...DIAL, ...options });
+    return await connect({ ...DIAL, ...defaults, ...options });
   }
 
   /** Text of the file that `deno task dev` writes; `null` when there is none. */

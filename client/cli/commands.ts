@@ -11,6 +11,7 @@ import { PLACEMENT_ADMIN_COMMANDS } from "./admin/shard_commands.ts";
 import { TENANCY_COMMANDS } from "./admin/tenant_commands.ts";
 import { TOKEN_COMMANDS } from "./admin/token_commands.ts";
 import { TRUST_COMMANDS } from "./admin/trust_commands.ts";
+import { BACKUP_COMMANDS } from "./backup/backup_commands.ts";
 import { CACHE_COMMANDS } from "./cache_commands.ts";
 import { CLUSTER_COMMANDS } from "./cluster/cluster_commands.ts";
 import type { Command } from "./command.ts";
@@ -34,6 +35,7 @@ import { TRIM_COMMAND } from "./trim_command.ts";
 const ADMIN: readonly Command[] = [
   CONSOLE_COMMAND,
   ...CLUSTER_COMMANDS,
+  ...BACKUP_COMMANDS,
   ...TENANCY_COMMANDS,
   ...STREAM_ADMIN_COMMANDS,
   ...NODE_COMMANDS,
@@ -80,6 +82,7 @@ export const TOPICS: Readonly<Record<string, string>> = {
   context: "named connection settings",
   counter: "atomic counters",
   cluster: "cluster setup and health",
+  backup: "online backups",
   tenant: "the cluster's tenants",
   namespace: "groups of streams and caches",
   stream: "streams and their settings",

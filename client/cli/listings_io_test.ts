@@ -18,6 +18,7 @@ const SHOWN = "a\\nforged\\t1\\x1b[2J\\u202eb";
 const LISTS = /(?:^| )(?:list|keys|plan|moves|replication|topology|watch|get|show)$/;
 /** They print numbers, or a value that was asked for. */
 const NAMELESS = [
+  "backup list",
   "group dead-letters list",
   "cache get",
   "counter get",

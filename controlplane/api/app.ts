@@ -5,6 +5,7 @@ import { consoleSite } from "@felix/console";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { addAssignmentRoute } from "./assignment_routes.ts";
+import { addBackupRoutes } from "./backup_routes.ts";
 import { createBaseApp } from "./base_app.ts";
 import type { BaseOptions } from "./base_app.ts";
 import { addCredentialRoutes, brokerAddresses } from "./credential_routes.ts";
@@ -46,6 +47,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addPlacementRoutes(app, options);
   addFleetRoutes(app, options);
   addSettingRoutes(app, options);
+  addBackupRoutes(app, options);
   addTokenRoutes(app, options);
   addCredentialRoutes(app, options);
   addKeyRoutes(app, options);

@@ -13,6 +13,8 @@ export type AuditEventName =
   | `move.${"start" | "cancel"}`
   | `placement.${"pause" | "resume" | "abandon"}`
   | `bridge.${"add" | "remove"}`
+  | `restore.${"entries" | "begin" | "finish"}`
+  | "backup.export"
   | "setting.patch"
   | "auth.refused"
   | "bootstrap.initialize"

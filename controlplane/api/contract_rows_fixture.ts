@@ -345,6 +345,54 @@ const CREDENTIALS: readonly ContractRow[] = [
   { route: `DELETE ${T}/credentials/{credential}`, rights: GRANTOR, ...SHOP, status: 204 },
 ];
 
+const OWNER = ["ops", "rbac.policy.manage:cluster:*"] as const;
+const RESTORED = { tenant_id: "t1", namespace: "old", stream: "orders", kind: "stream" };
+
+const BACKUP: readonly ContractRow[] = [
+  { route: "GET /v1/backup", rights: OWNER, status: 200 },
+  {
+    route: "POST /v1/restore/entries",
+    rights: OWNER,
+    body: (answers: Answers) => ({
+      entries: [
+        ...answers.get("GET /v1/backup")!.body.entries,
+        { type: "namespace", tenant_id: "t1", namespace: "old", display_name: "" },
+      ],
+    }),
+    status: 204,
+  },
+  {
+    route: "POST /v1/restore/begin",
+    rights: OWNER,
+    body: async (_: Answers, { store }: TestApi) => {
+      const capacity = { max_shards: null, weight: 1 };
+      const addresses = { advertise_addr: "10.0.0.9:5001", client_addr: "10.0.0.9:5000" };
+      const spec = { ...addresses, region: "local", labels: {}, capacity };
+      const features = [...store.state.features.entries()].map(([name]) => name);
+      await store.write({ op: "register_node", node_id: "n9", store_id: "s9", features, spec });
+      return { backup: "b1", features, resource: { ...RESTORED, ...STREAM, retention: {} } };
+    },
+    status: 200,
+  },
+  {
+    route: "GET /v1/restore/plan",
+    query: `?${new URLSearchParams(RESTORED)}`,
+    rights: OWNER,
+    status: 200,
+  },
+  {
+    route: "POST /v1/restore/finish",
+    rights: OWNER,
+    body: (answers: Answers) => ({
+      key: RESTORED,
+      generation: 7,
+      ...answers.get("POST /v1/restore/begin")!.body,
+      ...answers.get("GET /v1/restore/plan")!.body,
+    }),
+    status: 204,
+  },
+];
+
 /** The whole table but the status of the consensus, which only some stores have. */
 export const ROWS: readonly ContractRow[] = [
   ...SYSTEM,
@@ -353,6 +401,7 @@ export const ROWS: readonly ContractRow[] = [
   ...RIGHTS,
   ...TOKENS,
   ...CREDENTIALS,
+  ...BACKUP,
 ];
 
 /** The status of the consensus. */

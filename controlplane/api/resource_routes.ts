@@ -201,7 +201,7 @@ function addKind(
 }
 
 /** Settings with a replication factor: the requested one, else the cluster's default. */
-function withFactor<Given extends NewResource>(
+export function withFactor<Given extends NewResource>(
   { store: { state }, defaultReplicationFactor }: ApiContext,
   { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
   given: Given,
@@ -216,7 +216,7 @@ function withFactor<Given extends NewResource>(
 }
 
 /** The first shards of a cluster would otherwise start on whichever broker registered first. */
-async function awaitInitialBrokers(
+export async function awaitInitialBrokers(
   { store, closing, initialBrokers }: ApiContext,
   request: Context<ApiVariables>,
 ): Promise<void> {
@@ -280,7 +280,7 @@ function warn(
 }
 
 /** From 1 to 2^53 - 1. */
-function randomIncarnation(): number {
+export function randomIncarnation(): number {
   const [high, low] = crypto.getRandomValues(new Uint32Array(2)) as Uint32Array & [number, number];
   return (high >>> 11) * 2 ** 32 + low || 1;
 }

@@ -10,6 +10,8 @@ import { countBehind, listMoves, listReplication } from "../placement/listings.t
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
 import { abandonShard, cancelMove, keepCopy, requestMove } from "../placement/operator_moves.ts";
 import type { RequestedStep } from "../placement/operator_moves.ts";
+import { planRestore } from "../placement/restore_plan.ts";
+import type { RestoreTarget } from "../placement/restore_plan.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
 import { WRITES_AT_ONCE } from "./shard_placement.ts";
@@ -50,6 +52,7 @@ export class OperatorRequests {
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
   readonly abandon: (request: AbandonRequest) => Promise<RequestedStep>;
   readonly adopt: (request: AdoptRequest) => Promise<Adoption>;
+  readonly planRestore: (key: Omit<ShardKey, "shard">) => Promise<RestoreTarget[][]>;
   readonly #placement: ShardPlacement;
 
   constructor(desk: LeaderDesk, placement: ShardPlacement) {
@@ -63,6 +66,7 @@ export class OperatorRequests {
     this.moves = look("moves", listMoves);
     this.replication = look("replication", listReplication);
     this.behind = look("behind", countBehind);
+    this.planRestore = look("plan_restore", planRestore);
     this.move = desk.add("move", ({ key, destination, isDryRun }: MoveRequest) => {
       const choose = (input: PlacementInput) => requestMove(input, key, destination);
       return isDryRun ? Promise.resolve(choose(placement.input())) : this.#carryOut(choose);

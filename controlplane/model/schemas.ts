@@ -33,6 +33,13 @@ export const TenantId = Name.refine(
 /** Tells a stream or cache from others that had its name; those of earlier releases have none. */
 const Incarnation = z.number().int().min(1).optional();
 
+/** What a restore adds to a stream or cache (spec/backup.md §4). */
+const RESTORED = {
+  restored_from: z.string().optional().openapi({ description: "Id of the backup" }),
+  restoring: z.literal(true).optional()
+    .openapi({ description: "Its restore has not finished, and it is not served" }),
+};
+
 export const TenantBody = z.object({
   tenant_id: TenantId,
   display_name: z.string().max(1024),
@@ -59,9 +66,16 @@ export const StreamBody = z.object({
   replication_factor: Factor,
   retention: Retention,
   incarnation: Incarnation,
+  ...RESTORED,
 }).openapi("Stream");
 
-const GIVEN = { tenant_id: true, namespace: true, incarnation: true } as const;
+const GIVEN = {
+  tenant_id: true,
+  namespace: true,
+  incarnation: true,
+  restored_from: true,
+  restoring: true,
+} as const;
 
 /** A stream to be made. */
 export const NewStream = StreamBody.omit(GIVEN).extend({
@@ -87,6 +101,7 @@ export const CacheBody = z.object({
   replication_factor: Factor,
   consistency: Consistency,
   incarnation: Incarnation,
+  ...RESTORED,
 }).openapi("Cache");
 
 /** A cache to be made. */

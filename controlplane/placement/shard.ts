@@ -68,6 +68,8 @@ function copiesOf(asked: number, feature: string | undefined) {
 
 function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const stream of input.streams) {
+    // Its restore assigns the shards, to the brokers that it has sent the records to.
+    if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
     const copies = copiesOf(stream.replication_factor, input.copiesAwait?.stream);
     const isQuorum = durable && stream.consistency === "Quorum";
@@ -76,6 +78,7 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
     yield [named, { shards, ...copies, durable, storage, isQuorum, region }];
   }
   for (const cache of input.caches) {
+    if (cache.restoring) continue;
     const { tenant_id, namespace, shards } = cache;
     const copies = copiesOf(cache.replication_factor, input.copiesAwait?.cache);
     const isQuorum = cache.consistency === "Quorum";

@@ -245,6 +245,35 @@ export type SettingCommand =
     readonly initial: readonly Bridge[];
   };
 
+/** Metadata from a backup, other than streams and caches. */
+export type RestoredEntry =
+  | (Tenant & {
+    readonly type: "tenant";
+    readonly bootstrapped: boolean;
+    readonly signing_key: SigningKey;
+  })
+  | (Namespace & { readonly type: "namespace" })
+  | (Credential & { readonly type: "credential" })
+  | { readonly type: "issuer"; readonly tenant_id: string; readonly issuer: IdpIssuer }
+  | { readonly type: "policy"; readonly tenant_id: string; readonly policy: Policy }
+  | { readonly type: "grouping"; readonly tenant_id: string; readonly grouping: Grouping }
+  | { readonly type: "setting"; readonly name: string; readonly value: number | readonly Bridge[] };
+
+/** The steps of a restore. */
+export type RestoreCommand =
+  | { readonly op: "restore_entries"; readonly entries: readonly RestoredEntry[] }
+  | { readonly op: "begin_restore"; readonly resource: Stream | Cache }
+  | {
+    readonly op: "finish_restore";
+    readonly key: Omit<ShardKey, "shard">;
+    readonly incarnation: number;
+    /** The highest generation in the restored logs. */
+    readonly generation: number;
+    /** The replicas of each shard, the leader first. */
+    readonly shards:
+      readonly (readonly { readonly node_id: string; readonly store_id: string }[])[];
+  };
+
 /** Everything that can be asked. */
 export type Command =
   | CatalogCommand
@@ -255,6 +284,7 @@ export type Command =
   | RefreshCommand
   | CredentialCommand
   | SettingCommand
+  | RestoreCommand
   | SeedCommand;
 
 /** What a command may know besides itself and the state. */

@@ -6,6 +6,7 @@ import type { Command } from "./command.ts";
 
 /** The lowest level at which every member reads `command` alike. */
 export function levelOf(command: Command): number {
+  if (command.op.includes("restore")) return 6;
   if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   if (command.op === "set_cluster_setting" || command.op === "set_region_bridge") return 5;
   const objects = [

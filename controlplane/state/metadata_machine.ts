@@ -12,6 +12,7 @@ import { applyCredential } from "./credential_commands.ts";
 import { Metadata } from "./metadata.ts";
 import { applyNode } from "./node_commands.ts";
 import { applyRefresh } from "./refresh_commands.ts";
+import { applyRestore } from "./restore_commands.ts";
 import { applySeed } from "./seed_command.ts";
 import { applySetting } from "./setting_commands.ts";
 import { applyShard } from "./shard_commands.ts";
@@ -66,6 +67,9 @@ const APPLIERS = {
   set_cluster_setting: applySetting,
   set_region_bridge: applySetting,
   seed_cluster: applySeed,
+  restore_entries: applyRestore,
+  begin_restore: applyRestore,
+  finish_restore: applyRestore,
 } as const satisfies Record<Command["op"], unknown>;
 
 /** The bytes of a command. */
@@ -83,9 +87,9 @@ export class MetadataMachine implements StateMachine {
   /**
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
    * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
-   * cluster-wide settings.
+   * cluster-wide settings. 6: restores.
    */
-  readonly level = 5;
+  readonly level = 6;
   /** What has been applied. Another object after a snapshot was restored. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();

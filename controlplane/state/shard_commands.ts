@@ -82,7 +82,7 @@ function putAll(
   state.placement = { ...placement, token: placement.token + 1 };
   return writes.map((write) => {
     try {
-      return put(state, write, level);
+      return putAssignment(state, write, level);
     } catch (error) {
       if (!(error instanceof CommandRefused)) throw error;
       return { code: error.code, message: error.message };
@@ -90,7 +90,12 @@ function putAll(
   });
 }
 
-function put(state: Metadata, write: AssignmentWrite, level: number): ShardAssignment {
+/** Writes one assignment at the shard's next generation. @throws {CommandRefused} */
+export function putAssignment(
+  state: Metadata,
+  write: AssignmentWrite,
+  level: number,
+): ShardAssignment {
   const { assignment: { stores: _, ...wanted }, expected_generation } = write;
   const at = shardKey(wanted);
   const held = state.assignments.get(at);

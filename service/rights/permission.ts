@@ -19,8 +19,11 @@ export const BROKER_ACTIONS = [
   "group.manage",
 ] as const;
 
-/** The one right outside every tenant that a broker knows, in this spelling only. */
+/** Lets its bearer inspect every tenant's shards. Brokers know it in this spelling only. */
 export const VIEW_CLUSTER = "node.view:cluster:*";
+
+/** Lets its bearer grant any permission, and so back up and restore. In this spelling only. */
+export const MANAGE_CLUSTER = "rbac.policy.manage:cluster:*";
 
 /** Action and object of a right as text; the action is empty where there is none. */
 export function splitPermission(text: string): readonly [action: string, object: string] {

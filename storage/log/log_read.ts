@@ -15,6 +15,8 @@ import { BodyCollector, RunCollector } from "./log_bodies.ts";
 import type { BodyShape, LogBody } from "./log_bodies.ts";
 import type { LogState } from "./log_state.ts";
 import type { Segment } from "./segment.ts";
+import { StoredCollector } from "./stored_records.ts";
+import type { StoredPage } from "./stored_records.ts";
 
 /** Bounds of one read. */
 export interface ReadLimits {
@@ -146,6 +148,22 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
       const goesOn = next === end && next < Math.min(limits.until ?? Infinity, state.readable);
       if (!goesOn || bytes <= 0) return { records: RecordRun.join(runs), next };
     }
+  });
+}
+
+/** Reads records with their headers, from one segment; `null`: there is none at `start`. */
+export function readStored(
+  state: LogState,
+  start: number,
+  limits: ReadLimits,
+): Promise<StoredPage | null> {
+  return untilNotCut(state, start, async () => {
+    state.checkHeld(start);
+    const until = Math.min(limits.until ?? Infinity, state.segmentOf(start).next);
+    const collector = new StoredCollector();
+    const take: Take = (cursor, window, position) => collector.take(cursor, window, position);
+    const next = await readOnce(state, start, { ...limits, until }, true, take);
+    return next > start ? collector.finish(next) : null;
   });
 }
 

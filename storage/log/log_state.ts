@@ -32,6 +32,8 @@ export class LogState {
   syncing: Promise<void> | null = null;
   /** A roll or a cut at work: no sync may begin. */
   restructuring: Promise<void> | null = null;
+  /** Snapshots that are being read: no record from their positions on may be removed. */
+  readonly readers: Set<{ readonly position: number }> = new Set();
   readonly commits: GroupCommit;
   /** What the records say of idempotent producers; `null`: nobody asked to know. */
   producers: ProducerTable | null = null;

@@ -75,10 +75,11 @@ export function countExpired(
 
 /**
  * Takes the `count` oldest sealed segments from readers and puts them up for removal, but for those
- * that hold what is not committed and has to wait for it.
+ * that hold records which are not committed yet, or which a snapshot has yet to read.
  */
 export function condemn(state: LogState, count: number): number {
-  const going = Math.min(count, countBelow(state, state.generations.floor));
+  const unread = Array.from(state.readers, ({ position }) => position);
+  const going = Math.min(count, countBelow(state, Math.min(state.generations.floor, ...unread)));
   state.condemned.push(...state.sealed.splice(0, going));
   return going;
 }

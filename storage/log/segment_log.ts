@@ -4,6 +4,7 @@
 // says, by poisoning the log, that its outcome is known only after the next open.
 
 import type { LogEnvironment } from "./settings.ts";
+import { LogSnapshot } from "../backup/log_snapshot.ts";
 import { RecordRun } from "../format/record_run.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
 import { OffsetMismatchError, StorageError } from "../storage_error.ts";
@@ -32,6 +33,7 @@ import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
 import { writeAll } from "./segment.ts";
 import { SnapshotFile } from "./snapshot_file.ts";
+import type { StoredBatch } from "./stored_records.ts";
 import { verifyMetadata } from "./verify_metadata.ts";
 import { EXTENDED_VERSION } from "../format/record.ts";
 
@@ -195,6 +197,16 @@ export class SegmentLog {
     this.#checkLeading();
     const batch = batchOfBody(body, count, this.label);
     return this.#operations.run(() => this.#stage(batch, at));
+  }
+
+  /** Stages records from a backup, which keep their offsets and times. Otherwise as `stage`. */
+  stageStored(batch: StoredBatch): StagedAppend | Promise<StagedAppend> {
+    return this.#operations.run(() => this.#stage(batch, batch.first));
+  }
+
+  /** The records that the log has now, kept until they are read. @throws {StorageError} */
+  snapshot(): LogSnapshot {
+    return new LogSnapshot(this.#state);
   }
 
   /** Resolves when the mode's promise is kept below `next`. `isAlone`: a quick sync may block. */

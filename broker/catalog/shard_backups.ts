@@ -1,0 +1,113 @@
+// Takes snapshots of the shards that a broker serves, and installs logs from a backup
+// (spec/backup.md §3, §4). Rules: all logs of a shard are cut in one turn, so a snapshot is a state
+// that a crash could have left; a restore never replaces a record.
+
+import type { IncomingLog, LogKind, LogSnapshot, LogStore, ShardKey } from "@felix/storage";
+import type { RetentionPolicy } from "@felix/storage";
+import type { CacheRegistry, StreamRegistry } from "../core/mod.ts";
+import { LOGS_ON_DISK } from "./shard_keys.ts";
+
+interface CatalogShard extends ShardKey {
+  readonly kind: "stream" | "cache";
+}
+
+/** The part of `ListedCatalog` that backups use. */
+interface ListedCatalog {
+  readonly streams: StreamRegistry;
+  readonly caches: CacheRegistry;
+  isServed(shard: CatalogShard): boolean;
+  retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy;
+  leave(shard: CatalogShard): Promise<void>;
+  place(shard: CatalogShard): Promise<void>;
+}
+
+/** Backups of the shards of one broker. Every method may throw `StorageError`. */
+export class ShardBackups {
+  readonly #catalog: ListedCatalog;
+  readonly #store: LogStore;
+
+  constructor(catalog: ListedCatalog, store: LogStore) {
+    this.#catalog = catalog;
+    this.#store = store;
+  }
+
+  /** Whether this broker serves a shard. */
+  isServed(shard: CatalogShard): boolean {
+    return this.#catalog.isServed(shard);
+  }
+
+  /** What a stream keeps, the broker's own limits included. */
+  retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy {
+    return this.#catalog.retentionOf(shard);
+  }
+
+  /**
+   * Snapshots of a shard's logs, which hold everything that was acknowledged before the call;
+   * `null`: the shard is not served here. @throws {UnkeptError} another broker may lead it
+   */
+  async snapshot(shard: CatalogShard): Promise<Map<LogKind, LogSnapshot> | null> {
+    const [catalog, store] = [this.#catalog, this.#store];
+    if (!catalog.isServed(shard)) return null;
+    await this.#confirmLeadership(shard);
+    const kinds = LOGS_ON_DISK[shard.kind];
+    // Journals and counters are opened at their first use, which may not have come yet.
+    for (const kind of kinds) {
+      if (catalog.isServed(shard) && store.has(kind, shard)) await store.openLog(kind, shard);
+    }
+    if (!catalog.isServed(shard) || store.find(kinds.at(-1)!, shard) === null) return null;
+    const snapshots = new Map<LogKind, LogSnapshot>();
+    try {
+      for (const kind of kinds) {
+        const log = store.find(kind, shard);
+        if (log !== null && log.tail > 0) snapshots.set(kind, log.snapshot());
+      }
+    } catch (error) {
+      for (const snapshot of snapshots.values()) snapshot.release();
+      throw error;
+    }
+    return snapshots;
+  }
+
+  async #confirmLeadership({ kind, tenant, namespace, name, shard }: CatalogShard): Promise<void> {
+    const { streams, caches } = this.#catalog;
+    if (kind === "stream") {
+      await streams.find(tenant, namespace, name)?.shards[shard]?.log?.confirm();
+    } else {
+      const served = caches.find(tenant, namespace, name)?.logs?.[shard]?.served;
+      if (served && "lead" in served) await served.lead.confirm();
+    }
+  }
+
+  /** Whether none of a shard's logs has ever had a record. */
+  async isEmpty(shard: CatalogShard): Promise<boolean> {
+    const store = this.#store;
+    for (const kind of LOGS_ON_DISK[shard.kind]) {
+      if (store.has(kind, shard) && (await store.openLog(kind, shard)).tail > 0) return false;
+    }
+    return true;
+  }
+
+  /** Starts to rebuild one log of a shard, whose oldest record is `base`. */
+  receive(shard: CatalogShard, kind: LogKind, base: number): Promise<IncomingLog> {
+    const retention = kind === "streams" ? this.retentionOf(shard) : {};
+    return this.#store.receiveLog(kind, shard, base, retention);
+  }
+
+  /**
+   * Gives a shard these complete logs. One that is served must be empty, or the result is `false`;
+   * one that is not loses what an earlier attempt installed.
+   */
+  async install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
+    const wasServed = this.#catalog.isServed(shard);
+    if (wasServed) await this.#catalog.leave(shard);
+    try {
+      if (wasServed && !await this.isEmpty(shard)) return false;
+      const kinds = LOGS_ON_DISK[shard.kind];
+      for (const kind of kinds) await this.#store.removeLog(kind, shard);
+      for (const kind of kinds) await logs.get(kind)?.install();
+      return true;
+    } finally {
+      if (wasServed) await this.#catalog.place(shard);
+    }
+  }
+}

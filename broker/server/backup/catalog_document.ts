@@ -1,0 +1,53 @@
+// What a broker's catalog holds, for a backup (spec/backup.md §1).
+
+import type { BackupCatalogMessage } from "@felix/wire";
+import type { CatalogShard } from "../../catalog/catalog.ts";
+import type { ShardBackups } from "../../catalog/shard_backups.ts";
+import type { BrokerContext } from "../context.ts";
+import { RECORD_FORMS, writes } from "../record_forms.ts";
+import { cacheNotFound, REFUSAL, streamNotFound } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** A standalone broker's catalog, in the form in which a control plane exports its metadata. */
+export function catalogDocument(
+  context: BrokerContext,
+  backups: ShardBackups,
+): BackupCatalogMessage {
+  const { catalog, settings } = context;
+  if (settings.nodeId !== null) return { type: "deno.backup_catalog" };
+  const streams = catalog.streams.list().map(({ definition: { tenant, ...rest } }) => {
+    const { maxBytes, maxAgeMicros } = backups.retentionOf({ tenant, name: rest.stream, ...rest });
+    const max_age_seconds = maxAgeMicros === undefined ? null : Math.ceil(maxAgeMicros / 1e6);
+    const retention = { max_age_seconds, max_size_bytes: maxBytes ?? null };
+    return { tenant_id: tenant, ...rest, kind: "Stream", delivery: "AtLeastOnce", retention };
+  });
+  const caches = catalog.caches.list().map(({ definition: { tenant, ...rest } }) => {
+    return { tenant_id: tenant, ...rest, display_name: rest.cache };
+  });
+  const namespaces = new Map(
+    [...streams, ...caches].map(({ tenant_id, namespace }) => [
+      JSON.stringify([tenant_id, namespace]),
+      { type: "namespace", tenant_id, namespace, display_name: namespace },
+    ]),
+  );
+  const tenants = [...catalog.tenants].map((tenant_id) => {
+    return { type: "tenant", tenant_id, display_name: tenant_id, bootstrapped: false };
+  });
+  const features = ["group_journal", ...RECORD_FORMS.filter((form) => writes(context, form))];
+  const entries = [...tenants, ...namespaces.values()];
+  const document = JSON.stringify({ features, entries, streams, caches });
+  return { type: "deno.backup_catalog", document };
+}
+
+/** Why the catalog has no durable shard of these names and this incarnation; `null`: it has. */
+export function unlisted({ catalog }: BrokerContext, named: CatalogShard): Refusal | null {
+  const { kind, tenant, namespace, name, shard, incarnation } = named;
+  const { definition } = catalog[`${kind}s`].find(tenant, namespace, name) ?? {};
+  if (definition === undefined || definition.incarnation !== incarnation) {
+    return (kind === "stream" ? streamNotFound : cacheNotFound)(tenant, namespace, name);
+  }
+  if ("durable" in definition && !definition.durable) {
+    return { code: "invalid_request", message: `${name} is in memory and has no log` };
+  }
+  return shard < definition.shards ? null : REFUSAL.shardRange;
+}

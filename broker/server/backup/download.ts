@@ -1,0 +1,70 @@
+// Sends the snapshot of one shard, a page for each request (spec/backup.md §3).
+
+import type { LogKind, LogSnapshot } from "@felix/storage";
+import { FLAG_LOG_BYTES, writeFrameHeader } from "@felix/wire";
+import type { ByteWriter, HeldLog, Message } from "@felix/wire";
+import type { CatalogShard } from "../../catalog/catalog.ts";
+import type { ShardBackups } from "../../catalog/shard_backups.ts";
+import type { BrokerContext } from "../context.ts";
+import { notServed } from "../elsewhere.ts";
+import type { Refusal } from "../refusal.ts";
+import { unlisted } from "./catalog_document.ts";
+
+const PAGE_BYTES = 1024 * 1024;
+/** Before the records of a page: the offset after them, and the last one's fingerprint. */
+const PAGE_HEADER_BYTES = 12;
+
+/** The backup of one shard. Every method may throw `StorageError`. */
+export class Download {
+  readonly #context: BrokerContext;
+  readonly #backups: ShardBackups;
+  readonly #shard: CatalogShard;
+  #snapshots: ReadonlyMap<LogKind, LogSnapshot> = new Map();
+
+  constructor(context: BrokerContext, backups: ShardBackups, shard: CatalogShard) {
+    this.#context = context;
+    this.#backups = backups;
+    this.#shard = shard;
+  }
+
+  /** Takes the snapshot, and skips what the backup has of it. */
+  async open(held: readonly HeldLog[]): Promise<Message | Refusal> {
+    const refusal = unlisted(this.#context, this.#shard);
+    if (refusal !== null) return refusal;
+    const snapshots = await this.#backups.snapshot(this.#shard);
+    if (snapshots === null) return notServed(this.#context, this.#shard);
+    this.#snapshots = snapshots;
+    for (const [kind, snapshot] of snapshots) {
+      const known = held.find(({ log }) => log === kind);
+      if (known !== undefined) await snapshot.skipKnown(Number(known.next), known.fingerprint);
+    }
+    const logs = Array.from(snapshots, ([log, { base, position, next, epochs }]) => ({
+      log,
+      base: BigInt(base),
+      next: BigInt(next),
+      epochs: epochs.map(({ generation, start }) => {
+        return { generation: BigInt(generation), start: BigInt(start) };
+      }),
+      ...position > base && { first: BigInt(position) },
+    }));
+    return { type: "deno.backup_opened", logs };
+  }
+
+  /** The next page, as a function that writes its frame; `ok` after the last. */
+  async read(): Promise<Message | ((out: ByteWriter) => void)> {
+    const snapshot = this.#snapshots.values().find(({ position, next }) => position < next);
+    if (snapshot === undefined) return { type: "ok" };
+    const { bytes, next, fingerprint } = await snapshot.read(PAGE_BYTES);
+    return (out) => {
+      writeFrameHeader(out, FLAG_LOG_BYTES, PAGE_HEADER_BYTES + bytes.length);
+      out.u64n(next);
+      out.u32(fingerprint);
+      out.bytes(bytes);
+    };
+  }
+
+  /** Releases what has not been read. */
+  close(): void {
+    for (const snapshot of this.#snapshots.values()) snapshot.release();
+  }
+}

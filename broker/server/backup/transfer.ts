@@ -1,0 +1,135 @@
+// A stream that carries a backup or a restore (spec/backup.md §3, §4). Rules: only the cluster's
+// administrator may open one; any refusal ends it; what it holds is released when it ends or idles.
+
+import { decodeMessage, encodeMessage, FLAG_LOG_BYTES, WireError } from "@felix/wire";
+import type { BackupShard, ByteWriter, Frame, Message } from "@felix/wire";
+import type { CatalogShard } from "../../catalog/catalog.ts";
+import type { BrokerContext } from "../context.ts";
+import { encodeRedirect } from "../elsewhere.ts";
+import type { Peer } from "../negotiation.ts";
+import type { Outbox } from "../outbox.ts";
+import { REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+import { repeatableRefusal } from "../storage_refusal.ts";
+import { catalogDocument } from "./catalog_document.ts";
+import { Download } from "./download.ts";
+import { Upload } from "./upload.ts";
+
+/** How long a client may send nothing: a snapshot keeps retention from freeing the disk. */
+const IDLE_MS = 60_000;
+
+const FORBIDDEN: Refusal = {
+  code: "forbidden",
+  message: "forbidden: backup and restore need the permission rbac.policy.manage:cluster:*",
+};
+const NO_STORAGE: Refusal = {
+  code: "invalid_request",
+  message: "this broker stores nothing: it has no FELIX_DURABLE_STORAGE_DIR",
+};
+const IDLE: Refusal = { code: "limit_exceeded", message: "the transfer was idle for too long" };
+
+/** The transfer of one stream. */
+export class Transfer {
+  readonly #context: BrokerContext;
+  readonly #peer: Peer;
+  readonly #outbox: Outbox;
+  readonly #onIdle: (refusal: Refusal) => void;
+  #shard: Download | Upload | null = null;
+  #idleTimer: ReturnType<typeof setTimeout> | undefined;
+  #working: Promise<boolean> = Promise.resolve(true);
+  #isClosed = false;
+
+  /** `onIdle` ends the stream. */
+  constructor(
+    context: BrokerContext,
+    peer: Peer,
+    outbox: Outbox,
+    onIdle: (refusal: Refusal) => void,
+  ) {
+    this.#context = context;
+    this.#peer = peer;
+    this.#outbox = outbox;
+    this.#onIdle = onIdle;
+  }
+
+  /** Whether it has been permitted to transfer a shard. */
+  get hasShard(): boolean {
+    return this.#shard !== null;
+  }
+
+  /** Serves one frame; resolves to whether the stream continues. Never rejects. */
+  serve(frame: Frame): Promise<boolean> {
+    clearTimeout(this.#idleTimer);
+    return this.#working = this.#serve(frame)
+      .catch((error) =>
+        error instanceof WireError
+          ? { code: "invalid_request", message: `malformed request: ${error.message}` } as const
+          : repeatableRefusal(this.#context, "the transfer", error)
+      ).then((refusal) => {
+        if (refusal !== null) encodeRedirect(refusal, this.#peer, this.#outbox.writer);
+        else if (!this.#isClosed) this.#idleTimer = setTimeout(this.#onIdle, IDLE_MS, IDLE);
+        return refusal === null;
+      });
+  }
+
+  /** Releases snapshots and removes logs that were not installed. Never rejects. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#idleTimer);
+    await this.#working;
+    try {
+      await this.#shard?.close();
+    } catch (error) {
+      this.#context.onStorageFailure("an unfinished restore could not be removed", error);
+    }
+  }
+
+  async #serve({ flags, payload }: Frame): Promise<Refusal | null> {
+    const [context, shard] = [this.#context, this.#shard];
+    if (this.#peer.grants.managesCluster !== true) return FORBIDDEN;
+    const { backups } = context.catalog;
+    if (!backups) return NO_STORAGE;
+    if (flags !== 0) {
+      const isExpected = flags === FLAG_LOG_BYTES && shard instanceof Upload;
+      return isExpected ? await shard.write(payload) : REFUSAL.unknownFlags;
+    }
+    const request = decodeMessage(payload);
+    if (shard instanceof Download && request.type === "deno.backup_read") {
+      return this.#respond(await shard.read());
+    }
+    if (shard instanceof Upload && request.type === "deno.restore_log") {
+      return await shard.begin(request.log);
+    }
+    if (shard instanceof Upload && request.type === "deno.restore_commit") {
+      return this.#respond(await shard.commit());
+    }
+    if (shard !== null) return REFUSAL.unexpectedType;
+    switch (request.type) {
+      case "deno.backup_list":
+        return this.#respond(catalogDocument(context, backups));
+      case "deno.backup_open": {
+        const download = this.#shard = new Download(context, backups, shardOf(request.shard));
+        return this.#respond(await download.open(request.held));
+      }
+      case "deno.restore_open": {
+        const upload = this.#shard = new Upload(context, backups, shardOf(request.shard));
+        return this.#respond(await upload.open());
+      }
+      default:
+        return REFUSAL.unexpectedType;
+    }
+  }
+
+  #respond(response: Message | Refusal | ((out: ByteWriter) => void)): Refusal | null {
+    if (typeof response === "function") response(this.#outbox.writer);
+    else if ("type" in response) encodeMessage(response, this.#outbox.writer);
+    else return response;
+    return null;
+  }
+}
+
+function shardOf(request: BackupShard): CatalogShard {
+  const { kind, tenant_id: tenant, namespace, name, shard, incarnation } = request;
+  const named = { kind, tenant, namespace, name, shard };
+  return incarnation === undefined ? named : { ...named, incarnation: Number(incarnation) };
+}

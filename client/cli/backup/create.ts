@@ -1,0 +1,197 @@
+// Takes a backup (spec/backup.md §3). Rules: only what the folder lacks is copied; a shard enters
+// the manifest only with all logs of one snapshot; an unavailable shard does not stop the others.
+
+import { randomBytes } from "node:crypto";
+import type { BackupLog } from "@felix/wire";
+import { ProtocolError } from "../../failure/classes.ts";
+import { FelixError } from "../../failure/felix_error.ts";
+import type { BackupFolder } from "./folder.ts";
+import { labelOf, shardId, storedShards } from "./manifest.ts";
+import type { Manifest, Piece, Resource, SavedLog } from "./manifest.ts";
+import { PieceWriter } from "./piece_writer.ts";
+import type { Progress } from "./progress.ts";
+import { isTransient, shardOf } from "./site.ts";
+import type { Site } from "./site.ts";
+import type { TransferStream } from "./transfer_stream.ts";
+
+/** Pages that are requested ahead. */
+const PAGES_IN_FLIGHT = 4;
+/** Time between two records of the progress, from which an interrupted backup continues. */
+const CHECKPOINT_MS = 10_000;
+/** Once one shard has been given up, the others have had their time to fail over. */
+const SHORT_TIMEOUT_MS = 2000;
+
+type Shards = Record<string, readonly SavedLog[]>;
+
+/** Adds a backup to a locked folder. */
+export async function createBackup(
+  site: Site,
+  folder: BackupFolder,
+  progress: Progress,
+): Promise<Manifest> {
+  const numbers = await folder.numbers();
+  const previous = numbers.length === 0 ? {} : (await folder.manifest()).shards;
+  const started_at = new Date().toISOString();
+  const metadata = await site.metadata();
+  const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
+  const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring);
+  progress.shards = resources.flatMap(storedShards).length;
+  const shards: Shards = {};
+  const outdated: string[] = [];
+  const saved = new Set(resources);
+  try {
+    for (const resource of resources) {
+      const own: Shards = {};
+      for (const shard of storedShards(resource)) {
+        const id = shardId(resource, shard);
+        const result = await copier.copy(resource, shard, outdated.length > 0);
+        if (result === "deleted") {
+          saved.delete(resource);
+          break;
+        }
+        if (result instanceof FelixError) {
+          outdated.push(`${labelOf(resource)}/${shard}`);
+          progress.note(`${outdated.at(-1)} cannot be read: ${result.message}`);
+        }
+        own[id] = result instanceof FelixError ? previous[id] ?? [] : result;
+        progress.shardsDone++;
+      }
+      if (saved.has(resource)) Object.assign(shards, own);
+    }
+  } finally {
+    await copier.checkpoint();
+  }
+  const [streams, caches] = [metadata.streams, metadata.caches].map((all) =>
+    all.filter((resource) => saved.has(resource))
+  );
+  const manifest = {
+    number: (numbers.at(-1) ?? 0) + 1,
+    id: randomBytes(8).toString("hex"),
+    started_at,
+    metadata: { ...metadata, streams: streams!, caches: caches! },
+    shards,
+    outdated,
+  };
+  await folder.add(manifest);
+  return manifest;
+}
+
+/** Copies shards into the folder. */
+class Copier {
+  readonly #site: Site;
+  readonly #folder: BackupFolder;
+  readonly #progress: Progress;
+  readonly #writer: PieceWriter;
+  /** What the folder has of each shard, whether or not its logs belong to one snapshot. */
+  readonly #held: Shards;
+  #checkpointMs = performance.now();
+
+  constructor(site: Site, folder: BackupFolder, progress: Progress, held: Shards) {
+    this.#site = site;
+    this.#folder = folder;
+    this.#progress = progress;
+    this.#writer = new PieceWriter(folder);
+    this.#held = held;
+  }
+
+  /** The logs of a shard, or why the broker could not provide them. */
+  async copy(
+    resource: Resource,
+    shard: number,
+    isHurried: boolean,
+  ): Promise<readonly SavedLog[] | "deleted" | FelixError> {
+    const id = shardId(resource, shard);
+    const logs: SavedLog[] = [];
+    for (const log of this.#held[id] ?? []) logs.push(await this.#intactPart(log));
+    this.#held[id] = logs;
+    const heldNow = () =>
+      this.#held[id]!.flatMap(({ log, pieces }) =>
+        pieces.slice(-1).map(({ next, fingerprint }) => ({ log, next: BigInt(next), fingerprint }))
+      );
+    let isDeleted = false;
+    try {
+      return await this.#site.transfer({
+        get request() {
+          return {
+            type: "deno.backup_open",
+            shard: shardOf(resource, shard),
+            held: heldNow(),
+          } as const;
+        },
+        opened: "deno.backup_opened",
+        timeoutMs: isHurried ? SHORT_TIMEOUT_MS : undefined,
+        isWorthRetrying: async ({ code }) =>
+          !(isDeleted = code === "not_found" && !await this.#exists(resource)),
+        run: (stream, opened, progressed) => this.#download(id, stream, opened.logs, progressed),
+      });
+    } catch (error) {
+      if (isDeleted) return "deleted";
+      if (isTransient(error) || error instanceof FelixError && error.brokerCode === "storage") {
+        return error;
+      }
+      throw error;
+    }
+  }
+
+  /** Makes what has been copied durable, and records it. */
+  async checkpoint(): Promise<void> {
+    await this.#writer.flush();
+    await this.#folder.savePartial(this.#held);
+    this.#checkpointMs = performance.now();
+  }
+
+  /** A log up to its first data file that is missing or too short. */
+  async #intactPart(log: SavedLog): Promise<SavedLog> {
+    const pieces: Piece[] = [];
+    for (const piece of log.pieces) {
+      if (await this.#folder.sizeOf(piece) < piece.bytes) break;
+      pieces.push(piece);
+    }
+    return { ...log, pieces };
+  }
+
+  async #exists(resource: Resource): Promise<boolean> {
+    const { streams, caches } = await this.#site.metadata();
+    return [...streams, ...caches].some((each) => shardId(each, 0) === shardId(resource, 0));
+  }
+
+  async #download(
+    id: string,
+    stream: TransferStream,
+    opened: readonly BackupLog[],
+    progressed: () => void,
+  ): Promise<readonly SavedLog[]> {
+    const logs = opened.map(({ log, base, next, first, epochs }) => {
+      const held = first !== undefined
+        ? this.#held[id]!.find((each) => each.log === log)
+        : undefined;
+      return {
+        log,
+        // Replicas remove old records at different times.
+        base: Math.max(Number(base), held?.base ?? 0),
+        next: Number(next),
+        epochs: epochs.map(({ generation, start }) => {
+          return { generation: Number(generation), start: Number(start) };
+        }),
+        pieces: held?.pieces.filter((piece) => piece.next > base) ?? [],
+      };
+    });
+    this.#held[id] = logs;
+    for (let page = 0; page < PAGES_IN_FLIGHT; page++) stream.send({ type: "deno.backup_read" });
+    for (const { base, next: end, pieces } of logs) {
+      for (let position = pieces.at(-1)?.next ?? base; position < end;) {
+        const { records, next, fingerprint } = await stream.page();
+        if (next <= position || next > end) {
+          throw new ProtocolError({ message: "a page is out of sequence", operation: "backup" });
+        }
+        stream.send({ type: "deno.backup_read" });
+        await this.#writer.append(pieces, records, next, fingerprint);
+        position = next;
+        progressed();
+        await this.#progress.add(records.length);
+        if (performance.now() - this.#checkpointMs > CHECKPOINT_MS) await this.checkpoint();
+      }
+    }
+    return logs;
+  }
+}

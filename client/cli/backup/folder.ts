@@ -1,0 +1,162 @@
+// The folder of a series of backups (spec/backup.md §2). Rules: a manifest is written only after
+// its data is fsynced; a data file is deleted only when no manifest names it.
+
+import * as fs from "node:fs/promises";
+import { join } from "node:path";
+import process from "node:process";
+import { crc32 } from "node:zlib";
+import { FelixError } from "../../failure/felix_error.ts";
+import { misused } from "../flags.ts";
+import { damaged, PIECE_NAME, piecesOf, seal, unseal } from "./manifest.ts";
+import type { Manifest, Piece } from "./manifest.ts";
+
+const MANIFEST_NAME = /^backup-(\d+)\.json$/;
+const DATA = "data";
+const LOCK = "lock";
+/** What an interrupted backup has copied so far. */
+const PARTIAL = "partial.json";
+const CHUNK_BYTES = 1024 * 1024;
+
+/** The backups in one directory. */
+export class BackupFolder {
+  constructor(readonly path: string) {}
+
+  /** The numbers of its backups, oldest first. */
+  async numbers(): Promise<number[]> {
+    const names = await orElse(fs.readdir(this.path), []);
+    return names.flatMap((name) => MANIFEST_NAME.exec(name)?.[1] ?? []).map(Number)
+      .sort((one, other) => one - other);
+  }
+
+  /** A backup, by default the newest. @throws {FelixError} it is missing or damaged */
+  async manifest(number?: number): Promise<Manifest> {
+    const numbers = await this.numbers();
+    if (numbers.length === 0) misused(`${this.path} holds no backup`);
+    if (number !== undefined && !numbers.includes(number)) {
+      misused(`${this.path} has no backup ${number}, only ${numbers.join(", ")}`);
+    }
+    const path = join(this.path, manifestName(number ?? numbers.at(-1)!));
+    return unseal(await fs.readFile(path, "utf8"), path);
+  }
+
+  /** The path of a data file. */
+  pathOf({ file }: Pick<Piece, "file">): string {
+    return join(this.path, DATA, file);
+  }
+
+  /** The size of a data file; -1 if it is missing. */
+  async sizeOf(piece: Piece): Promise<number> {
+    return (await orElse(fs.stat(this.pathOf(piece)), null))?.size ?? -1;
+  }
+
+  /**
+   * The bytes of a piece, in one buffer that is reused.
+   * @throws {FelixError} `backup_damaged`, at the latest after the last chunk
+   */
+  async *read(piece: Piece): AsyncGenerator<Uint8Array, void, void> {
+    const path = this.pathOf(piece);
+    await using file = await orElse(fs.open(path), null);
+    if (file === null) throw damaged(`${path} is missing`);
+    const buffer = new Uint8Array(Math.min(CHUNK_BYTES, piece.bytes));
+    let sum = 0;
+    for (let left = piece.bytes; left > 0;) {
+      const { bytesRead } = await file.read(buffer, 0, Math.min(left, buffer.length));
+      if (bytesRead === 0) throw damaged(`${path} is too short`);
+      const chunk = buffer.subarray(0, bytesRead);
+      sum = crc32(chunk, sum);
+      left -= bytesRead;
+      yield chunk;
+    }
+    if (sum !== piece.crc32) throw damaged(`${path} fails its checksum`);
+  }
+
+  /** Creates the folder if need be, and keeps other writers out until the result is disposed. */
+  async lock(): Promise<Disposable> {
+    const names: string[] = await orElse(fs.readdir(this.path), []);
+    const isOurs = names.some((name) => name === LOCK || MANIFEST_NAME.test(name));
+    if (!isOurs && names.some((name) => name !== DATA && !/^(\.|lost\+found$)/.test(name))) {
+      misused(`${this.path} holds other files: give a new or empty directory`);
+    }
+    await fs.mkdir(join(this.path, DATA), { recursive: true, mode: 0o700 });
+    // The system releases it however the process ends.
+    const file = await Deno.open(join(this.path, LOCK), { create: true, write: true });
+    if (await file.tryLock(true)) return file;
+    file.close();
+    const message = `another backup is being written to ${this.path}: wait until it has finished`;
+    throw new FelixError("backup_locked", { message, operation: "backup" });
+  }
+
+  /** The logs that an interrupted backup had copied. */
+  async partial(): Promise<Manifest["shards"]> {
+    const path = join(this.path, PARTIAL);
+    try {
+      return unseal(await fs.readFile(path, "utf8"), path).shards;
+    } catch (error) {
+      if (error instanceof FelixError || codeOf(error) === "ENOENT") return {};
+      throw error;
+    }
+  }
+
+  /** Records how far a backup has come. Its data files must be fsynced. */
+  savePartial(shards: Manifest["shards"]): Promise<void> {
+    return this.#replace(PARTIAL, seal({ shards }));
+  }
+
+  /** Adds a backup, whose data files must be fsynced. */
+  async add(manifest: Manifest): Promise<void> {
+    await this.#replace(manifestName(manifest.number), seal(manifest));
+    await fs.rm(join(this.path, PARTIAL), { force: true });
+  }
+
+  /** Deletes all but the newest `keep` backups, and the data that only they needed. */
+  async prune(keep: number): Promise<void> {
+    const numbers = await this.numbers();
+    const needed = new Set<string>();
+    for (const number of numbers.slice(-keep)) {
+      for (const { file } of piecesOf((await this.manifest(number)).shards)) needed.add(file);
+    }
+    for (const number of numbers.slice(0, -keep)) {
+      await fs.rm(join(this.path, manifestName(number)));
+    }
+    await syncDirectory(this.path);
+    for (const file of await fs.readdir(join(this.path, DATA))) {
+      if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));
+    }
+  }
+
+  async #replace(name: string, text: string): Promise<void> {
+    await syncDirectory(join(this.path, DATA));
+    const unfinished = join(this.path, `${name}.tmp`);
+    {
+      await using file = await fs.open(unfinished, "w", 0o600);
+      await file.writeFile(text);
+      await file.sync();
+    }
+    await fs.rename(unfinished, join(this.path, name));
+    await syncDirectory(this.path);
+  }
+}
+
+function manifestName(number: number): string {
+  return `backup-${String(number).padStart(6, "0")}.json`;
+}
+
+async function syncDirectory(path: string): Promise<void> {
+  if (process.platform === "win32") return;
+  await using directory = await fs.open(path);
+  await directory.sync();
+}
+
+function codeOf(error: unknown): unknown {
+  return (error as { code?: unknown }).code;
+}
+
+/** The result of a file operation, or `absent` if the file does not exist. */
+async function orElse<Result, Absent>(work: Promise<Result>, absent: Absent) {
+  try {
+    return await work;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return absent;
+    throw error;
+  }
+}

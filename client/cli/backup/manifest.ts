@@ -1,0 +1,135 @@
+// What one backup consists of, and the file that says so (spec/backup.md §2). Pure. Rule: a file
+// that fails its checksum, or is of a newer format, is refused as a whole.
+
+import { crc32 } from "node:zlib";
+import type { BackupLogName } from "@felix/wire";
+import { FelixError } from "../../failure/felix_error.ts";
+
+const FORMAT = 1;
+/** Names of data files. A manifest cannot lead outside its folder. */
+export const PIECE_NAME: RegExp = /^[0-9a-f]{24}\.records$/;
+
+/** Consecutive records of a log: the first `bytes` of a data file. */
+export interface Piece {
+  readonly file: string;
+  readonly bytes: number;
+  readonly crc32: number;
+  /** Offset after its last record. */
+  readonly next: number;
+  /** Identifies its last record to a broker. */
+  readonly fingerprint: number;
+}
+
+/** Offsets [base, next) of one log. Its first piece may begin below `base`. */
+export interface SavedLog {
+  readonly log: BackupLogName;
+  readonly base: number;
+  readonly next: number;
+  readonly epochs: readonly { readonly generation: number; readonly start: number }[];
+  readonly pieces: readonly Piece[];
+}
+
+/** A stream or cache as the control plane lists it; other settings pass through unread. */
+export interface Resource {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly stream?: string;
+  readonly cache?: string;
+  readonly shards: number;
+  readonly durable?: boolean;
+  readonly routing?: string;
+  readonly incarnation?: number;
+  readonly restored_from?: string;
+  readonly restoring?: true;
+}
+
+/** The body of `GET /v1/backup`. */
+export interface Metadata {
+  readonly features: readonly string[];
+  readonly entries: readonly {
+    readonly type: string;
+    readonly tenant_id?: string;
+    readonly namespace?: string;
+  }[];
+  readonly streams: readonly Resource[];
+  readonly caches: readonly Resource[];
+}
+
+/** One backup. */
+export interface Manifest {
+  /** Counts the backups of a folder from 1. */
+  readonly number: number;
+  /** Tells it from every other backup. */
+  readonly id: string;
+  /** RFC 3339. It holds everything that was acknowledged before this time. */
+  readonly started_at: string;
+  readonly metadata: Metadata;
+  /** The logs of each shard, by `shardId`. */
+  readonly shards: Readonly<Record<string, readonly SavedLog[]>>;
+  /** Labels of shards that were unavailable. They are as in the backup before, or empty. */
+  readonly outdated: readonly string[];
+}
+
+/** Whether a resource is a stream or a cache. */
+export function kindOf({ stream }: Resource): "stream" | "cache" {
+  return stream === undefined ? "cache" : "stream";
+}
+
+/** Its name within its namespace. */
+export function nameOf({ stream, cache }: Resource): string {
+  return stream ?? cache!;
+}
+
+/** For people, as `stream t1/default/orders`. */
+export function labelOf(resource: Resource): string {
+  return `${kindOf(resource)} ${resource.tenant_id}/${resource.namespace}/${nameOf(resource)}`;
+}
+
+/** Indexes of the shards that have logs. */
+export function storedShards({ shards, durable }: Resource): number[] {
+  return Array.from({ length: durable === false ? 0 : shards }, (_, shard) => shard);
+}
+
+/** The key of a shard in a manifest. */
+export function shardId(resource: Resource, shard: number): string {
+  const { tenant_id, namespace, incarnation = 0 } = resource;
+  const names = [tenant_id, namespace, nameOf(resource)].map(encodeURIComponent);
+  return [kindOf(resource), ...names, incarnation, shard].join("/");
+}
+
+/** Every piece of these shards. */
+export function piecesOf(shards: Manifest["shards"]): Piece[] {
+  return Object.values(shards).flat().flatMap(({ pieces }) => pieces);
+}
+
+/** The text of a checksummed file. */
+export function seal(content: object): string {
+  return `${JSON.stringify({ format: FORMAT, crc32: crc32(JSON.stringify(content)), content })}\n`;
+}
+
+/** What `seal` was given. @throws {FelixError} `backup_damaged`, `unsupported` */
+export function unseal<Content extends Pick<Manifest, "shards">>(
+  text: string,
+  path: string,
+): Content {
+  let file: { format?: unknown; crc32?: unknown; content: Content } | null = null;
+  try {
+    file = JSON.parse(text);
+  } catch {
+    // Reported below.
+  }
+  if (typeof file?.format === "number" && file.format > FORMAT) {
+    const message = `${path} has format ${file.format}: use a newer release of felix`;
+    throw new FelixError("unsupported", { message, operation: "backup" });
+  }
+  const isIntact = file?.format === FORMAT &&
+    file.crc32 === crc32(JSON.stringify(file.content ?? null)) &&
+    piecesOf(file.content.shards).every((piece) => PIECE_NAME.test(piece.file));
+  if (isIntact) return file!.content;
+  throw damaged(`${path} is damaged: delete it, and the other backups remain usable`);
+}
+
+/** The error for a backup that cannot be used. */
+export function damaged(message: string): FelixError {
+  return new FelixError("backup_damaged", { message, operation: "backup" });
+}

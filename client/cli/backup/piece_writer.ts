@@ -1,0 +1,60 @@
+// Appends the pages of a log to a backup's data files (spec/backup.md §2). Rule: bytes that a
+// manifest covers never change, so a file is only ever extended.
+
+import { randomBytes } from "node:crypto";
+import { open } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import type { BackupFolder } from "./folder.ts";
+import type { Piece } from "./manifest.ts";
+
+/** A piece is the unit in which expired records leave the folder. */
+const PIECE_BYTES = 64 * 1024 * 1024;
+
+/** Writes to one data file at a time. */
+export class PieceWriter {
+  readonly #folder: BackupFolder;
+  #open: { readonly name: string; readonly file: FileHandle } | null = null;
+  /** The previous file is fsynced while the next is written. */
+  #closing: Promise<void> = Promise.resolve();
+
+  constructor(folder: BackupFolder) {
+    this.#folder = folder;
+  }
+
+  /** Appends records to the last of `pieces` or to a new one, and updates the list. */
+  async append(pieces: Piece[], records: Uint8Array, next: number, fingerprint: number) {
+    const last = pieces.at(-1);
+    const continues = last !== undefined && last.bytes < PIECE_BYTES &&
+      (this.#open?.name === last.file || await this.#folder.sizeOf(last) === last.bytes);
+    const piece = continues
+      ? last
+      : { file: `${randomBytes(12).toString("hex")}.records`, bytes: 0, crc32: 0 };
+    if (this.#open?.name !== piece.file) {
+      await this.#closeInBackground();
+      this.#open = { name: piece.file, file: await open(this.#folder.pathOf(piece), "a", 0o600) };
+    }
+    for (let at = 0; at < records.length;) {
+      at += (await this.#open.file.write(records, at, records.length - at)).bytesWritten;
+    }
+    const sums = { bytes: piece.bytes + records.length, crc32: crc32(records, piece.crc32) };
+    pieces[pieces.length - (continues ? 1 : 0)] = { file: piece.file, ...sums, next, fingerprint };
+  }
+
+  /** Fsyncs and closes everything that has been written. */
+  async flush(): Promise<void> {
+    await this.#closeInBackground();
+    await this.#closing;
+  }
+
+  async #closeInBackground(): Promise<void> {
+    const file = this.#open?.file;
+    this.#open = null;
+    const previous = this.#closing;
+    if (file === undefined) return await previous;
+    this.#closing = previous.then(() => file.datasync()).finally(() => file.close());
+    // The next call reports its failure.
+    this.#closing.catch(() => {});
+    await previous;
+  }
+}

@@ -1,0 +1,59 @@
+// Counts the bytes of a backup or restore, throttles them, and reports progress.
+
+import type { Call } from "../call.ts";
+import { misused } from "../flags.ts";
+import { duration } from "../text.ts";
+import { visible } from "../visible_text.ts";
+
+const MIB = 1024 * 1024;
+const REPORT_MS = 5000;
+
+/** A size for people, as `1.5 GiB`. */
+export function size(bytes: number): string {
+  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
+}
+
+/** The progress of one command. */
+export class Progress {
+  bytes = 0;
+  shardsDone = 0;
+  shards = 0;
+  readonly #call: Call;
+  readonly #bytesPerMs: number;
+  readonly #startedMs = performance.now();
+  #reportedMs = this.#startedMs;
+  /** When the bytes so far are within the limit. */
+  #dueMs = 0;
+
+  /** @throws {InvalidArgumentError} `--mib-per-second` is 0 */
+  constructor(call: Call) {
+    this.#call = call;
+    this.#bytesPerMs = (call.flags.count("mib-per-second") ?? Infinity) * MIB / 1000;
+    if (this.#bytesPerMs === 0) misused("--mib-per-second is 1 or more");
+  }
+
+  /** As `1.5 GiB in 12s`. */
+  get summary(): string {
+    return `${size(this.bytes)} in ${duration(performance.now() - this.#startedMs)}`;
+  }
+
+  /** Counts bytes, and waits if they came too fast. */
+  async add(bytes: number): Promise<void> {
+    const nowMs = performance.now();
+    this.bytes += bytes;
+    if (nowMs - this.#reportedMs >= REPORT_MS) {
+      this.#reportedMs = nowMs;
+      this.note(`${this.shardsDone} of ${this.shards} shards, ${this.summary}`);
+    }
+    // A pause earns no burst beyond a tenth of a second.
+    this.#dueMs = Math.max(this.#dueMs, nowMs - 100) + bytes / this.#bytesPerMs;
+    if (this.#dueMs > nowMs) await new Promise((done) => setTimeout(done, this.#dueMs - nowMs));
+  }
+
+  /** Prints a line for people on standard error. */
+  note(text: string): void {
+    if (!this.#call.json) this.#call.host.err(`${visible(text)}\n`);
+  }
+}

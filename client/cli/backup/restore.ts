@@ -1,0 +1,212 @@
+// Restores a backup (spec/backup.md §4). Rules: nothing that exists is replaced; a stream or cache
+// is served only once its replicas hold all of it; running the command again continues it.
+
+import { FelixError } from "../../failure/felix_error.ts";
+import type { BackupFolder } from "./folder.ts";
+import { damaged, kindOf, labelOf, nameOf, shardId, storedShards } from "./manifest.ts";
+import type { Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";
+import type { Progress } from "./progress.ts";
+import { shardOf } from "./site.ts";
+import type { Site } from "./site.ts";
+
+/** Entries of one request; the control plane accepts bodies of up to 2 MiB. */
+const ENTRIES_AT_ONCE = 200;
+/** Conflicts that an error lists. */
+const MAX_LISTED = 10;
+
+/** A stream or cache of the backup, and the names that it is restored under. */
+export interface Selected {
+  readonly source: Resource;
+  readonly target: Resource;
+}
+
+interface Replica {
+  readonly node_id: string;
+  readonly store_id: string;
+  readonly addr: string;
+}
+
+/** One run of `felix backup restore`. */
+export class Restore {
+  readonly #site: Site;
+  readonly #folder: BackupFolder;
+  readonly #manifest: Manifest;
+  readonly #progress: Progress;
+
+  constructor(site: Site, folder: BackupFolder, manifest: Manifest, progress: Progress) {
+    this.#site = site;
+    this.#folder = folder;
+    this.#manifest = manifest;
+    this.#progress = progress;
+  }
+
+  /** Restores the selected resources and the `entries` that the cluster lacks. */
+  async run(selected: readonly Selected[], entries: Metadata["entries"]): Promise<void> {
+    for (const { source } of selected) await this.#checkFiles(source);
+    const { streams, caches } = await this.#site.metadata();
+    const existing = new Map([...streams, ...caches].map((each) => [labelOf(each), each]));
+    if (this.#site.controlPlane === null) return await this.#intoBroker(selected, existing);
+    const isOurs = ({ restored_from }: Resource) => restored_from === this.#manifest.id;
+    refuseIfAny(
+      selected.flatMap(({ target }) => existing.get(labelOf(target)) ?? [])
+        .filter((held) => !held.restoring && !isOurs(held)).map(labelOf),
+      "exists already: delete it first, or restore single ones under other names with --as",
+    );
+    const isScope = ({ type }: { readonly type: string }) => ["tenant", "namespace"].includes(type);
+    await this.#addEntries(entries.filter((entry) => isScope(entry) || entry.type === "setting"));
+    // All names are taken first, so that an application cannot create one of them empty.
+    const begun: Selected[] = [];
+    for (const { source, target } of selected) {
+      const held = existing.get(labelOf(target));
+      if (held === undefined || held.restoring) begun.push(await this.#begin(source, target));
+      else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
+    }
+    this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
+    for (const each of begun) await this.#fill(each);
+    await this.#addEntries(entries.filter((entry) => !isScope(entry)));
+    for (const each of begun) await this.#awaitServed(each);
+  }
+
+  #logsOf(source: Resource, shard: number): readonly SavedLog[] {
+    return this.#manifest.shards[shardId(source, shard)] ?? [];
+  }
+
+  async #checkFiles(source: Resource): Promise<void> {
+    const logs = storedShards(source).flatMap((shard) => this.#logsOf(source, shard));
+    for (const piece of logs.flatMap(({ pieces }) => pieces)) {
+      if (await this.#folder.sizeOf(piece) >= piece.bytes) continue;
+      throw damaged(`${this.#folder.pathOf(piece)} of ${labelOf(source)} is missing or too short`);
+    }
+  }
+
+  /** A standalone broker's catalog is its operator's file, so it has to list them already. */
+  async #intoBroker(
+    selected: readonly Selected[],
+    existing: ReadonlyMap<string, Resource>,
+  ): Promise<void> {
+    const stored = selected.filter(({ source }) => storedShards(source).length > 0);
+    const shapeOf = (resource: Resource): string =>
+      `${labelOf(resource)} (shards: ${resource.shards}` +
+      `${resource.routing === "jump_hash" ? ", routing: jump_hash" : ""}` +
+      `${resource.durable ? ", durable: true" : ""})`;
+    const listed = new Set([...existing.values()].map(shapeOf));
+    refuseIfAny(
+      stored.map(({ target }) => shapeOf(target)).filter((shape) => !listed.has(shape)),
+      "has to be in the broker's catalog first",
+    );
+    const shards = stored.flatMap(({ source, target }) =>
+      storedShards(source).map((shard) => {
+        return { source, target: existing.get(labelOf(target))!, shard };
+      })
+    );
+    this.#progress.shards = shards.length;
+    // The broker refuses a shard that is in use: find that out before anything is changed.
+    for (const { target, shard } of shards) await this.#upload(target, shard, null);
+    for (const { source, target, shard } of shards) {
+      await this.#upload(target, shard, this.#logsOf(source, shard));
+      this.#progress.shardsDone++;
+    }
+  }
+
+  async #addEntries(entries: Metadata["entries"]): Promise<void> {
+    for (let at = 0; at < entries.length; at += ENTRIES_AT_ONCE) {
+      const body = { entries: entries.slice(at, at + ENTRIES_AT_ONCE) };
+      await this.#site.ask("POST", "/v1/restore/entries", body);
+    }
+  }
+
+  async #begin(source: Resource, resource: Resource): Promise<Selected> {
+    const { id: backup, metadata: { features } } = this.#manifest;
+    const { incarnation } = await this.#site.ask<{ incarnation: number }>(
+      "POST",
+      "/v1/restore/begin",
+      { backup, features, resource },
+    );
+    return { source, target: { ...resource, incarnation } };
+  }
+
+  /** Sends each shard to its replicas, and has the control plane assign it to them. */
+  async #fill({ source, target }: Selected): Promise<void> {
+    if (storedShards(source).length === 0) return;
+    const { tenant_id, namespace, incarnation } = target;
+    const key = { tenant_id, namespace, stream: nameOf(target), kind: kindOf(target) };
+    const { shards } = await this.#site.ask<{ shards: Replica[][] }>(
+      "GET",
+      `/v1/restore/plan?${new URLSearchParams(key)}`,
+    );
+    let generation = 0;
+    for (const [shard, replicas] of shards.entries()) {
+      const logs = this.#logsOf(source, shard);
+      for (const { epochs } of logs) {
+        generation = Math.max(generation, epochs.at(-1)?.generation ?? 0);
+      }
+      await Promise.all(replicas.map(({ addr }) => this.#upload(target, shard, logs, addr)));
+      this.#progress.shardsDone++;
+    }
+    await this.#site.ask("POST", "/v1/restore/finish", { key, incarnation, generation, shards });
+  }
+
+  /** With `logs` of `null`, only asks whether the broker would accept the shard. */
+  #upload(
+    target: Resource,
+    shard: number,
+    logs: readonly SavedLog[] | null,
+    address?: string,
+  ): Promise<void> {
+    let furthestBytes = 0;
+    return this.#site.transfer({
+      request: { type: "deno.restore_open", shard: shardOf(target, shard) },
+      opened: "ok",
+      address,
+      run: async (stream, _, progressed) => {
+        if (logs === null || logs.length === 0) return;
+        let sentBytes = 0;
+        for (const { log, base, next, epochs: saved, pieces } of logs) {
+          const epochs = saved.map(({ generation, start }) => {
+            return { generation: BigInt(generation), start: BigInt(start) };
+          });
+          const extent = { base: BigInt(base), next: BigInt(next) };
+          stream.send({ type: "deno.restore_log", log: { log, ...extent, epochs } });
+          for (const piece of pieces) {
+            for await (const chunk of this.#folder.read(piece)) {
+              await stream.sendRecords(chunk);
+              sentBytes += chunk.length;
+              // An attempt that fails where the last one did, as on a full disk, is no progress.
+              if (sentBytes > furthestBytes) progressed();
+              furthestBytes = Math.max(furthestBytes, sentBytes);
+              await this.#progress.add(chunk.length);
+            }
+          }
+        }
+        stream.send({ type: "deno.restore_commit" });
+        await stream.message("ok");
+      },
+    });
+  }
+
+  /** Waits until each shard has a leader, and checks that its logs are complete. */
+  async #awaitServed({ source, target }: Selected): Promise<void> {
+    for (const shard of storedShards(source)) {
+      const served = await this.#site.transfer({
+        request: { type: "deno.backup_open", shard: shardOf(target, shard), held: [] },
+        opened: "deno.backup_opened",
+        run: (_, { logs }) => Promise.resolve(logs),
+      });
+      const isComplete = this.#logsOf(source, shard).every(({ log, next }) =>
+        served.some((each) => each.log === log && each.next >= next)
+      );
+      if (isComplete) continue;
+      const message = `${labelOf(target)}/${shard} lacks records: delete it and restore it again`;
+      throw new FelixError("restore_incomplete", { message, operation: "restore" });
+    }
+  }
+}
+
+function refuseIfAny(labels: readonly string[], problem: string): void {
+  if (labels.length === 0) return;
+  const more = labels.length > MAX_LISTED ? ` and ${labels.length - MAX_LISTED} more` : "";
+  const message = `nothing was restored: ${
+    labels.slice(0, MAX_LISTED).join(", ")
+  }${more} ${problem}`;
+  throw new FelixError("restore_conflict", { message, operation: "restore" });
+}

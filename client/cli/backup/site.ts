@@ -1,0 +1,168 @@
+// The cluster or standalone broker that a backup is taken from or restored into. Rule: a transfer
+// follows redirects and outlasts a failover or restart; only a definite refusal ends it at once.
+
+import type { BackupShard, Message } from "@felix/wire";
+import { parseToldAddress } from "../../address.ts";
+import { restOf } from "../../admin/admin_client.ts";
+import type { Rest } from "../../admin/rest.ts";
+import { Client } from "../../client.ts";
+import type { FelixClient } from "../../client_types.ts";
+import { ConnectionError } from "../../failure/classes.ts";
+import { FelixError } from "../../failure/felix_error.ts";
+import type { Broker } from "../../link/broker.ts";
+import { fetchTrusting } from "../../runtime/fetch.ts";
+import { adminOptions } from "../admin/access.ts";
+import type { Call } from "../call.ts";
+import { kindOf, nameOf } from "./manifest.ts";
+import type { Metadata, Resource } from "./manifest.ts";
+import { TransferStream } from "./transfer_stream.ts";
+
+/** How long a transfer is retried without progress, unless `--timeout-ms` says otherwise. */
+const DEFAULT_TIMEOUT_MS = 120_000;
+const RETRY_MS = 250;
+/** A page holds at least one record, and a log's largest record has 64 MiB. */
+const MAX_FRAME_BYTES = 66 * 1024 * 1024;
+
+/** A transfer of one shard. */
+export interface TransferPlan<Opened, Result> {
+  readonly request: Message;
+  /** The type of the response to it. */
+  readonly opened: Opened;
+  /** The broker to use; absent: whichever leads the shard. */
+  readonly address?: string | undefined;
+  /** Overrides the site's timeout. */
+  readonly timeoutMs?: number | undefined;
+  /** Whether to keep trying after this transient failure; default: until the timeout. */
+  readonly isWorthRetrying?: (error: FelixError) => Promise<boolean>;
+  /** Does the rest. Calling `progressed` restarts the timeout. */
+  run(
+    stream: TransferStream,
+    opened: Extract<Message, { type: Opened }>,
+    progressed: () => void,
+  ): Promise<Result>;
+}
+
+/** Whether trying again later may succeed. */
+export function isTransient(error: unknown): error is FelixError {
+  if (!(error instanceof FelixError)) return false;
+  return error instanceof ConnectionError || error.retryable || error.outcomeUnknown ||
+    ["revoked", "limit_exceeded"].includes(error.brokerCode ?? "");
+}
+
+/** Names a shard in a request. */
+export function shardOf(resource: Resource, shard: number): BackupShard {
+  const { tenant_id, namespace, incarnation } = resource;
+  const names = { kind: kindOf(resource), tenant_id, namespace, name: nameOf(resource), shard };
+  return incarnation === undefined ? names : { ...names, incarnation: BigInt(incarnation) };
+}
+
+/** The brokers, and the control plane if there is one. */
+export class Site implements AsyncDisposable {
+  /** `null`: a standalone broker. */
+  controlPlane: Rest | null = null;
+  readonly client: FelixClient;
+  readonly #timeoutMs: number;
+  #closeFetch = (): void => {};
+
+  private constructor(client: FelixClient, timeoutMs: number) {
+    this.client = client;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Connects as the call says, preferring TCP, which takes far less CPU time than QUIC. */
+  static async open(call: Call): Promise<Site> {
+    const timeoutMs = call.flags.count("timeout-ms") ?? DEFAULT_TIMEOUT_MS;
+    const defaults = { maxFrameBytes: MAX_FRAME_BYTES };
+    const client = await call.connect({ ...defaults, transport: "tcp" }).catch((error) => {
+      if (error instanceof ConnectionError) return call.connect(defaults);
+      throw error;
+    });
+    const site = new Site(client, timeoutMs);
+    try {
+      if (await site.#brokerMetadata() !== null) return site;
+      const options = await adminOptions(call, false);
+      const trusting = options.caCerts === undefined ? null : fetchTrusting(options.caCerts);
+      site.#closeFetch = () => trusting?.close();
+      site.controlPlane = restOf({ ...options, timeoutMs: 60_000 }, trusting);
+      return site;
+    } catch (error) {
+      await client.close();
+      throw error;
+    }
+  }
+
+  /** The metadata as it is now. */
+  async metadata(): Promise<Metadata> {
+    return await this.#brokerMetadata() ?? await this.ask("GET", "/v1/backup");
+  }
+
+  /** Sends a request that is safe to repeat to the control plane, through an election too. */
+  async ask<Answer>(method: "GET" | "POST", path: string, body?: object): Promise<Answer> {
+    const rest = this.controlPlane!;
+    for (const deadlineMs = performance.now() + this.#timeoutMs;; await pause()) {
+      try {
+        return method === "GET"
+          ? await rest.get(path, { isVerbatim: true })
+          : await rest.change(method, path, { body: body!, isVerbatim: true });
+      } catch (error) {
+        if (!isTransient(error) || performance.now() > deadlineMs) throw error;
+      }
+    }
+  }
+
+  /** Runs a transfer, again after each transient failure. */
+  async transfer<Opened extends Message["type"], Result>(
+    plan: TransferPlan<Opened, Result>,
+  ): Promise<Result> {
+    const fleet = Client.fleetOf(this.client);
+    const brokerAt = (addr: string | undefined): Broker | null => {
+      const address = parseToldAddress(addr);
+      return address && fleet.broker(address);
+    };
+    const { timeoutMs = this.#timeoutMs } = plan;
+    let progressMs = performance.now();
+    let leader: Broker | null = null;
+    for (;;) {
+      try {
+        const isRedirected = leader !== null;
+        using stream = await TransferStream.open(
+          brokerAt(plan.address) ?? leader ?? await fleet.reach(),
+        );
+        stream.send(plan.request);
+        const opened: Message = await stream.message<Message["type"]>(plan.opened, "not_leader");
+        if (opened.type !== "not_leader") {
+          return await plan.run(stream, opened as never, () => progressMs = performance.now());
+        }
+        leader = brokerAt(opened.addr);
+        if (leader !== null && !isRedirected) continue;
+        const message = "the brokers disagree about the shard's leader";
+        throw new FelixError("not_leader", { message, operation: "backup", retry: "retry" });
+      } catch (error) {
+        if (!isTransient(error) || performance.now() - progressMs > timeoutMs) throw error;
+        if (await plan.isWorthRetrying?.(error) === false) throw error;
+        // A broker that is cut off from the others would give the same answer for ever.
+        if (leader === null && plan.address === undefined) fleet.entry.suspect = true;
+        leader = null;
+        await pause();
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closeFetch();
+    await this.client.close();
+  }
+
+  #brokerMetadata(): Promise<Metadata | null> {
+    if (this.controlPlane !== null) return Promise.resolve(null);
+    return this.transfer({
+      request: { type: "deno.backup_list" },
+      opened: "deno.backup_catalog",
+      run: (_, { document }) => Promise.resolve(JSON.parse(document ?? "null")),
+    });
+  }
+}
+
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+}

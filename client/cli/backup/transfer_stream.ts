@@ -1,0 +1,121 @@
+// A stream to a broker that carries one backup or restore of a shard (spec/backup.md §3, §4).
+// Rule: a broker that is silent for too long fails the transfer instead of hanging it.
+
+import { decodeMessage, FLAG_LOG_BYTES, writeFrameHeader } from "@felix/wire";
+import type { Message } from "@felix/wire";
+import { errorFromRefusal } from "../../failure/broker_failure.ts";
+import { ConnectionError, ProtocolError, UnsupportedError } from "../../failure/classes.ts";
+import type { Broker } from "../../link/broker.ts";
+import type { Channel } from "../../link/channel.ts";
+import { refusalOf } from "../../link/refusal.ts";
+
+const SILENCE_MS = 60_000;
+
+/** One transfer; every method throws what ended it. */
+export class TransferStream implements Disposable {
+  readonly #channel: Channel;
+  readonly #context: { readonly operation: string; readonly broker: string };
+  readonly #received: (Message | Uint8Array)[] = [];
+  #failure: Error | null = null;
+  #wake = (): void => {};
+
+  private constructor(channel: Channel) {
+    this.#channel = channel;
+    this.#context = { operation: "backup", broker: channel.broker };
+    channel.user = {
+      onFrame: (flags, payload) => {
+        this.#received.push(flags === FLAG_LOG_BYTES ? payload.slice() : this.#decode(payload));
+        this.#wake();
+      },
+      onEnd: (cause) => {
+        const message = `${channel.broker} ended the transfer`;
+        this.#failure ??= new ConnectionError("request", { message, ...this.#context, cause });
+        this.#wake();
+      },
+    };
+  }
+
+  /** Opens and authenticates a stream. */
+  static async open(broker: Broker): Promise<TransferStream> {
+    return new TransferStream(await (await broker.anyLink()).openChannel());
+  }
+
+  /** Sends a request, without waiting for its response. */
+  send(request: Message): void {
+    this.#channel.append(request, this.#context);
+    this.#channel.flushSoon();
+  }
+
+  /** Sends records, once the previous ones have left. `bytes` may be reused afterwards. */
+  async sendRecords(bytes: Uint8Array): Promise<void> {
+    await this.#unlessSilent(this.#channel.drained());
+    // A broker that has refused stops reading before its reason arrives.
+    if (!this.#channel.writable) await this.#unlessSilent(this.#channel.whenEnded);
+    if (this.#failure !== null) throw this.#failure;
+    writeFrameHeader(this.#channel.out, FLAG_LOG_BYTES, bytes.length);
+    this.#channel.out.bytes(bytes);
+    this.#channel.flushSoon();
+  }
+
+  /** The next response, which has to be of one of these types. */
+  async message<Type extends Message["type"]>(
+    ...types: readonly Type[]
+  ): Promise<Extract<Message, { type: Type }>> {
+    const next = await this.#next();
+    if (next instanceof Uint8Array || !types.includes(next.type as Type)) throw this.#unexpected();
+    return next as Extract<Message, { type: Type }>;
+  }
+
+  /** The next response, which has to be a page. */
+  async page(): Promise<{ records: Uint8Array; next: number; fingerprint: number }> {
+    const bytes = await this.#next();
+    if (!(bytes instanceof Uint8Array) || bytes.length <= 12) throw this.#unexpected();
+    const view = new DataView(bytes.buffer);
+    const [next, fingerprint] = [Number(view.getBigUint64(0)), view.getUint32(8)];
+    return { records: bytes.subarray(12), next, fingerprint };
+  }
+
+  [Symbol.dispose](): void {
+    this.#channel.abandon(null);
+  }
+
+  async #next(): Promise<Message | Uint8Array> {
+    if (this.#received.length === 0 && this.#failure === null) {
+      await this.#unlessSilent(new Promise((resolve) => this.#wake = resolve));
+    }
+    const next = this.#received.shift();
+    if (next === undefined || !(next instanceof Uint8Array) && isRefusal(next)) throw this.#failure;
+    return next;
+  }
+
+  #decode(payload: Uint8Array): Message {
+    const message = decodeMessage(payload);
+    if (message.type === "error") {
+      this.#failure ??= errorFromRefusal(refusalOf(message), this.#context);
+    } else if (message.type === "unsupported") {
+      const text = `${this.#channel.broker} runs a release without backups: upgrade it first`;
+      this.#failure ??= new UnsupportedError({
+        message: text,
+        ...this.#context,
+        feature: "backup",
+      });
+    }
+    return message;
+  }
+
+  async #unlessSilent(waiting: Promise<void>): Promise<void> {
+    const timer = setTimeout(() => {
+      this.#channel.distrust();
+      this.#channel.abandon(new Error("it did not respond"));
+    }, SILENCE_MS);
+    await waiting.finally(() => clearTimeout(timer));
+  }
+
+  #unexpected(): ProtocolError {
+    return new ProtocolError({ message: "an unexpected response", ...this.#context });
+  }
+}
+
+function isRefusal({ type }: Message): boolean {
+  return type === "error" || type === "unsupported";
+}

@@ -1,0 +1,134 @@
+// Snapshots of a log, and logs that are rebuilt from them.
+
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import fc from "fast-check";
+import { SimulatedDisk } from "../disk/simulated_disk.ts";
+import { RecordKind } from "../format/record.ts";
+import type { NewRecord } from "../format/record.ts";
+import type { SegmentLog } from "../log/segment_log.ts";
+import { StorageError } from "../storage_error.ts";
+import { LogStore } from "../store.ts";
+import type { LogSnapshot } from "./log_snapshot.ts";
+
+const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
+const plain = (bytes: number): NewRecord => ({ payload: new Uint8Array(bytes).fill(bytes) });
+
+function openStore(disk = new SimulatedDisk()) {
+  let micros = 0;
+  const settings = { segmentBytes: 4096 };
+  return LogStore.open({ disk, root: "/data", settings, nowMicros: () => ++micros, owner: "test" });
+}
+
+async function filled(count: number) {
+  const log = await (await openStore()).openLog("streams", KEY);
+  for (let at = 0; at < count; at++) await log.append([plain(1000)]);
+  return log;
+}
+
+async function bytesOf(snapshot: LogSnapshot, pageBytes = 1500) {
+  const bytes: number[] = [];
+  while (snapshot.position < snapshot.next) bytes.push(...(await snapshot.read(pageBytes)).bytes);
+  return Uint8Array.from(bytes);
+}
+
+async function recordsOf(log: SegmentLog, from = log.base) {
+  const records = [];
+  while (from < log.tail) {
+    const page = await log.readSome(from);
+    records.push(...page.records);
+    from = page.next;
+  }
+  return records;
+}
+
+Deno.test("a log is rebuilt record for record, however its bytes are cut", async () => {
+  const record = fc.nat(3000).chain((bytes) =>
+    fc.constantFrom<NewRecord>(
+      plain(bytes),
+      { ...plain(bytes), extension: Uint8Array.of(1, 2, 3) },
+      { ...plain(bytes), tag: { producerId: BigInt(bytes), sequence: 0n, length: 1 } },
+      { ...plain(8), kind: RecordKind.generationStart },
+    )
+  );
+  const records = fc.array(record, { minLength: 1, maxLength: 20 });
+  const sizes = fc.integer({ min: 1, max: 5000 });
+  await fc.assert(
+    fc.asyncProperty(records, sizes, sizes, fc.nat(), async (all, pageBytes, chunkBytes, skip) => {
+      const source = await filled(0);
+      for (const each of all) await source.append([each]);
+      const bytes = await bytesOf(source.snapshot(), pageBytes);
+      const base = skip % all.length;
+      const disk = new SimulatedDisk();
+      const store = await openStore(disk);
+      const incoming = await store.receiveLog("streams", KEY, base, {});
+      for (let at = 0; at < bytes.length; at += chunkBytes) {
+        await incoming.write(bytes.subarray(at, at + chunkBytes));
+      }
+      await incoming.complete(all.length, []);
+      await incoming.install();
+      const restored = await store.openLog("streams", KEY);
+      assertEquals(await recordsOf(restored), await recordsOf(source, base));
+      assertEquals(restored.generations.history, [{ generation: 0, start: base }]);
+      if (base === 0) assertEquals(restored.producers!.size, source.producers!.size);
+    }),
+    { numRuns: 60 },
+  );
+});
+
+Deno.test("any damaged, missing or surplus byte keeps a log from being completed", async () => {
+  const source = await filled(0);
+  await source.append([plain(5), plain(0), plain(9)]);
+  const bytes = await bytesOf(source.snapshot());
+  const variants = [
+    ...Array.from(bytes, (byte, at) => bytes.with(at, byte ^ 0x10)),
+    ...Array.from(bytes, (_, at) => bytes.subarray(0, at)),
+    bytes.subarray(33),
+    Uint8Array.of(...bytes, 0),
+  ];
+  for (const variant of variants) {
+    const incoming = await (await openStore()).receiveLog("streams", KEY, 0, {});
+    const restoring = () => incoming.write(variant).then(() => incoming.complete(3, []));
+    assertEquals((await assertRejects(restoring, StorageError)).code, "corruption");
+  }
+});
+
+Deno.test("a restore that a crash interrupted leaves nothing after the next start", async () => {
+  const disk = new SimulatedDisk();
+  const store = await openStore(disk);
+  const incoming = await store.receiveLog("streams", KEY, 0, {});
+  await incoming.write(await bytesOf((await filled(10)).snapshot()));
+  await incoming.complete(10, []);
+  await store.close();
+  assertEquals([...(await openStore(disk)).directories(), ...disk.list("/data/restoring")!], []);
+});
+
+Deno.test("a snapshot ends where the log did, and keeps only what it has yet to read", async () => {
+  const log = await filled(12);
+  const snapshot = log.snapshot();
+  await log.append([plain(1000)]);
+  await log.trimBefore(12);
+  assertEquals([log.base, snapshot.next], [0, 12]);
+  while (snapshot.position < 6) await snapshot.read(1);
+  await log.trimBefore(12);
+  assertEquals(log.base, 6);
+  snapshot.release();
+  await log.trimBefore(12);
+  assertEquals(log.base, 12);
+});
+
+Deno.test("a snapshot skips only what the log continues, and fails once that is cut", async () => {
+  const log = await filled(3);
+  const { next, fingerprint } = await log.snapshot().read(1 << 20);
+  const positionAfterSkip = async () => {
+    const snapshot = log.snapshot();
+    await snapshot.skipKnown(next, fingerprint);
+    return snapshot.position;
+  };
+  assertEquals(await positionAfterSkip(), 3);
+  const overtaken = log.snapshot();
+  await log.truncate(2);
+  assertEquals(await positionAfterSkip(), 0);
+  await log.append([plain(1000), plain(1000)]);
+  assertEquals(await positionAfterSkip(), 0, "the same payload at another time is another record");
+  assert(await assertRejects(() => overtaken.read(1), StorageError, "truncated"));
+});

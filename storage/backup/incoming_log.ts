@@ -1,0 +1,87 @@
+// A log that is rebuilt from a backup, in a directory of its own until it is complete
+// (spec/backup.md §4). Rule: it takes the place of a real log only when every record is fsynced.
+
+import type { Disk } from "../disk/disk.ts";
+import type { Epoch } from "../format/epochs.ts";
+import { removeLog } from "../log/remove_log.ts";
+import type { SegmentLog } from "../log/segment_log.ts";
+import { StoredBatch } from "../log/stored_records.ts";
+import { StorageError } from "../storage_error.ts";
+
+/** Below a store's root: logs that are being restored. Emptied at every start. */
+export const INCOMING = "restoring";
+
+/** Made by `LogStore.receiveLog`; ends with `install` or `discard`. */
+export class IncomingLog {
+  readonly #disk: Disk;
+  readonly #log: SegmentLog;
+  readonly #directory: string;
+  readonly #target: string;
+  /** The start of a record whose end has not arrived yet. */
+  #partial: Uint8Array = new Uint8Array(0);
+
+  /** `log` is open and empty in `directory`, which is to become `target`. */
+  constructor(disk: Disk, log: SegmentLog, directory: string, target: string) {
+    this.#disk = disk;
+    this.#log = log;
+    this.#directory = directory;
+    this.#target = target;
+  }
+
+  /**
+   * Appends the next bytes of the stored records, cut anywhere. Records below the log's base are
+   * skipped. @throws {StorageError} `corruption`, `full`, `io`
+   */
+  async write(chunk: Uint8Array): Promise<void> {
+    const log = this.#log;
+    const bytes = joined(this.#partial, chunk);
+    const batch = new StoredBatch(bytes, log.tail, log.label);
+    if (batch.count > 0) await log.stageStored(batch);
+    this.#partial = bytes.slice(batch.consumed);
+  }
+
+  /**
+   * Records which generations wrote the log, and fsyncs it. With `generation`, that one begins at
+   * its end. @throws {StorageError} `corruption`: the records do not end at `next`
+   */
+  async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
+    const log = this.#log;
+    if (log.tail !== next || this.#partial.length > 0) {
+      throw new StorageError("corruption", `${log.label}: it ends at ${log.tail}, not at ${next}`);
+    }
+    await log.flush();
+    // A replica with records and no history would count as damaged.
+    const history = epochs.length > 0 ? epochs : [{ generation: 0, start: log.base }];
+    await log.generations.label(log.base, history);
+    if (generation !== undefined) await log.beginGeneration(generation);
+    await log.close();
+  }
+
+  /** After `complete`: moves it into place. No log may be there. @throws {StorageError} */
+  async install(): Promise<void> {
+    const parent = parentOf(this.#target);
+    await this.#disk.makeDirectory(parent);
+    this.#disk.rename(this.#directory, this.#target);
+    await this.#disk.syncDirectory(parent);
+    await this.#disk.syncDirectory(parentOf(this.#directory));
+  }
+
+  /** Removes it, unless it has been installed. @throws {StorageError} */
+  async discard(): Promise<void> {
+    // What it cannot flush is about to be removed anyway.
+    await this.#log.close().catch(() => {});
+    await removeLog(this.#disk, this.#directory);
+  }
+}
+
+function joined(head: Uint8Array, rest: Uint8Array): Uint8Array {
+  if (head.length === 0) return rest;
+  const bytes = new Uint8Array(head.length + rest.length);
+  bytes.set(head);
+  bytes.set(rest, head.length);
+  return bytes;
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/"));
+}

@@ -1,0 +1,137 @@
+// The commands of docs/backup.md against `felix server`.
+
+import { connect } from "@felix/client";
+import type { FelixClient } from "@felix/client";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { freeBasePort, Machines } from "../support/machines.ts";
+import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix, shellBlocks } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const DEADLINE_MS = 120_000;
+const PATIENT = {
+  reconnect: { attempts: 1000, deadlineMs: DEADLINE_MS },
+  requestTimeoutMs: DEADLINE_MS,
+};
+const page = await Deno.readTextFile(new URL("docs/backup.md", REPOSITORY_ROOT));
+const [backUp, restoreOne, restoreAll] = shellBlocks(page).map(({ code }) => code);
+
+async function recordsOf(client: FelixClient, stream: string) {
+  const texts = new Map<bigint, string>();
+  for (let from = 0n;;) {
+    const { records, next } = await client.stream(stream).read({ from });
+    for (const record of records) texts.set(record.offset, record.text());
+    if (next === from) return texts;
+    from = next;
+  }
+}
+
+async function found(machines: Machines, ids: readonly number[]) {
+  const hosts = ids.map((id) => `127.0.0.${id}`);
+  await machines.shell.type(
+    `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
+  );
+  for (const id of ids) await machines.install(id);
+  for (const id of ids) machines.start(id);
+  await machines.status();
+}
+
+Deno.test("a backup under load and through a failover restores into another cluster", async () => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  const { shell } = machines;
+  const felix = (line: string) => shell.type(`felix --context prod/admin ${line}`);
+  const credentials = `${folder.path}/app.credentials.json`;
+  await found(machines, [1, 2, 3]);
+  await felix("stream create orders");
+  await felix("setting set max_concurrent_shard_moves 2");
+  await felix(`credential create app --allow 'stream.manage,stream.publish,stream.subscribe:*' \\
+    --allow 'cache.manage,cache.read,cache.write:*'`);
+
+  const acked = new Map<bigint, string>();
+  const ackedBefore = new Map<bigint, string>();
+  let waitingRef: string;
+  {
+    await using app = await connect({ credentials, ...PATIENT });
+    const producer = await app.stream("orders").producer();
+    const publish = async () => {
+      const text = `order ${acked.size} `.padEnd(16_384, "x");
+      acked.set((await producer.publish(text)).offset!, text);
+    };
+    while (acked.size < 400) await publish();
+    await app.cache("sessions", { create: true }).put("ada", "signed in");
+    await app.counters("sessions").add("visits", 7);
+    const mail = app.queue<string, string>("mail", { create: true });
+    const worker = mail.work(({ data }) => `sent ${data}`);
+    await (await mail.add("welcome", { id: "done" })).result();
+    await worker.stop();
+    waitingRef = (await (await mail.add("waiting")).info())!.ref!;
+    await mail.add("later", { id: "timer", delayMs: 3_600_000 });
+    await mail.schedule("digest", { cron: "0 8 1 1 *" }, "digest");
+    for (const entry of acked) ackedBefore.set(...entry);
+
+    let isLoading = true;
+    const load = (async () => {
+      while (isLoading) await publish().then(() => new Promise((done) => setTimeout(done, 50)));
+    })();
+    load.catch(() => {});
+    const leader = /orders\/0 .*?node-(\d)/.exec(await felix("shard list"));
+    const backup = felix("backup create backups --mib-per-second 1");
+    const copied = () => shell.type("du -sk backups/data | cut -f1").then(Number);
+    await poll(async () => await copied() > 1000, { what: "pages", deadlineMs: DEADLINE_MS });
+    assert(await copied() < 6000, "the leader dies in the middle of its shard");
+    await machines.kill(Number(leader![1]));
+    assertMatch(await backup, /^Wrote backup 1 of .* \(2 streams, 1 cache, /);
+    isLoading = false;
+    await load;
+
+    const second = JSON.parse(await felix("backup create backups --json"));
+    assert(second.copied_bytes < second.bytes - 6_000_000, "only new records are copied");
+    assertMatch(await shell.type(backUp!), /copied 0 B[^]*Verified backup 3/);
+    assertMatch(await shell.type(restoreOne!), /complete\nRestored stream .*orders-old from/);
+    await assertRejects(() => felix("backup restore backups orders"), Error, "exists already");
+    await assertRejects(() => felix("backup restore backups"), Error, "nothing was restored");
+    await assertRejects(
+      () => shell.type(`felix backup create other --credentials ${credentials}`),
+      Error,
+      "need the permission rbac.policy.manage",
+    );
+    await felix("backup restore backups orders --backup 1 --as orders-first");
+    assertEquals(await recordsOf(app, "orders-old"), acked);
+    const first = await recordsOf(app, "orders-first");
+    for (const [offset, text] of ackedBefore) assertEquals(first.get(offset), text);
+  }
+
+  await machines[Symbol.asyncDispose]();
+  await shell.type("rm -r prod machines");
+  await found(machines, [1, 2]);
+  assertMatch(await shell.type(restoreAll!), /^Restored backup 3 /);
+  assertMatch(await shell.type(restoreAll!), /sent 0 B/);
+  assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
+  assertEquals((await felix("credential list")).match(/^\S+/gm), [
+    "NAME",
+    "admin",
+    "app",
+    "node-1",
+    "node-2",
+  ]);
+  const jsonOf = async (path: string) => JSON.parse(await Deno.readTextFile(path));
+  const { ca, controlPlanes, brokers } = await jsonOf(`${folder.path}/prod/admin/credentials.json`);
+  const updated = { ...await jsonOf(credentials), ca, controlPlanes, brokers };
+  await using app = await connect({ credentials: updated, ...PATIENT });
+  assertEquals(await recordsOf(app, "orders"), acked);
+  assert((await app.stream("orders").publish("new")).offset! > [...acked.keys()].at(-1)!);
+  assertEquals(new TextDecoder().decode((await app.cache("sessions").get("ada"))!), "signed in");
+  assertEquals(await app.counters("sessions").add("visits", 1), 8n);
+  const mail = app.queue<string, string>("mail", { create: true });
+  assertEquals(await mail.job("done").result(), "sent welcome");
+  assertEquals((await mail.job("timer").info())?.state, "delayed");
+  assertEquals((await mail.schedules()).map(({ name }) => name), ["digest"]);
+  assertEquals((await mail.job(waitingRef).info())?.data, "waiting");
+  const ran: string[] = [];
+  mail.work(({ data }) => String(ran.push(data)));
+  await (await mail.add("new")).result();
+  assertEquals(ran.sort(), ["new", "waiting"]);
+});

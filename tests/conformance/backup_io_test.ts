@@ -1,0 +1,155 @@
+// `felix backup` against a standalone broker (spec/backup.md).
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { connectTo } from "../support/dev_client.ts";
+import { done, fails, felixIn } from "../support/felix_command.ts";
+import { poll } from "../support/poll.ts";
+import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const catalog = {
+  tenants: [{
+    id: "t1",
+    namespaces: [{
+      name: "default",
+      streams: [
+        { name: "orders", durable: true },
+        { name: "spare", durable: true },
+        { name: "mail", durable: true, shards: 2 },
+        { name: "brief", durable: true, retention: { max_size_bytes: 512 * 1024 } },
+      ],
+      caches: [{ name: "profiles" }],
+    }],
+  }],
+};
+
+async function start(env = {}) {
+  const broker = await DevBroker.start({ durable: true, catalog, env });
+  return { broker, felix: felixIn(broker.state, { FELIX_DEV_FILE: `${broker.state}/dev.json` }) };
+}
+
+const dataFiles = (folder: string) =>
+  Array.from(Deno.readDirSync(`${folder}/data`), ({ name }) => `${folder}/data/${name}`);
+
+Deno.test("a standalone broker is restored with its records, values and jobs", async () => {
+  await using folder = await temporaryFolder();
+  const old = await start();
+  await using _old = old.broker;
+  await using reader = await connectTo(old.broker);
+  const large = "x".repeat(3 * 1024 * 1024);
+  await reader.stream("orders").publish("first", { key: "ada", headers: { trace: "7" } });
+  await reader.stream("orders").publish(large);
+  await reader.cache("profiles").put("ada", "Ada");
+  await reader.counters("profiles").add("visits", 3);
+  await reader.queue("mail").add("later", { id: "timer", delayMs: 3_600_000 });
+  await done(old.felix, `backup create ${folder.path}`);
+  assertMatch(await fails(old.felix, 4, `backup restore ${folder.path}`), /is in use/);
+  await done(old.felix, `backup restore ${folder.path} orders --as spare`);
+  assertEquals((await reader.stream("spare").read()).records[0]!.text(), "first");
+  assertMatch(
+    await fails(old.felix, 1, `backup restore ${folder.path} mail --as other`),
+    /other \(shards: 2, durable: true\) has to be in the broker's catalog/,
+  );
+
+  const next = await start();
+  await using _next = next.broker;
+  await done(next.felix, `backup restore ${folder.path}`);
+  await using client = await connectTo(next.broker);
+  await using events = await client.stream("orders").subscribe({ start: "earliest" });
+  const [first, second] = [(await events.next())!, (await events.next())!];
+  assertEquals([first.text(), first.header("trace"), second.text()], ["first", "7", large]);
+  assertEquals(await client.cache("profiles").get("ada"), new TextEncoder().encode("Ada"));
+  assertEquals(await client.counters("profiles").add("visits", 1), 4n);
+  assertEquals((await client.queue("mail").job("timer").info())?.state, "delayed");
+
+  await reader.stream("orders").publishBatch(["lost", "lost"]);
+  // A new generation has taken offset 2, by which a reader of the old log is told (log identity).
+  assertEquals((await client.stream("orders").publish("new")).offset, 3n);
+
+  // The folder's newest backup is of the other history now, and the first one is still whole.
+  await done(old.felix, `backup create ${folder.path}`);
+  const { copied_bytes } = JSON.parse(
+    await done(next.felix, `backup create ${folder.path} --json`),
+  );
+  assert(copied_bytes > large.length);
+  for (const number of [1, 2, 3]) {
+    await done(next.felix, `backup verify ${folder.path} --backup ${number}`);
+  }
+});
+
+Deno.test("a damaged backup is named and never restored, and the next one mends it", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await done(felix, "pub orders hello");
+  await done(felix, `backup create ${folder.path}`);
+  const [file] = dataFiles(folder.path);
+  const bytes = Deno.readFileSync(file!);
+  Deno.writeFileSync(file!, bytes.with(-1, 0));
+  assertMatch(await fails(felix, 1, `backup verify ${folder.path}`), /records fails its checksum/);
+  const restore = `backup restore ${folder.path} orders --as spare`;
+  assertMatch((await felix(restore)).err, /fails its checksum/);
+  assertEquals(await done(felix, "stream read spare"), "");
+  await poll(() => [...Deno.readDirSync(`${broker.state}/data/restoring`)].length === 0);
+
+  Deno.removeSync(file!);
+  assertMatch(await fails(felix, 1, restore), /of stream t1\/default\/orders is missing/);
+  await done(felix, `backup create ${folder.path}`);
+  await done(felix, restore);
+  assertEquals(await done(felix, "stream read spare"), "hello\n");
+
+  const manifest = `${folder.path}/backup-000002.json`;
+  const text = Deno.readTextFileSync(manifest);
+  Deno.writeTextFileSync(manifest, text.replace('"next":1', '"next":2'));
+  assertMatch(await fails(felix, 1, `backup verify ${folder.path}`), /000002.json is damaged/);
+  Deno.writeTextFileSync(manifest, text.replace('"format":1', '"format":2'));
+  assertMatch(await fails(felix, 1, `backup verify ${folder.path}`), /use a newer release/);
+  assertMatch(await fails(felix, 2, `backup create ${broker.state}`), /holds other files/);
+});
+
+Deno.test("a backup follows retention, and old backups take their data with them", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start({ FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "1" });
+  await using _ = broker;
+  await using client = await connectTo(broker);
+  const brief = client.stream("brief");
+  const oldest = async (stream = brief) => (await stream.read()).records[0]!.offset;
+  const publish = async (records: number) => {
+    const before = await oldest().catch(() => 0n);
+    for (let at = 0; at < records; at++) await brief.publish("x".repeat(32 * 1024));
+    await poll(async () => await oldest() > before);
+  };
+  await publish(20);
+  await done(felix, `backup create ${folder.path}`);
+  await publish(4);
+  const before = await oldest();
+  await done(felix, `backup create ${folder.path}`);
+  assertEquals(dataFiles(folder.path).length, 1);
+  await done(felix, `backup restore ${folder.path} brief --as spare`);
+  const restored = await oldest(client.stream("spare"));
+  assert(restored >= before && restored <= await oldest(), "it begins where the stream did");
+
+  const [first] = dataFiles(folder.path);
+  await publish(40);
+  await poll(async () => await oldest() > 24n);
+  await done(felix, `backup create ${folder.path} --keep 1`);
+  assert(!dataFiles(folder.path).includes(first!));
+  assertMatch(await done(felix, `backup list ${folder.path}`), /STATE\n +3 .*complete\n$/);
+  await done(felix, `backup verify ${folder.path}`);
+});
+
+Deno.test("a backup is throttled, excludes another, and needs the permission", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await using client = await connectTo(broker);
+  for (let at = 0; at < 6; at++) await client.stream("orders").publish("x".repeat(512 * 1024));
+  const startedMs = performance.now();
+  const slow = done(felix, `backup create ${folder.path} --mib-per-second 1`);
+  await poll(() => dataFiles(folder.path).length > 0);
+  assertMatch(await fails(felix, 1, `backup create ${folder.path}`), /another backup/);
+  await slow;
+  assert(performance.now() - startedMs > 2500);
+  const token = await broker.mintToken(["stream.subscribe:*", "rbac.policy.manage:*"]);
+  assertMatch(await fails(felix, 4, `backup create ${folder.path} --token ${token}`), /permission/);
+});
