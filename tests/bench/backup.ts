@@ -1,0 +1,59 @@
+// Backup and restore of one broker, beside `cp` of its data directory, with the peak memory of
+// the command and the broker (Linux): `deno task bench-backup [MIB] [RECORD_BYTES]`.
+
+import { connectTo } from "../support/dev_client.ts";
+import { print } from "../support/print.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { DevBroker } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const [mib = 2048, recordBytes = 1024] = Deno.args.map(Number);
+const streams = [{ name: "orders", durable: true }];
+const catalog = { tenants: [{ id: "t1", namespaces: [{ name: "default", streams }] }] };
+
+/** The most memory that a process has had resident, in MiB; 0 once it has ended. */
+async function peakMib(pid: number): Promise<number> {
+  const status = await Deno.readTextFile(`/proc/${pid}/status`).catch(() => "");
+  return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)?.[1] ?? 0) / 1024);
+}
+
+async function measure(
+  command: string,
+  args: string[],
+  env: Record<string, string> = {},
+): Promise<{ perSecond: number; peak: number }> {
+  await new Deno.Command("sync").output();
+  const startedMs = performance.now();
+  const child = new Deno.Command(command, { args, env, stdout: "null" }).spawn();
+  let peak = 0;
+  const timer = setInterval(async () => peak = Math.max(peak, await peakMib(child.pid)), 100);
+  const { success } = await child.status.finally(() => clearInterval(timer));
+  if (!success) throw new Error(`${command} ${args.join(" ")} failed`);
+  return { perSecond: mib / (performance.now() - startedMs) * 1000, peak };
+}
+
+await using folder = await temporaryFolder();
+await using source = await DevBroker.start({ durable: true, catalog });
+await using target = await DevBroker.start({ durable: true, catalog });
+{
+  await using client = await connectTo(source, { transport: "tcp" });
+  const record = crypto.getRandomValues(new Uint8Array(recordBytes));
+  const batch = Array<Uint8Array>(Math.floor(2 ** 20 / recordBytes)).fill(record);
+  for (let at = 0; at < mib; at++) await client.stream("orders").publishBatch(batch);
+}
+
+const copy = `cp -r --reflink=never ${source.state}/data ${folder.path}/copy`;
+const cp = await measure("sh", ["-c", `${copy} && sync -f ${folder.path}`]);
+await Deno.remove(`${folder.path}/copy`, { recursive: true });
+print(`cp and sync  ${Math.round(cp.perSecond)} MiB/s`);
+const felix = new URL("felix.ts", REPOSITORY_ROOT).pathname;
+for (const [verb, broker] of [["create", source], ["restore", target]] as const) {
+  const args = ["run", "-A", felix, "backup", verb, `${folder.path}/backup`, "--json"];
+  const env = { FELIX_DEV_FILE: `${broker.state}/dev.json` };
+  const { perSecond, peak } = await measure(Deno.execPath(), args, env);
+  print(
+    `${verb.padEnd(12)} ${Math.round(perSecond)} MiB/s, ` +
+      `${(perSecond / cp.perSecond).toFixed(2)} x cp; ` +
+      `peak memory ${peak} MiB, broker ${await peakMib(broker.pid)} MiB`,
+  );
+}
