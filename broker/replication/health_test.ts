@@ -95,6 +95,25 @@ Deno.test("health: when every replica is restored, all of them together elect", 
   assertEquals(brokers.of("a").report?.caughtUp, ["b", "c"]);
 });
 
+Deno.test("health: a restored leader asks for generations until one is new to all", async () => {
+  const { brokers, pass, restart } = await three();
+  brokers.stop("a");
+  const { disk } = await restart("b", brokers.of("b").disk);
+  await brokers.assign({ generation: 3, leader: "b", replicas: ["a", "c"] });
+  await pass();
+  // The metadata is restored to generation 1, and `a` to less than it had then.
+  await restart("b", disk);
+  await restart("c", brokers.of("c").disk);
+  await brokers.start("a");
+  await brokers.assign({ copies: [..."abc"].map((node_id) => ({ node_id, durable_offset: 9 })) });
+  await brokers.assign({ generation: 2 });
+  await pass();
+  assertEquals(brokers.of("a").report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
+  await brokers.assign({ generation: 4 });
+  await pass();
+  assertEquals([await held(brokers.of("a")), brokers.of("a").report?.caughtUp], ["x", ["b", "c"]]);
+});
+
 Deno.test("health: an idle leader refills a follower that has lost its log", async () => {
   const { brokers, pass, restart, b } = await three();
   const again = await restart("b", LOSSES["a deleted directory"]!(b.disk, b.disk));

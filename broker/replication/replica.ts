@@ -470,8 +470,10 @@ export class Replica {
       const outcome = await elect(this.#setup, this.shard, logs, set, voters);
       if (this.#state !== state) return true;
       if (outcome === "no_majority") return false;
-      if (outcome === "superseded") this.#stepDown();
-      else this.#begin(logs, set, outcome);
+      if (outcome !== "superseded") this.#begin(logs, set, outcome);
+      // After a restore the newer generation may be one that the control plane has forgotten.
+      else if (logs.isUnverified) this.#resign(logs);
+      else this.#stepDown();
       return true;
     } finally {
       for (const resume of resumes) resume();
