@@ -35,6 +35,7 @@ async function run(args: readonly string[]): Promise<number> {
     args,
     OTHERS,
     async (options) => (await import("@felix/console")).serveLocalConsole(options),
+    () => import("@felix/controlplane/recovery"),
   );
 }
 

@@ -31,9 +31,13 @@ export type { KeyValueAnswer, KeyValueCommand } from "./machine/key_value_machin
 export type { Remembered } from "./machine/sessions.ts";
 export type { CommandContext, StateMachine } from "./machine/state_machine.ts";
 export { RaftMember } from "./member/raft_member.ts";
+export { openStoppedMember } from "./member/recover_member.ts";
+export type { StoppedMember } from "./member/recover_member.ts";
 export type { MemberOptions, MemberSettings } from "./member/settings.ts";
 export type { MemberStatus } from "./member/status.ts";
 export type { WriteResult } from "./member/proposal_result.ts";
+export { askMember } from "./peers/ask_member.ts";
+export type { GroupAccess } from "./peers/ask_member.ts";
 export { RaftError } from "./raft_error.ts";
 export type { RaftCode } from "./raft_error.ts";
 export { Replica } from "./replica.ts";

@@ -19,7 +19,13 @@ const ClusterFile = z.object({
     brokerMetrics: Port,
     controlPlaneMetrics: Port,
   }),
-  machines: z.array(z.object({ id: z.number().int().min(1), host: z.string().min(1) })),
+  machines: z.array(
+    z.object({
+      id: z.number().int().min(1),
+      host: z.string().min(1),
+      zone: z.string().min(1).optional(),
+    }),
+  ),
 }).refine(({ id, machines }) => machines.some((machine) => machine.id === id));
 
 /** `cluster.json` of a machine. */
@@ -107,7 +113,9 @@ export function brokerVariables(machine: Machine, env: Readonly<Variables>): Var
   const hosts = new Set([ownHost(cluster), ...machines.map(({ host }) => host)]);
   const controlPlanes = [...hosts].map((host) => `https://${at(host, ports.api)}`).join(",");
   const admitsConsole = !machine.hasConfigFile && env["FELIX_TCP_LISTENER"] !== "off";
+  const { zone } = machines.find((machine) => machine.id === id)!;
   return {
+    ...zone !== undefined && { FELIX_NODE_ZONE: zone },
     ...admitsConsole && { FELIX_WEB_ORIGINS: controlPlanes },
     FELIX_BROKER_METRICS_BIND: at(bind, ports.brokerMetrics),
     FELIX_CLIENT_ADVERTISE_ADDR: at(ownHost(cluster), ports.client),

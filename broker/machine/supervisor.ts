@@ -3,7 +3,7 @@
 // either ends by itself the other is stopped, and restarting is left to the service manager.
 
 import { BUILD_PERMISSIONS } from "@felix/console";
-import { ProcessRequests } from "@felix/service";
+import { EXIT, ProcessRequests } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "node:path";
@@ -11,7 +11,9 @@ import { programArguments } from "../process/program.ts";
 import { interruptibleSleep } from "../process/shutdown.ts";
 import { brokerVariables, FOUNDING_FILE, memberVariables, ownHost } from "./plan.ts";
 import type { Machine } from "./plan.ts";
+import { whyRemoved } from "./removal.ts";
 
+const REMOVAL_CHECK_MS = 5000;
 const POLL_MS = 100;
 const REMIND_MS = 10_000;
 const PERMISSIONS = ["net", "read", "write", "env"].map((name) => `--allow-${name}`);
@@ -74,12 +76,21 @@ export async function supervise(
     });
   };
   const member = memberVariables(machine, env);
-  start("controlplane", member);
   requests.handle({
     // A repeated request hurries the child that is draining.
     stop: () => stopping.signal.aborted ? children[0]?.signal("SIGTERM") : stopping.abort(),
     reload: () => children.forEach((child) => child.signal("SIGHUP")),
   });
+  const stopIfRemoved = async (): Promise<void> => {
+    const reason = await whyRemoved(machine, stopping.signal);
+    if (reason === null || stopping.signal.aborted) return;
+    say(reason);
+    code = EXIT.configuration;
+    stopping.abort();
+  };
+  await stopIfRemoved();
+  const removalCheck = setInterval(stopIfRemoved, REMOVAL_CHECK_MS);
+  if (!stopping.signal.aborted) start("controlplane", member);
   const ready = (bind: string, waiting: string) =>
     untilReady(bind, stopping.signal, () => say(waiting));
   const others = machine.cluster.machines.map(({ host }) => host)
@@ -100,6 +111,7 @@ export async function supervise(
     }
   }
   await stopped;
+  clearInterval(removalCheck);
   for (; children.length > 0; children.shift()) {
     children[0]!.signal("SIGTERM");
     await children[0]!.ended;

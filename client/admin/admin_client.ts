@@ -19,6 +19,8 @@ import { credentialsOver } from "./credentials.ts";
 import type { CredentialAdmin } from "./credentials.ts";
 import { featuresOver } from "./features.ts";
 import type { Features } from "./features.ts";
+import { membersOver } from "./members.ts";
+import type { Members } from "./members.ts";
 import { nodesOver } from "./nodes.ts";
 import type { Nodes } from "./nodes.ts";
 import { placementOver } from "./placement.ts";
@@ -130,6 +132,8 @@ export class AdminClient implements Disposable {
   readonly caches: Caches;
   /** Brokers. */
   readonly nodes: Nodes;
+  /** Removing machines from the cluster. */
+  readonly members: Members;
   /** Who serves which shard. */
   readonly shards: Shards;
   /** What placement does. */
@@ -179,6 +183,7 @@ export class AdminClient implements Disposable {
     this.streams = streamsOver(rest, namespace);
     this.caches = cachesOver(rest, namespace);
     this.nodes = nodesOver(rest);
+    this.members = membersOver(rest);
     this.shards = shardsOver(rest, namespace);
     this.placement = placementOver(rest);
     this.rbac = rightsOver(rest);

@@ -57,3 +57,4 @@ export type { IdpIssuer, Issuers, Keys, SigningKey } from "./trust.ts";
 export * from "../failure/felix_error.ts";
 export type { Credentials, CredentialsSource } from "../token/credentials.ts";
 export type { TokenProvider } from "../token/token_provider.ts";
+export type { Eviction, MemberGroup, Members } from "./members.ts";

@@ -60,6 +60,8 @@ export interface ShardCopies extends ShardKey {
   readonly restoring?: string;
   /** More copies are asked for, and made once this feature is enabled. */
   readonly awaitsFeature?: string;
+  /** What an operator can do, if the shard waits for brokers that are gone. */
+  readonly remedy?: string;
 }
 
 /** The copies of all shards. */

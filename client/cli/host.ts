@@ -1,6 +1,8 @@
 // What the command knows of the machine it runs on. Everything else in this folder reads and prints
 // through it, so that tests need neither files nor a terminal.
 
+import type { ServerRepairs } from "./cluster/server_repairs.ts";
+
 /** The machine, as a command sees it. */
 export interface CommandHost {
   /** Variables of the environment. */
@@ -23,6 +25,8 @@ export interface CommandHost {
   read(path: string | undefined): AsyncIterable<Uint8Array>;
   /** Absent in a program that does not include the web console. */
   readonly serveConsole?: ServeConsole | undefined;
+  /** Absent in a program that does not include the control plane. */
+  readonly loadRepairs?: (() => Promise<ServerRepairs>) | undefined;
 }
 
 /** Starts the web console on loopback, for a cluster and with the tokens of the command. */

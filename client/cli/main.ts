@@ -14,11 +14,12 @@
 
 import { dirname } from "node:path";
 import process from "node:process";
+import type { Recovery, RecoveryRequest, ServerRepairs } from "./cluster/server_repairs.ts";
 import { OutputClosedError } from "./host.ts";
 import type { ServeConsole } from "./host.ts";
 import { runCommand } from "./run_command.ts";
 
-export type { ServeConsole };
+export type { Recovery, RecoveryRequest, ServeConsole, ServerRepairs };
 
 /** Writes everything, at once: what was printed stays printed whatever happens next. */
 function write(stream: { writeSync(bytes: Uint8Array): number }, text: string | Uint8Array): void {
@@ -46,12 +47,14 @@ async function writePrivateFile(path: string, text: string): Promise<void> {
 /**
  * Runs `felix ARGS` and resolves to the exit code. `others` are commands that somebody else runs,
  * with what they do: help lists them. Needs `--allow-net`, `--allow-env` and `--allow-read`, and
- * `--allow-write` for `felix context`. `felix console` works only with `serveConsole`.
+ * `--allow-write` for `felix context`. `felix console` works only with `serveConsole`, and
+ * `felix cluster recover` and `create-admin` only with `loadRepairs`.
  */
 export async function runFelix(
   args: readonly string[],
   others: Readonly<Record<string, string>> = {},
   serveConsole?: ServeConsole,
+  loadRepairs?: () => Promise<ServerRepairs>,
 ): Promise<number> {
   // A task runs in the project's directory and says here where it was called.
   const { INIT_CWD } = process.env;
@@ -68,6 +71,7 @@ export async function runFelix(
       writePrivateFile,
       read,
       serveConsole,
+      loadRepairs,
     },
     args,
     others,

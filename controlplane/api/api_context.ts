@@ -6,6 +6,7 @@ import type { TokenDelegation } from "../auth/token_delegation.ts";
 import type { TokenExchange } from "../auth/token_exchange.ts";
 import type { TokenEvents } from "../auth/token_state.ts";
 import type { Heartbeats } from "../leader/heartbeats.ts";
+import type { RemoveMember } from "../leader/member_requests.ts";
 import type { OperatorRequests } from "../leader/operator_requests.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
@@ -42,6 +43,8 @@ export interface ApiContext {
   readonly heartbeats: Heartbeats;
   /** What operators want of shards. */
   readonly operators: OperatorRequests;
+  /** Removes a member of the Raft group. */
+  readonly removeMember: RemoveMember;
   /** Told of what is worth a line in the audit log. */
   readonly audit: (event: AuditEvent) => void;
 }

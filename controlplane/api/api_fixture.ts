@@ -11,6 +11,7 @@ import { TokenDelegation } from "../auth/token_delegation.ts";
 import { TokenExchange } from "../auth/token_exchange.ts";
 import { Heartbeats } from "../leader/heartbeats.ts";
 import { LeaderDesk } from "../leader/leader_desk.ts";
+import { answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";
 import { ShardPlacement } from "../leader/shard_placement.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
@@ -113,6 +114,7 @@ export class TestApi {
       changesPerPage: 1000,
       heartbeats,
       operators: new OperatorRequests(desk, this.placement),
+      removeMember: answerRemovals(desk, store),
       audit: (event) => this.audited.push(event),
       instance: "test",
       version: "0.0.0",

@@ -14,6 +14,7 @@ import { addFeedRoutes } from "./feed_routes.ts";
 import { addFleetRoutes } from "./fleet_routes.ts";
 import { addIssuerRoutes } from "./issuer_routes.ts";
 import { addKeyRoutes } from "./key_routes.ts";
+import { addMemberRoutes } from "./member_routes.ts";
 import { addMembershipRoutes } from "./membership_routes.ts";
 import { addNamespaceRoutes } from "./namespace_routes.ts";
 import { addNodeRoutes } from "./node_routes.ts";
@@ -43,6 +44,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addResourceRoutes(app, options);
   addNodeRoutes(app, options);
   addMembershipRoutes(app, options);
+  addMemberRoutes(app, options);
   addPlacementRoutes(app, options);
   addFleetRoutes(app, options);
   addSettingRoutes(app, options);

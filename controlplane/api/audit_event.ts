@@ -9,7 +9,8 @@ export type AuditEventName =
   | `rbac.${"policy" | "grouping"}.${"add" | "remove"}`
   | `idp.${"upsert" | "delete"}`
   | `key.${"stage" | "activate" | "retire"}`
-  | `node.${"register" | "drain" | "deregister" | "delete" | "adopt"}`
+  | `node.${"register" | "drain" | "deregister" | "delete" | "adopt" | "evict"}`
+  | "member.remove"
   | `move.${"start" | "cancel"}`
   | `placement.${"pause" | "resume" | "abandon"}`
   | `bridge.${"add" | "remove"}`

@@ -76,6 +76,7 @@ const SYSTEM: readonly ContractRow[] = [
   ...["info", "live", "ready", "health"].map((name) => {
     return { route: `GET /v1/system/${name}`, rights: null, status: 200 };
   }),
+  { route: "GET /v1/system/members", rights: null, status: 200 },
   { route: "GET /v1/regions", rights: null, status: 200 },
   { route: "GET /v1/regions/{region}", rights: null, status: 200, missing: { region: "mars" } },
 ];
@@ -185,6 +186,18 @@ const CLUSTER: readonly ContractRow[] = [
   // No shard is left by now; what they do where there is one has tests of its own.
   { route: "POST /v1/shard-moves", rights: MANAGER, body: MOVE, status: 404 },
   { route: `DELETE /v1/shard-moves/${SHARD}`, rights: MANAGER, status: 404 },
+  {
+    route: "POST /v1/nodes/{node}/evict",
+    rights: MANAGER,
+    missing: { node: "nobody" },
+    status: 200,
+  },
+  {
+    route: "DELETE /v1/system/members/{member}",
+    rights: MANAGER,
+    names: { member: "9" },
+    status: 204,
+  },
   { route: "POST /v1/nodes/{node}/adopt", rights: MANAGER, body: { from: "nobody" }, status: 404 },
   { route: `POST /v1/placement/abandon/${SHARD}`, rights: MANAGER, status: 404 },
   {

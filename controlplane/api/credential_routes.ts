@@ -141,8 +141,22 @@ function addWriting(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     audit: "credential.delete",
   }, async ({ path: { credential: name }, caller, request }) => {
     request.set("object", name);
-    await store.write({ op: "delete_credential", ...target(caller, name) });
+    const deleted = await store.write({ op: "delete_credential", ...target(caller, name) });
+    const warnings = brokerWarnings(store, deleted as Credential);
+    if (warnings.length > 0) request.header("x-felix-warnings", JSON.stringify(warnings));
   });
+}
+
+/** One warning for each broker in service that may depend on a revoked credential. */
+function brokerWarnings({ state }: MetadataStore, { permissions }: Credential): string[] {
+  return [...state.nodes.values()]
+    .filter(({ node_id, status }) =>
+      status.lifecycle !== "left" && permissions.includes(`node.manage:node:${node_id}`)
+    )
+    .map(({ node_id }) =>
+      `broker ${node_id} drops out of the cluster when its token expires, unless it gets a new ` +
+      `credential: felix cluster add --replace, or felix credential create --node ${node_id}`
+    );
 }
 
 function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {

@@ -7,6 +7,7 @@ import { Metadata } from "../state/metadata.ts";
 import { restoreMetadata, saveMetadata } from "../state/snapshot.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { TestApi } from "./api_fixture.ts";
+import { createApp } from "./app.ts";
 
 const ALL = "/v1/tenants/t1/credentials";
 const PUBLISH = "stream.publish:stream:t1/shop/orders";
@@ -92,4 +93,38 @@ Deno.test("a member without a majority accepts known secrets, and refuses none",
   Object.assign(store, { notReady: "no leader is known" });
   assertEquals((await exchange("shop", secret, "felix-controlplane")).status, 200);
   assertEquals((await exchange("newer", secret)).body.code, "cannot_verify");
+});
+
+Deno.test("the last administrator is deleted neither by itself nor with its tenant", async () => {
+  const { api, create } = await open();
+  const manage = "rbac.policy.manage:cluster:*";
+  const root = await api.token("t1", manage, "rbac.policy.manage:tenant:t1");
+  for (const name of ["first", "second"]) await create(name, [manage], root);
+  assertEquals((await api.ask(`DELETE ${ALL}/first`, root)).status, 204);
+  const operator = await api.token("ops", "tenant.manage:cluster:*");
+  for (const [path, token] of [[`${ALL}/second`, root], ["/v1/tenants/t1", operator]] as const) {
+    const { status, body } = await api.ask(`DELETE ${path}`, token);
+    assertEquals(status, 409);
+    assertStringIncludes(body.message, "second is the last administrator");
+  }
+});
+
+Deno.test("revoking a broker's credential warns, and its token registers no more", async () => {
+  const { api, create, exchange } = await open();
+  const root = await api.token(
+    "t1",
+    "rbac.policy.manage:cluster:*",
+    "rbac.policy.manage:tenant:t1",
+  );
+  const { secret } = (await create("n1", ["node.manage:node:n1"], root)).body;
+  const token = (await exchange("n1", secret, "felix-controlplane")).body.felix_token;
+  const node = { node_id: "n1", advertise_addr: "127.0.0.1:5001", region: "local" };
+  assertEquals((await api.ask("POST /v1/nodes", token, node)).status, 200);
+  const { status, headers } = await createApp(api.options).request(`${ALL}/n1`, {
+    method: "DELETE",
+    headers: { authorization: `Bearer ${root}` },
+  });
+  assertEquals(status, 204);
+  assertStringIncludes(headers.get("x-felix-warnings")!, "broker n1 drops out");
+  assertEquals((await api.ask("POST /v1/nodes", token, node)).status, 401);
 });

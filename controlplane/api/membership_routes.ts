@@ -7,6 +7,10 @@ import type { HaltedCopy, Node } from "../model/records.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { bareShardKey } from "../state/metadata.ts";
 import type { ReportOutcome } from "../state/shard_commands.ts";
+import { keyOf } from "../state/table.ts";
+import type { Caller } from "../auth/caller.ts";
+import { credentialSubject } from "../auth/credential.ts";
+import { Refused } from "../auth/refusal.ts";
 import { nodeObject } from "../auth/rbac_object.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
@@ -65,9 +69,10 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
     audit: "node.register",
     body: Registration,
     answers: { 200: json(z.object({ node: NodeBody, ...Terms }), "The node") },
-  }, async ({ body: { node_id, features, store_id, ...spec }, request }) => {
+  }, async ({ body: { node_id, features, store_id, ...spec }, caller, request }) => {
     demand(request, "node.manage", nodeObject(node_id));
     checkAddresses(spec);
+    await refuseRevoked(store, caller);
     await freeAddress(store, node_id, spec.advertise_addr);
     const life = store_id === undefined ? {} : { store_id };
     const node = await store.write({ op: "register_node", node_id, spec, features, ...life });
@@ -100,6 +105,19 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
       })),
     };
   });
+}
+
+/** A token outlives its credential, but must not bring a removed broker back. */
+async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promise<void> {
+  const prefix = credentialSubject("");
+  if (!caller.subject.startsWith(prefix)) return;
+  const name = caller.subject.slice(prefix.length);
+  await store.barrier();
+  if (store.state.credentials.has(keyOf(caller.tenant, name))) return;
+  throw new Refused(
+    "invalid_token",
+    `the credential ${name} was revoked: give the broker a new one`,
+  );
 }
 
 /** Takes an address from a broker that is down: after a power cut, addresses may be swapped. */

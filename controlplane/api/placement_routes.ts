@@ -61,6 +61,7 @@ const Copies = ShardKeyBody.extend({
   })).readonly().optional(),
   restoring: z.string().optional(),
   awaits_feature: z.string().optional(),
+  remedy: z.string().optional(),
 }).openapi("ShardCopies");
 
 const NewMove = ShardKeyBody.extend({

@@ -35,8 +35,7 @@ export class LeaderDesk {
   ): (question: Question) => Promise<Result> {
     this.#answers.set(name, answer as (question: unknown) => Promise<unknown>);
     return async (question) => {
-      const bytes = await this.#store.askLeader(encode({ name, question }));
-      return resultOf(JSON.parse(new TextDecoder().decode(bytes)) as Answer) as Result;
+      return decodeResult(await this.#store.askLeader(encodeQuestion(name, question))) as Result;
     };
   }
 
@@ -64,7 +63,14 @@ function encode(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-function resultOf(answer: Answer): unknown {
+/** The bytes of a question of the kind `name`. */
+export function encodeQuestion(name: string, question: unknown): Uint8Array {
+  return encode({ name, question });
+}
+
+/** The result in the leader's answer; throws its refusal, or `StoreUnavailable`. */
+export function decodeResult(bytes: Uint8Array): unknown {
+  const answer = JSON.parse(new TextDecoder().decode(bytes)) as Answer;
   if ("ok" in answer) return answer.ok;
   if ("refused" in answer) throw new CommandRefused(answer.refused, answer.message);
   if ("misplaced" in answer) throw new PlacementRefusal(answer.misplaced, answer.message);

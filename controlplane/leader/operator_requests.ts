@@ -5,6 +5,8 @@
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { planAdoption } from "../placement/adoption.ts";
 import type { AdoptRequest } from "../placement/adoption.ts";
+import { planEviction } from "../placement/eviction.ts";
+import type { HeldShard } from "../placement/eviction.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
 import { countBehind, listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
@@ -17,6 +19,8 @@ import type { ShardPlacement } from "./shard_placement.ts";
 
 /** How often a step is chosen anew when others write as well. */
 const MAX_ATTEMPTS = 5;
+/** Most shards in the answer to an eviction. */
+const MAX_LISTED = 100;
 
 /** Where a shard is to go. */
 export interface MoveRequest {
@@ -38,6 +42,19 @@ export interface Adoption {
   readonly skipped: readonly ShardKey[];
 }
 
+/** A broker that is being removed. */
+export interface EvictRequest {
+  readonly node: string;
+  /** Only list its shards. */
+  readonly isDryRun: boolean;
+}
+
+/** How many shards named the broker, and the first of them. */
+export interface Eviction {
+  readonly remaining: number;
+  readonly shards: readonly HeldShard[];
+}
+
 /** Asks the leading instance. Each throws `PlacementRefusal` or `StoreUnavailable`. */
 export class OperatorRequests {
   /** What the next pass would do. */
@@ -50,6 +67,7 @@ export class OperatorRequests {
   readonly cancel: (key: ShardKey) => Promise<RequestedStep>;
   readonly abandon: (request: AbandonRequest) => Promise<RequestedStep>;
   readonly adopt: (request: AdoptRequest) => Promise<Adoption>;
+  readonly evict: (request: EvictRequest) => Promise<Eviction>;
   readonly #placement: ShardPlacement;
 
   constructor(desk: LeaderDesk, placement: ShardPlacement) {
@@ -72,6 +90,7 @@ export class OperatorRequests {
       (key: ShardKey) => this.#carryOut((input) => cancelMove(input, key)),
     );
     this.adopt = desk.add("adopt", (request: AdoptRequest) => this.#adopt(request));
+    this.evict = desk.add("evict", (request: EvictRequest) => this.#evict(request));
     this.abandon = desk.add(
       "abandon",
       // A member of an earlier release sends the key alone.
@@ -94,6 +113,14 @@ export class OperatorRequests {
       if (written === 0) failures++;
     }
     throw new StoreUnavailable("shard assignments keep changing");
+  }
+
+  async #evict({ node, isDryRun }: EvictRequest): Promise<Eviction> {
+    const { steps, shards } = planEviction(this.#placement.input(), node);
+    // A write that comes too late is planned again by the next request.
+    if (!isDryRun && steps.length > 0) await this.#placement.write(steps.slice(0, WRITES_AT_ONCE));
+    const urgentFirst = shards.toSorted((a, b) => Number("remedy" in b) - Number("remedy" in a));
+    return { remaining: shards.length, shards: urgentFirst.slice(0, MAX_LISTED) };
   }
 
   async #carryOut(choose: (input: PlacementInput) => RequestedStep): Promise<RequestedStep> {

@@ -7,7 +7,7 @@ import type { PlacementInput, PlacementPolicy } from "./input.ts";
 import type { Shard } from "./shard.ts";
 
 /** How long a report is believed, in milliseconds. */
-function reportLifetimeMs(policy: PlacementPolicy): number {
+export function reportLifetimeMs(policy: PlacementPolicy): number {
   return 2 * policy.expiryTimeoutMs + policy.heartbeatIntervalMs;
 }
 

@@ -58,7 +58,8 @@ function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
   return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
 }
 
-function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: string): boolean {
+/** Whether a broker runs on the data directory that holds its replica. */
+export function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: string): boolean {
   return stores?.[id] === undefined || stores[id] === fleet.broker(id)?.storeId;
 }
 

@@ -6,6 +6,7 @@ import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
 import { currentReport, isHalted, isNear, lagOf } from "./evidence.ts";
 import type { PlacementInput } from "./input.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
+import { remedyFor } from "./remedy.ts";
 import type { Shard } from "./shard.ts";
 
 /** A move or a change of followers under way. */
@@ -40,6 +41,8 @@ export interface ReplicationItem extends ShardKey {
   readonly restoring?: string;
   /** More copies are asked for, and made once this feature is in use. */
   readonly awaits_feature?: string;
+  /** What an operator can do about a shard that waits for brokers that are gone. */
+  readonly remedy?: string;
 }
 
 /** How many shards lack copies, and the shards. */
@@ -79,7 +82,9 @@ export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }
 
-function describeCopies({ fleet }: Pass, shard: Shard): ReplicationItem {
+function describeCopies(pass: Pass, shard: Shard): ReplicationItem {
+  const { fleet } = pass;
+  const remedy = remedyFor(pass, shard);
   const { key, owner, assignment, report } = shard;
   const isServing = (id: string) => ["live", "draining"].includes(fleet.standing(shard, id));
   const { leader, replicas = [], successor_is_learner, successor, joining } = assignment ?? {};
@@ -101,6 +106,7 @@ function describeCopies({ fleet }: Pass, shard: Shard): ReplicationItem {
     ...(halted.length === 0 ? {} : { halted }),
     ...(joining === undefined ? {} : { restoring: joining }),
     ...(owner.durable && owner.awaits !== undefined ? { awaits_feature: owner.awaits } : {}),
+    ...(remedy === undefined ? {} : { remedy }),
   };
 }
 

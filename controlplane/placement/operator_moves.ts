@@ -13,6 +13,7 @@ import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, moveRefusal, openPass, type Pass } from "./pass.ts";
 import { decide, toStep } from "./plan.ts";
 import { PlacementRefusal } from "./refusal.ts";
+import { canBeServed, canKeep } from "./remedy.ts";
 import { canDrop, isSettled } from "./settled.ts";
 import { compareKeys, keyText, type Shard } from "./shard.ts";
 import { beginMove } from "./start_move.ts";
@@ -170,20 +171,17 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
  */
 export function keepCopy(input: PlacementInput, key: ShardKey, kept: string): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
-  const { fleet } = pass;
   const counted = members(current);
   const refuse = (code: PlacementRefusal["code"], why: string) => {
     throw new PlacementRefusal(code, why);
   };
   if (!counted.includes(kept)) refuse("unknown_node", `${kept} has no usable replica of it`);
-  const canLead = (id: string) =>
-    ["live", "draining"].includes(fleet.standing(shard, id)) && !isHalted(shard, id);
-  if (!canLead(kept)) refuse("destination_not_live", `${kept} cannot serve it`);
-  // With `Leader` consistency an elected leader serves without its followers.
-  const servesAlone = !shard.owner.isQuorum && canLead(current.leader) &&
-    (!shard.owner.durable || currentReport(input, shard) !== undefined);
-  const isServed = servesAlone || counted.filter(canLead).length > counted.length / 2;
-  if (isServed) refuse("not_stranded", `shard ${keyText(key)} can be served without abandoning it`);
+  if (!canKeep(pass, shard, current, kept)) {
+    refuse("destination_not_live", `${kept} cannot serve it`);
+  }
+  if (canBeServed(pass, shard, current)) {
+    refuse("not_stranded", `shard ${keyText(key)} can be served without abandoning it`);
+  }
   const assignment = assign(shard.key, current.generation, kept, []);
   const held = lastOffset(shard.report, kept);
   const known = held < 0 ? {} : { kept_below: held };

@@ -19,6 +19,7 @@ import type { TokenEvents } from "../auth/token_state.ts";
 import { Heartbeats } from "../leader/heartbeats.ts";
 import { LeaderDesk } from "../leader/leader_desk.ts";
 import type { LeaderLoopOptions } from "../leader/leader_loops.ts";
+import { answerAdministrators, answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";
 import { ShardPlacement } from "../leader/shard_placement.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
@@ -91,6 +92,12 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     unexpected: (error) => log.error("a request failed", { error }),
   };
   const auth = authOf(options, counts, base);
+  answerAdministrators(desk, store, ({ tenant_id: tenant, name: object }) => {
+    const ts = new Date(wallMs()).toISOString();
+    const origin = { principal: "peer_token", request: "POST /internal/raft/ask", status: 200 };
+    base.audit({ ts, event: "credential.create", outcome: "ok", tenant, object, ...origin });
+    log.warn("an administrator was created with a server's directory", { tenant, name: object });
+  });
   const api = createApp({
     ...base,
     ...going,
@@ -99,6 +106,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     probe,
     heartbeats,
     operators: new OperatorRequests(desk, placement),
+    removeMember: answerRemovals(desk, store),
     regionId: settings.regionId,
     policy: placementPolicy(settings),
     defaultReplicationFactor: settings.defaultReplicationFactor,

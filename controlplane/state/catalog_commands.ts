@@ -5,6 +5,7 @@ import { canonical } from "./canonical.ts";
 import type { Cache, Stream } from "../model/records.ts";
 import type { CatalogCommand, Moment, NewStream, ResourceKey } from "./command.ts";
 import type { Metadata } from "./metadata.ts";
+import { keepAdministrator } from "./administrators.ts";
 import { CommandRefused } from "./command_refused.ts";
 import { keyOf } from "./table.ts";
 
@@ -42,6 +43,7 @@ export function applyCatalog(
       return tenant;
     }
     case "delete_tenant":
+      if (level >= 6) keepAdministrator(state, command.tenant_id);
       return deleteTenant(state, command.tenant_id);
     case "create_namespace": {
       const { tenant_id, namespace: name } = command.namespace;

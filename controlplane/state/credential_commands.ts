@@ -4,6 +4,7 @@
 import { coversCredential } from "../auth/credential.ts";
 import { parseObject } from "../auth/rbac_object.ts";
 import type { Credential } from "../model/records.ts";
+import { keepAdministrator } from "./administrators.ts";
 import type { CredentialCommand, Moment, NewCredential } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { Metadata } from "./metadata.ts";
@@ -13,7 +14,7 @@ import { keyOf } from "./table.ts";
 export function applyCredential(
   state: Metadata,
   command: CredentialCommand,
-  { nowMs }: Moment,
+  { nowMs, level }: Moment,
 ): Credential {
   const { tenant_id, name } = command;
   const key = keyOf(tenant_id, name);
@@ -31,7 +32,10 @@ export function applyCredential(
     throw new CommandRefused("not_found", `there is no credential ${name}`);
   }
   requireScopes(command, existing.permissions);
-  if (command.op === "delete_credential") return state.credentials.delete(key)!;
+  if (command.op === "delete_credential") {
+    if (level >= 6) keepAdministrator(state, tenant_id, name);
+    return state.credentials.delete(key)!;
+  }
   const { previous: _, ...current } = existing;
   const { secret_hash, grace_secs } = command;
   const previous = {

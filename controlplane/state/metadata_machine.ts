@@ -83,9 +83,9 @@ export class MetadataMachine implements StateMachine {
   /**
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
    * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
-   * cluster-wide settings.
+   * cluster-wide settings. 6: the last administrator cannot be deleted.
    */
-  readonly level = 5;
+  readonly level = 6;
   /** What has been applied. Another object after a snapshot was restored. */
   state: Metadata = new Metadata();
   readonly #listeners = new Set<() => void>();

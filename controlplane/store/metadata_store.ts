@@ -21,6 +21,10 @@ export interface MetadataStore {
   readonly notReady: string | null;
   /** What an operator wants to know of the consensus; `null`: there is none. */
   readonly consensus: MemberStatus | null;
+  /** Id of the Raft group; absent: there is none. */
+  readonly clusterId?: string;
+  /** As the leader, takes a member out of the group, if it is in it; `StoreUnavailable`. */
+  removeMember?(id: number): Promise<void>;
   /** Numbers of the consensus as Prometheus text. */
   readonly metrics: string;
   /**

@@ -11,6 +11,7 @@ import { levelOf } from "../state/command_level.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { encodeCommand, MetadataMachine } from "../state/metadata_machine.ts";
+import { removedMembers } from "../state/removed_members.ts";
 import { isBlank } from "../state/seed_command.ts";
 import { answerOf } from "./answer.ts";
 import { StoreUnavailable } from "./metadata_store.ts";
@@ -20,6 +21,9 @@ type PeerTls = NonNullable<MemberSettings["tls"]>;
 
 /** Between two attempts to seed blank metadata. */
 const SEED_MS = 100;
+/** Longest wait for the commit of a removal, and the time between two looks at it. */
+const REMOVAL_MS = 1500;
+const COMMIT_POLL_MS = 10;
 
 /** What a member needs besides its settings. */
 export interface RaftStoreOptions {
@@ -43,8 +47,10 @@ export class RaftStore implements MetadataStore {
   /** Set while blank metadata waits for its seed. */
   #seedTimer: ReturnType<typeof setTimeout> | null = null;
   readonly certified?: CertifiedListener;
+  readonly clusterId: string;
 
-  private constructor({ settings: { tls }, readTls }: RaftStoreOptions) {
+  private constructor({ settings: { tls, clusterId }, readTls }: RaftStoreOptions) {
+    this.clusterId = clusterId;
     if (tls === null || readTls === null) return;
     const show = (next: PeerTls) => void this.#member.renewCertificates(next);
     const members: CertifiedListener<PeerTls> = {
@@ -62,6 +68,7 @@ export class RaftStore implements MetadataStore {
     store.#member = await RaftMember.start({
       ...options,
       machine: store.#machine,
+      isRemoved: (id) => removedMembers(store.state).includes(id),
       answer: async (question) => {
         if (store.answerAsLeader === null) throw new RaftError("no_quorum", "not started yet");
         return await store.answerAsLeader(question);
@@ -122,6 +129,21 @@ export class RaftStore implements MetadataStore {
     // The group remembers that it carried out a command that came again, not always what it said.
     if (result.kind !== "answer") throw new StoreUnavailable("the outcome is no longer known");
     return answerOf(result.answer);
+  }
+
+  async removeMember(id: number): Promise<void> {
+    const outcome = this.#member.changeMembership({ kind: "remove", id });
+    if (typeof outcome === "string" && outcome !== "unknown_member") {
+      throw new StoreUnavailable(`member ${id} cannot be removed now: ${outcome}`);
+    }
+    // A leader that removes itself learns of the commit too, just before it steps down.
+    const index = typeof outcome === "number" ? outcome : this.#member.status.lastIndex;
+    for (const deadline = performance.now() + REMOVAL_MS; this.#member.status.commit < index;) {
+      if (!this.leads || performance.now() > deadline) {
+        throw new StoreUnavailable(`the removal of member ${id} is not committed yet`);
+      }
+      await new Promise((resolve) => setTimeout(resolve, COMMIT_POLL_MS));
+    }
   }
 
   async barrier(): Promise<void> {

@@ -35,6 +35,8 @@ export type ChangeRefusal =
   | "change_in_progress"
   | "unknown_member"
   | "already_member"
+  /** The program has barred this id; `force` overrides. */
+  | "removed_member"
   /** Lags by more than one batch. */
   | "not_caught_up"
   /** Nobody would be left to decide. */

@@ -30,6 +30,8 @@ export interface JournalOptions {
   readonly directory: string;
   readonly clusterId: string;
   readonly memberId: MemberId;
+  /** Opens the journal of any member of any cluster, to recover its state. */
+  readonly acceptsAnyOwner?: boolean;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
   /** Makes the random id of a new journal. */
@@ -108,7 +110,7 @@ export class Journal {
         await beginLog(log, snapshots, { clusterId, memberId, genesis: null, journalId });
       }
       const replay = await replayLog(log, snapshots);
-      checkOwner(replay.state, options);
+      if (!options.acceptsAnyOwner) checkOwner(replay.state, options);
       return new Journal(lock, log, snapshots, segmentBytes, replay);
     } catch (error) {
       // What went wrong first is what there is to say.
@@ -116,6 +118,11 @@ export class Journal {
       lock.release();
       throw error;
     }
+  }
+
+  /** The cluster that it belongs to. */
+  get clusterId(): string {
+    return this.#state.meta!.clusterId;
   }
 
   /** What was there when the journal was opened. */

@@ -15,7 +15,10 @@ import type { MemberSettings } from "./settings.ts";
  * `corrupt` when the file is damaged, `wrong_directory` when the directory holds a member already.
  */
 export async function importSnapshot(
-  { directory, clusterId, memberId, members }: MemberSettings,
+  { directory, clusterId, memberId, members }: Pick<
+    MemberSettings,
+    "directory" | "clusterId" | "memberId" | "members"
+  >,
   file: Uint8Array,
   disk: Disk,
   newJournalId: () => string,

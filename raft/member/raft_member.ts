@@ -238,6 +238,8 @@ export class RaftMember {
 
   /** Begins a change of who belongs to the group; only the leader can. */
   changeMembership(change: MembershipChange, force = false): number | ChangeRefusal {
+    const isBarred = change.kind === "add_learner" && this.#options.isRemoved?.(change.member.id);
+    if (isBarred && !force) return "removed_member";
     return this.#loop?.ask((replica) => replica.changeMembership(change, force)) ?? "not_leader";
   }
 

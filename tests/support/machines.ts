@@ -56,7 +56,7 @@ export class Machines implements AsyncDisposable {
   /** Sends SIGTERM; resolves to the exit code. */
   async stop(id: number): Promise<number> {
     this.#running.get(id)!.kill("SIGTERM");
-    return await this.#ended(id);
+    return await this.ended(id);
   }
 
   /** Kills a machine's broker and control plane; resolves to the server's exit code. */
@@ -68,7 +68,7 @@ export class Machines implements AsyncDisposable {
         // It has ended.
       }
     }
-    return await this.#ended(id);
+    return await this.ended(id);
   }
 
   /** Waits until `cluster status` succeeds, or fails with `problem`; resolves to its output. */
@@ -97,7 +97,8 @@ export class Machines implements AsyncDisposable {
     await Promise.all([...this.#running.keys()].map((id) => this.kill(id)));
   }
 
-  async #ended(id: number): Promise<number> {
+  /** Waits until a server ends; resolves to its exit code. */
+  async ended(id: number): Promise<number> {
     const { code } = await within(this.#running.get(id)!.status, `server ${id}`, DEADLINE_MS);
     this.#running.delete(id);
     return code;

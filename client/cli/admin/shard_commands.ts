@@ -165,7 +165,8 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
       REPLICAS: ({ currentReplicas }) => currentReplicas,
       WANTED: ({ desiredReplicas }) => desiredReplicas,
       HALTED: ({ halted }) => halted?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
-      "WAITS FOR": ({ awaitsFeature }) => awaitsFeature,
+      "WAITS FOR": ({ remedy, awaitsFeature }) =>
+        remedy === undefined ? awaitsFeature : `an operator: ${remedy}`,
     },
   }),
   doing({

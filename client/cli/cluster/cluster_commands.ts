@@ -3,25 +3,20 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { isIP } from "node:net";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { AdminClient } from "../../admin/admin_client.ts";
 import { AdminError } from "../../admin/admin_error.ts";
-import { readCredentials } from "../../token/credentials.ts";
-import { credentialsFile } from "../admin/access.ts";
 import { adminClient } from "../admin/command_forms.ts";
 import { brokerPermissions } from "../admin/credential_commands.ts";
+import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
-import {
-  credentialsOf,
-  nodeName,
-  readAdmin,
-  writeAdmin,
-  writeClusterFile,
-  writeMachine,
-} from "./directories.ts";
+import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
+import { credentialsOf, nodeName, toleranceNote, writeAdmin, writeMachine } from "./directories.ts";
 import type { Cluster, Machine, Ports } from "./directories.ts";
+import { removeMachine } from "./remove.ts";
+import { createAdministrator, recoverMachine } from "./repair.ts";
 import { showStatus } from "./status.ts";
 
 const DEFAULT_PORTS: Ports = {
@@ -35,6 +30,7 @@ const DEFAULT_PORTS: Ports = {
 /** Every machine is a Raft voter, and more voters only slow a group down. */
 const MAX_MACHINES = 7;
 const HOSTS = { takes: "HOSTS", summary: "IP addresses or DNS names, comma-separated" };
+const ZONES = { takes: "ZONES", summary: "the zone of each host, comma-separated" };
 
 function hostsOf({ flags }: Call): string[] {
   const hosts = flags.all("hosts").flatMap((text) => text.split(","))
@@ -48,6 +44,17 @@ function hostsOf({ flags }: Call): string[] {
     if (hosts.indexOf(host) < at) misused(`--hosts names ${host} twice`);
   }
   return hosts;
+}
+
+/** The hosts, each with its zone if the call names zones. */
+function placesOf(call: Call): Omit<Machine, "id">[] {
+  const hosts = hostsOf(call);
+  if (!call.flags.has("zones")) return hosts.map((host) => ({ host }));
+  const zones = call.flags.all("zones").flatMap((text) => text.split(","));
+  if (zones.length !== hosts.length || zones.some((zone) => !/^[\w.-]{1,63}$/.test(zone))) {
+    misused(`--zones takes one name for each of the ${hosts.length} host(s), as --zones a,b,c`);
+  }
+  return hosts.map((host, at) => ({ host, zone: zones[at]! }));
 }
 
 function portsOf({ flags }: Call): Ports {
@@ -77,13 +84,9 @@ function startLines(parent: string, machines: readonly Machine[]): string {
   ).join("");
 }
 
-function toleranceNote({ length }: readonly Machine[]): string {
-  return length >= 3 ? "" : "With fewer than three machines, every one of them has to be up.\n";
-}
-
 async function init(call: Call): Promise<void> {
   const { flags, host } = call;
-  const machines = hostsOf(call).map((host, at) => ({ id: at + 1, host }));
+  const machines = placesOf(call).map((place, at) => ({ id: at + 1, ...place }));
   checkSize(machines);
   const out = flags.text("out") || misused("name the output directory, as in --out prod");
   const tenant = flags.text("tenant") ?? "default";
@@ -148,41 +151,28 @@ async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
 }
 
 async function add(call: Call): Promise<void> {
-  const hosts = hostsOf(call);
-  const file = await credentialsFile(call) ??
-    misused("give --context the admin/ directory of felix cluster init");
-  const [directory, parent] = [dirname(file), join(dirname(file), "..")];
-  const before = await readAdmin(call, directory);
-  const machines = [...before.machines];
-  const added = hosts.map((host) => {
-    const known = machines.find((machine) => machine.host === host);
+  const places = placesOf(call);
+  const directory = await openAdminDirectory(call);
+  const { parent } = directory;
+  using admin = await adminClient(call);
+  const { cluster: before, lastId } = await currentCluster(admin, directory.cluster);
+  let nextId = lastId + 1;
+  const added = places.map((place): Machine => {
+    const known = before.machines.find(({ host }) => host === place.host);
     if (known !== undefined && !call.flags.has("replace")) {
-      misused(`${host} is ${nodeName(known)} already; --replace writes its directory again`);
+      misused(`${place.host} is ${nodeName(known)} already; --replace writes its directory again`);
     }
-    if (known === undefined) machines.push({ id: machines.at(-1)!.id + 1, host });
-    return known ?? machines.at(-1)!;
+    return { ...known ?? { id: nextId++ }, ...place };
   });
+  const others = before.machines.filter(({ id }) => !added.some((machine) => machine.id === id));
+  const machines = [...others, ...added].sort((a, b) => a.id - b.id);
   checkSize(machines);
   const cluster = { ...before, machines };
-  using admin = await adminClient(call);
   for (const machine of added) {
-    await writeMachine(
-      call,
-      parent,
-      cluster,
-      machine,
-      await brokerSecret(admin, nodeName(machine)),
-    );
+    const secret = await brokerSecret(admin, nodeName(machine));
+    await writeMachine(call, parent, cluster, machine, secret);
   }
-  const others = machines.filter((machine) => !added.includes(machine));
-  for (const machine of others) {
-    const own = join(parent, nodeName(machine));
-    if (await call.textOf(join(own, "cluster.json")) === null) continue;
-    await writeClusterFile(call, own, cluster, machine.id);
-  }
-  const own = readCredentials(file);
-  const credentials = { ...own, ...credentialsOf(cluster, own.name, own.secret) };
-  await writeAdmin(call, directory, cluster, credentials);
+  await saveCluster(call, directory, cluster);
   const copies = machines.length === before.machines.length
     ? []
     : others.map((machine) =>
@@ -204,6 +194,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     summary: "write a directory for each machine of a new cluster, and one for its administrator",
     flags: {
       hosts: HOSTS,
+      zones: ZONES,
       out: { takes: "PATH", summary: "directory to write them to" },
       "base-port": {
         takes: "N",
@@ -219,10 +210,46 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     summary: "write directories for more machines, beside the administrator's",
     flags: {
       hosts: HOSTS,
+      zones: ZONES,
       replace: { summary: "for a host of the cluster: a new certificate and secret" },
     },
     examples: ["cluster add --hosts 10.0.0.2,10.0.0.3 --context prod/admin"],
     run: add,
+  },
+  {
+    name: "cluster remove",
+    takes: "[NAME]",
+    summary: "move a machine's shards away, remove its broker and vote, and revoke its credential",
+    flags: {
+      hosts: { takes: "HOST", summary: "name the machine by its host instead" },
+      "wait-seconds": { takes: "N", summary: "how long to wait for its shards; default 600" },
+      ...YES,
+    },
+    examples: ["cluster remove node-3 --yes --context prod/admin"],
+    run: removeMachine,
+  },
+  {
+    name: "cluster recover",
+    takes: "DIR",
+    summary: "make a stopped machine a cluster again, after a majority was permanently lost",
+    flags: {
+      data: { takes: "PATH", summary: "its data directory; default DIR/data" },
+      keep: {
+        takes: "NODES",
+        summary: "other brokers that still have their data, comma-separated",
+      },
+      yes: { summary: "recover; without it, only print what would be lost" },
+    },
+    examples: ["cluster recover prod/node-1", "cluster recover prod/node-1 --yes"],
+    run: recoverMachine,
+  },
+  {
+    name: "cluster create-admin",
+    takes: "DIR NAME",
+    summary: "create an administrator's credential with a machine's directory instead of a token",
+    flags: { out: { takes: "PATH", summary: "file to write; default NAME.credentials.json" } },
+    examples: ["cluster create-admin prod/node-1 rescue"],
+    run: createAdministrator,
   },
   {
     name: "cluster status",

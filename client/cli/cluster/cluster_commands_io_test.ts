@@ -25,6 +25,10 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
       ["init --hosts 127.0.0.1,127.0.0.1 --out new", "twice"],
       ["init --hosts 127.0.0.1 --out new --base-port 65535", "--base-port"],
       ["init --hosts 127.0.0.1 --out new --tenant a/b", "--tenant"],
+      ["init --hosts 127.0.0.1,127.0.0.2 --out new --zones a", "one name for each"],
+      ["remove", "name one machine"],
+      ["remove node-1 --hosts 127.0.0.1", "name one machine"],
+      ["recover prod/admin", "felix server runs on"],
       ["add --hosts 127.0.0.3", "--context"],
       ["status --context prod/node-1", "admin/"],
     ] as const

@@ -23,6 +23,8 @@ export interface Ports {
 export interface Machine {
   readonly id: number;
   readonly host: string;
+  /** What fails together with it; replicas are spread over zones. */
+  readonly zone?: string;
 }
 
 /** `cluster.json`; in a machine's directory it also has that machine's `id`. */
@@ -48,8 +50,17 @@ export function nodeName({ id }: Pick<Machine, "id">): string {
   return `node-${id}`;
 }
 
+/** A line of warning for a cluster that survives the loss of no machine; otherwise empty. */
+export function toleranceNote({ length }: readonly Machine[]): string {
+  return length >= 3 ? "" : "With fewer than three machines, every one of them has to be up.\n";
+}
+
 /** The credentials file for one of the cluster's secrets. */
-export function credentialsOf(cluster: Cluster, name: string, secret: string): Credentials {
+export function credentialsOf(
+  cluster: ClusterFile & { readonly ca: { readonly cert: string } },
+  name: string,
+  secret: string,
+): Credentials {
   const { tenant, machines, ports, ca } = cluster;
   return {
     name,
@@ -128,6 +139,41 @@ export async function readAdmin(call: Call, directory: string): Promise<Cluster>
     // Reported below.
   }
   return misused(`${join(directory, "cluster.json")} is damaged: restore it from a backup`);
+}
+
+/** What a machine's directory holds. */
+export interface MachineDirectory {
+  readonly cluster: ClusterFile;
+  /** Its own entry of `cluster.machines`. */
+  readonly machine: Machine;
+  readonly tls: { readonly cert: string; readonly key: string; readonly ca: string };
+  readonly peerToken: string;
+  readonly brokerSecret: string;
+}
+
+/** Reads a machine's directory. @throws {InvalidArgumentError} it is none */
+export async function readMachine(call: Call, directory: string): Promise<MachineDirectory> {
+  const advice = "give a directory that felix server runs on, such as prod/node-1";
+  const read = async (name: string): Promise<string> =>
+    await call.textOf(join(directory, name)) ?? misused(`${directory} has no ${name}: ${advice}`);
+  const [text, credentials] = [await read("cluster.json"), await read("broker.credentials.json")];
+  const tls = {
+    cert: await read("cert.pem"),
+    key: await read("key.pem"),
+    ca: await read("ca.pem"),
+  };
+  const peerToken = (await read("peer.token")).trim();
+  try {
+    const { id, ...cluster }: ClusterFile & { readonly id: number } = JSON.parse(text);
+    const machine = cluster.machines.find((one) => one.id === id);
+    const brokerSecret: unknown = JSON.parse(credentials).secret;
+    if (machine !== undefined && cluster.ports.raft > 0 && typeof brokerSecret === "string") {
+      return { cluster, machine, tls, peerToken, brokerSecret };
+    }
+  } catch {
+    // Reported below.
+  }
+  return misused(`the JSON files in ${directory} are damaged: copy them there again`);
 }
 
 async function writeFiles(call: Call, directory: string, files: Readonly<Record<string, string>>) {

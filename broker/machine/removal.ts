@@ -1,0 +1,50 @@
+// Finds out whether this machine was removed from its cluster, by `felix cluster remove` or by the
+// recovery of another machine (spec/operations.md §16.1). Rule: only a server with a certificate of
+// the cluster's CA is believed, and one that does not answer proves nothing.
+
+import { formatAddress, readFileOrNull } from "@felix/service";
+import { get } from "node:https";
+import { join } from "node:path";
+import { z } from "zod";
+import type { Machine } from "./plan.ts";
+
+const TIMEOUT_MS = 1000;
+const Group = z.object({ cluster_id: z.string(), removed: z.array(z.number()) });
+
+/** Why this machine must not run, if another one says so; otherwise `null`. */
+export async function whyRemoved(
+  { cluster, directory }: Machine,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const ca = readFileOrNull(join(directory, "ca.pem")) ?? "";
+  const others = cluster.machines.filter(({ id }) => id !== cluster.id);
+  const reasons = await Promise.all(others.map(async ({ host }) => {
+    const address = formatAddress({ hostname: host, port: cluster.ports.api });
+    const group = await groupAt(address, ca, signal);
+    if (!group?.removed.includes(cluster.id)) return null;
+    return `${host} reports that node-${cluster.id} was removed from the cluster. To use this ` +
+      "machine again, delete its directory and run felix cluster add";
+  }));
+  return reasons.find((reason) => reason !== null) ?? null;
+}
+
+async function groupAt(
+  address: string,
+  ca: string,
+  stop: AbortSignal,
+): Promise<z.infer<typeof Group> | null> {
+  const signal = AbortSignal.any([stop, AbortSignal.timeout(TIMEOUT_MS)]);
+  try {
+    // Not `fetch`, which would go through a configured proxy.
+    const text = await new Promise<string>((resolve, reject) => {
+      get(`https://${address}/v1/system/members`, { agent: false, ca, signal }, (response) => {
+        let body = "";
+        response.on("data", (piece) => body += piece).on("error", reject);
+        response.on("close", () => resolve(body));
+      }).on("error", reject);
+    });
+    return Group.parse(JSON.parse(text));
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,49 @@
+// The members of the control plane's Raft group, and emptying a broker that is being removed
+// (spec/controlplane.md §7.7). `felix cluster remove` combines these calls.
+
+import { pathOf } from "./rest.ts";
+import type { Rest } from "./rest.ts";
+import type { ShardKey } from "./shards.ts";
+
+/** The identity of the Raft group. */
+export interface MemberGroup {
+  /** Changes when the cluster is recovered; `null`: the metadata is in memory. */
+  readonly clusterId: string | null;
+  /** Ids of the members that may never join again. */
+  readonly removed: readonly number[];
+}
+
+/** The shards that named a broker when it was evicted. */
+export interface Eviction {
+  /** Their number. */
+  readonly remaining: number;
+  /** Up to 100 of them, with what each waits for; first those with a `remedy` for an operator. */
+  readonly shards: readonly (ShardKey & { readonly reason: string; readonly remedy?: string })[];
+}
+
+/** Removing machines from a cluster. */
+export interface Members {
+  /** The group's id and its removed members. Needs no permission. */
+  group(): Promise<MemberGroup>;
+  /** Removes a member permanently. `conflict` if the others would have no quorum. */
+  remove(id: number, options?: { readonly dryRun?: boolean }): Promise<void>;
+  /**
+   * Drops a draining or stopped broker from the replica sets that can do without it. Repeat it
+   * until no shard remains.
+   */
+  evict(node: string, options?: { readonly dryRun?: boolean }): Promise<Eviction>;
+}
+
+const MEMBERS = "/v1/system/members";
+
+/** The members behind `rest`. */
+export function membersOver(rest: Rest): Members {
+  return {
+    group: () => rest.get(MEMBERS),
+    async remove(id, { dryRun = false } = {}) {
+      await rest.change("DELETE", pathOf(MEMBERS, `${id}`), { query: { dry_run: dryRun } });
+    },
+    evict: (node, { dryRun = false } = {}) =>
+      rest.change("POST", pathOf("/v1/nodes", node, "evict"), { query: { dry_run: dryRun } }),
+  };
+}

@@ -1,0 +1,62 @@
+// The administrator's directory as `cluster add` and `cluster remove` use it (spec/operations.md
+// §16). Rule: the running cluster knows its id and its removed machines better than the files do,
+// since a recovery happens elsewhere.
+
+import { dirname, join } from "node:path";
+import type { AdminClient } from "../../admin/admin_client.ts";
+import { AdminError } from "../../admin/admin_error.ts";
+import { readCredentials } from "../../token/credentials.ts";
+import { credentialsFile } from "../admin/access.ts";
+import type { Call } from "../call.ts";
+import { misused } from "../flags.ts";
+import { credentialsOf, nodeName, readAdmin, writeAdmin, writeClusterFile } from "./directories.ts";
+import type { Cluster } from "./directories.ts";
+
+/** The directory that `--context` names. */
+export interface AdminDirectory {
+  /** Its credentials file. */
+  readonly file: string;
+  /** The directory that holds it and the machines' directories. */
+  readonly parent: string;
+  readonly cluster: Cluster;
+}
+
+/** Reads the directory. @throws {InvalidArgumentError} the context is none */
+export async function openAdminDirectory(call: Call): Promise<AdminDirectory> {
+  const file = await credentialsFile(call) ??
+    misused("give --context the admin/ directory of felix cluster init");
+  return { file, parent: join(dirname(file), ".."), cluster: await readAdmin(call, dirname(file)) };
+}
+
+/** `cluster` without the machines that were removed, and the highest id that was ever used. */
+export async function currentCluster(
+  admin: AdminClient,
+  cluster: Cluster,
+): Promise<{ readonly cluster: Cluster; readonly lastId: number }> {
+  const { clusterId, removed } = await admin.members.group().catch((error) => {
+    // An earlier release has no such route, and has removed nobody.
+    if (!(error instanceof AdminError) || error.status !== 404) throw error;
+    return { clusterId: null, removed: [] as readonly number[] };
+  });
+  const machines = cluster.machines.filter(({ id }) => !removed.includes(id));
+  return {
+    cluster: { ...cluster, clusterId: clusterId ?? cluster.clusterId, machines },
+    lastId: Math.max(...removed, ...cluster.machines.map(({ id }) => id)),
+  };
+}
+
+/** Stores `cluster` in the directory, and in those of its machines that are beside it. */
+export async function saveCluster(
+  call: Call,
+  { file, parent }: AdminDirectory,
+  cluster: Cluster,
+): Promise<void> {
+  for (const machine of cluster.machines) {
+    const directory = join(parent, nodeName(machine));
+    if (await call.textOf(join(directory, "cluster.json")) === null) continue;
+    await writeClusterFile(call, directory, cluster, machine.id);
+  }
+  const own = readCredentials(file);
+  const credentials = { ...own, ...credentialsOf(cluster, own.name, own.secret) };
+  await writeAdmin(call, dirname(file), cluster, credentials);
+}

@@ -1,0 +1,130 @@
+// `felix cluster remove` (spec/operations.md §16.1). Rules: whatever would stop the removal halfway
+// is checked before the first change, and every step can be repeated.
+
+import type { AdminClient } from "../../admin/admin_client.ts";
+import { AdminError } from "../../admin/admin_error.ts";
+import type { Eviction } from "../../admin/members.ts";
+import { FelixError } from "../../failure/felix_error.ts";
+import { adminClient } from "../admin/command_forms.ts";
+import type { Call } from "../call.ts";
+import { misused } from "../flags.ts";
+import { visible } from "../visible_text.ts";
+import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
+import { nodeName, toleranceNote } from "./directories.ts";
+import type { Machine } from "./directories.ts";
+
+const POLL_MS = 500;
+const DEFAULT_WAIT_SECONDS = 600;
+/** Attempts of one step, which may meet an election of the control plane. */
+const ATTEMPTS = 20;
+
+/** Removes the machine that the call names. @throws {FelixError} */
+export async function removeMachine(call: Call): Promise<void> {
+  const [given, ...more] = [...call.args, ...call.flags.all("hosts")];
+  if (given === undefined || more.length > 0 || given.includes(",")) {
+    misused("name one machine, as in felix cluster remove node-3");
+  }
+  const waitMs = 1000 * (call.flags.count("wait-seconds") ?? DEFAULT_WAIT_SECONDS);
+  const directory = await openAdminDirectory(call);
+  using admin = await adminClient(call);
+  const { removed } = await admin.members.group();
+  const id = idOf(given, directory.cluster.machines, removed);
+  const name = nodeName({ id });
+  await patiently(() => admin.members.remove(id, { dryRun: true }));
+  const held = await ifPresent(() => admin.members.evict(name, { dryRun: true }));
+  if (held !== null && held.remaining > 0) await checkMovable(admin, name, held);
+  call.confirm(`Remove ${name} from the cluster permanently?`);
+  if (held !== null) await evict(call, admin, name, waitMs);
+  await ifPresent(() => admin.nodes.deregister(name));
+  // Before the broker is deleted, so that it cannot register again.
+  await ifPresent(() => admin.credentials.delete(name));
+  await ifPresent(() => admin.nodes.delete(name));
+  const { cluster } = await patiently(() => currentCluster(admin, directory.cluster));
+  // Last, because the server stops when it learns of it.
+  await patiently(() => admin.members.remove(id));
+  const machines = cluster.machines.filter((machine) => machine.id !== id);
+  await saveCluster(call, directory, { ...cluster, machines });
+  call.print(
+    { removed: name, machines },
+    `Removed ${name}. If its server is running, it stops; disable the service and delete its ` +
+      `directory.\n${toleranceNote(machines)}`,
+  );
+}
+
+function idOf(given: string, machines: readonly Machine[], removed: readonly number[]): number {
+  const listed = machines.find((machine) =>
+    nodeName(machine) === given || machine.host === given.toLowerCase()
+  );
+  const id = listed?.id ?? removed.find((id) => nodeName({ id }) === given);
+  if (id !== undefined) return id;
+  const known = machines.map((machine) => `${nodeName(machine)} (${machine.host})`).join(", ");
+  const message = `${given} is not a machine of the cluster, which has ${known}`;
+  throw new FelixError("not_found", { message, operation: "cluster remove" });
+}
+
+/** Refuses if the shards of `name` cannot leave it without an operator. */
+async function checkMovable(admin: AdminClient, name: string, held: Eviction): Promise<void> {
+  refuseStranded(name, held);
+  if (!await admin.placement.isPaused()) return;
+  const message = `${name} has shards, and moves are paused: run felix placement resume`;
+  throw new FelixError("conflict", { message, operation: "cluster remove" });
+}
+
+function refuseStranded(name: string, { shards }: Eviction): void {
+  const remedies = shards.flatMap(({ remedy }) => remedy ?? []);
+  if (remedies.length === 0) return;
+  const message = `${name} has shards that wait for an operator: ${remedies[0]}. ` +
+    "felix placement replication --lacking lists them all";
+  throw new FelixError("conflict", { message, operation: "cluster remove" });
+}
+
+/** Drains the broker until no shard names it. */
+async function evict(call: Call, admin: AdminClient, name: string, waitMs: number): Promise<void> {
+  const deadline = performance.now() + waitMs;
+  for (let reported = 0;; await pause()) {
+    // In every round: a broker that restarts is live again.
+    await ifPresent(async () => {
+      const { node } = await admin.nodes.get(name);
+      if (node.status.lifecycle === "live") await admin.nodes.drain(name);
+    });
+    const held = await ifPresent(() => admin.members.evict(name));
+    if (held === null || held.remaining === 0) return;
+    refuseStranded(name, held);
+    const progress = `${name} still has ${held.remaining} shard(s): ${held.shards[0]!.reason}`;
+    if (performance.now() >= deadline) {
+      const message = `${progress}. Run the command again to continue, or cancel the removal ` +
+        `with felix node activate ${name}`;
+      throw new FelixError("timeout", { message, operation: "cluster remove" });
+    }
+    if (held.remaining !== reported && !call.json) call.host.err(`${visible(progress)}\n`);
+    reported = held.remaining;
+  }
+}
+
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, POLL_MS));
+}
+
+/** Repeats a step while the control plane is unavailable. */
+async function patiently<Result>(step: () => Promise<Result>): Promise<Result> {
+  for (let attempt = 1;; attempt++, await pause()) {
+    try {
+      return await step();
+    } catch (error) {
+      const isTransient = error instanceof AdminError
+        ? error.status === 503
+        : error instanceof FelixError && ["connection", "timeout"].includes(error.code);
+      if (!isTransient || attempt === ATTEMPTS) throw error;
+    }
+  }
+}
+
+/** Runs a step patiently; `null` if what it is about does not exist. */
+async function ifPresent<Result>(step: () => Promise<Result>): Promise<Result | null> {
+  try {
+    return await patiently(step);
+  } catch (error) {
+    if (error instanceof AdminError && error.status === 404) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,66 @@
+// Tells an operator what a shard needs that placement cannot bring back (spec/controlplane.md
+// §9.8). Rule: a command that is named here is one that `operator_moves.ts` accepts.
+
+import type { ShardAssignment } from "../model/records.ts";
+import { furthest } from "./choose.ts";
+import { currentReport, isHalted, isHaltedNow, members, reportLifetimeMs } from "./evidence.ts";
+import { hasItsDisk } from "./failover.ts";
+import type { Pass } from "./pass.ts";
+import type { Shard } from "./shard.ts";
+
+function isSound({ fleet }: Pass, shard: Shard, id: string): boolean {
+  return ["live", "draining"].includes(fleet.standing(shard, id)) && !isHalted(shard, id);
+}
+
+/**
+ * Whether the replica of `id` can become the only one. That includes a replica which was restored
+ * from a backup and waits for the others to confirm it.
+ */
+export function canKeep(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
+  if (isSound(pass, shard, id)) return true;
+  return ["live", "draining"].includes(pass.fleet.standing(shard, id)) &&
+    shard.report!.halted[id]!.reason === "needs_bootstrap" && id === current.leader &&
+    !isHaltedNow(shard, id) && hasItsDisk(pass, current, id);
+}
+
+/**
+ * Whether an election has been waiting for a member that is gone. Replicas that were restored from
+ * a backup elect a leader only when all of them answer, and a candidate reports nothing.
+ */
+function isStalled({ fleet, input }: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const limitMs = reportLifetimeMs(input.policy);
+  const isSilent = input.nowMillis - (shard.report?.reported_at_millis ?? 0) > limitMs;
+  return shard.owner.durable && isSilent &&
+    members(current).some((id) =>
+      fleet.standing(shard, id) === "gone" && (fleet.broker(id)?.silentMs ?? Infinity) > limitMs
+    );
+}
+
+/** Whether the shard has a leader that serves alone, or a majority of usable replicas. */
+export function canBeServed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { isQuorum, durable } = shard.owner;
+  // With `Leader` consistency an elected leader serves without its followers.
+  const servesAlone = !isQuorum && isSound(pass, shard, current.leader) &&
+    (!durable || currentReport(pass.input, shard) !== undefined);
+  if (isStalled(pass, shard, current)) return false;
+  const counted = members(current);
+  return servesAlone ||
+    2 * counted.filter((id) => isSound(pass, shard, id)).length > counted.length;
+}
+
+/** What to do about a shard that waits for brokers that are gone; `undefined`: it does not. */
+export function remedyFor(pass: Pass, shard: Shard): string | undefined {
+  const { assignment: current, owner, key } = shard;
+  if (current === undefined || !owner.durable || canBeServed(pass, shard, current)) return;
+  const counted = members(current);
+  const gone = counted.filter((id) => pass.fleet.standing(shard, id) === "gone");
+  if (gone.length === 0) return;
+  const usable = counted.filter((id) => canKeep(pass, shard, current, id));
+  const kept = furthest(pass.fleet, shard, usable);
+  const name = `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}`;
+  const command = `felix shard abandon ${name}${key.kind === "cache" ? " --cache" : ""}`;
+  const start = `start ${gone.join(" or ")}`;
+  if (kept !== undefined) return `${start}, or accept a loss: ${command} --keep ${kept}`;
+  const isSettling = counted.some((id) => !gone.includes(id) && hasItsDisk(pass, current, id));
+  return isSettling ? start : `${start}, or lose its records: ${command}`;
+}

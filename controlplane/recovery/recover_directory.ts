@@ -1,0 +1,118 @@
+// Recovers the data directory of a stopped `felix server` (spec/operations.md §16.2). Rules: the
+// old metadata is renamed, never deleted; after a crash at any step the server either runs the old
+// cluster or refuses to start, and the recovery can be repeated.
+
+import { openStoppedMember } from "@felix/raft";
+import { ConfigError, readFileOrNull } from "@felix/service";
+import { RealDisk, StorageError } from "@felix/storage";
+import { randomBytes } from "node:crypto";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { hashSecret } from "../auth/refresh_secret.ts";
+import { MetadataMachine } from "../state/metadata_machine.ts";
+import { removedMembers } from "../state/removed_members.ts";
+import { knownBrokers, recoverMetadata } from "./recover_metadata.ts";
+import type { MetadataOutcome } from "./recover_metadata.ts";
+
+/** The machine to recover. */
+export interface RecoveryRequest {
+  /** Holds `metadata/` and `broker/`. */
+  readonly dataDirectory: string;
+  readonly clusterId: string;
+  /** Its member; its broker is `node-ID`. */
+  readonly member: { readonly id: number; readonly address: string };
+  /** Ids of all machines that its directory lists. */
+  readonly machines: readonly number[];
+  /** Its broker's credential. */
+  readonly credential: { readonly tenant: string; readonly secret: string };
+  /** Other brokers that still have their data. */
+  readonly keep: readonly string[];
+  /** Stores the cluster's new id in the machine's directory; absent: nothing is changed. */
+  readonly commit?: (clusterId: string) => Promise<void>;
+}
+
+/** What a recovery does. */
+export interface Recovery extends MetadataOutcome {
+  /** Time of the newest change that the metadata has, in milliseconds since 1970. */
+  readonly lastWriteMs: number;
+  /** Where the old metadata is afterwards. */
+  readonly oldMetadata: string;
+}
+
+/** A recovered cluster has the id of the original one, a dot and a random suffix. */
+function originOf(clusterId: string): string {
+  return clusterId.split(".")[0]!;
+}
+
+/**
+ * Makes the machine a cluster of its own. @throws {ConfigError} the directory or the request does
+ * not allow it; errors of `openStoppedMember`
+ */
+export async function recoverDirectory(request: RecoveryRequest): Promise<Recovery> {
+  try {
+    return await recover(request);
+  } catch (cause) {
+    if (!(cause instanceof StorageError) || cause.code !== "locked") throw cause;
+    throw new ConfigError("conflict", `stop felix server first: ${cause.message}`, { cause });
+  }
+}
+
+async function recover(request: RecoveryRequest): Promise<Recovery> {
+  const { dataDirectory, member, keep, credential, commit } = request;
+  const disk = new RealDisk();
+  const [current, next] = [join(dataDirectory, "metadata"), join(dataDirectory, "metadata.new")];
+  // A crash between the two renames leaves only the new directory, which is complete by then.
+  const source = [current, next].find((path) => existsSync(join(path, "log")));
+  if (source === undefined) {
+    const advice = "give --data, or copy the metadata of any one machine there from a backup";
+    throw new ConfigError("missing", `${current} holds no metadata: ${advice}`);
+  }
+  if (source === next && commit !== undefined) {
+    disk.rename(next, current);
+    return await recover(request);
+  }
+  const machine = new MetadataMachine();
+  await using old = await openStoppedMember(disk, source, machine);
+  if (originOf(old.clusterId) !== originOf(request.clusterId)) {
+    const owners = `the cluster ${old.clusterId}, not to ${request.clusterId}`;
+    throw new ConfigError("conflict", `${source} belongs to ${owners}: restore the right one`);
+  }
+  const { state } = machine;
+  if (!state.tenants.has(credential.tenant) || removedMembers(state).includes(member.id)) {
+    const why = "was removed from the cluster, or never had its metadata";
+    throw new ConfigError("conflict", `this machine ${why}: recover another one`);
+  }
+  const brokers = knownBrokers(state);
+  const unknown = keep.find((id) => !brokers.includes(id));
+  if (unknown !== undefined) {
+    const known = brokers.join(", ");
+    throw new ConfigError("bad_argument", `there is no broker ${unknown} to keep; known: ${known}`);
+  }
+  const node = `node-${member.id}`;
+  const ids = [
+    ...request.machines,
+    ...old.members.map(({ id }) => id),
+    ...brokers.flatMap((id) => /^node-([1-9]\d{0,8})$/.exec(id)?.[1] ?? []).map(Number),
+  ];
+  const outcome = recoverMetadata(state, {
+    node,
+    storeId: readFileOrNull(join(dataDirectory, "broker", "store-id")),
+    credential: { tenant_id: credential.tenant, secret_hash: hashSecret(credential.secret) },
+    kept: keep,
+    removedMembers: ids.filter((id) => id !== member.id && !keep.includes(`node-${id}`)),
+  }, Date.now());
+  const suffix = randomBytes(4).toString("hex");
+  const oldMetadata = `${current}.before-${suffix}`;
+  if (commit !== undefined) {
+    const clusterId = `${originOf(request.clusterId)}.${suffix}`;
+    rmSync(next, { recursive: true, force: true });
+    await old.foundGroup(next, clusterId, member);
+    // The broker's cached map would have it follow the old leaders until its first sync.
+    rmSync(join(dataDirectory, "broker", "cluster.json"), { force: true });
+    await commit(clusterId);
+    disk.rename(current, oldMetadata);
+    disk.rename(next, current);
+    await disk.syncDirectory(dataDirectory);
+  }
+  return { ...outcome, lastWriteMs: old.lastWriteMs, oldMetadata };
+}

@@ -1,0 +1,19 @@
+// The ids of control-plane members that were removed (spec/controlplane.md §7.7). Each is a row of
+// the settings table, which every member of level 5 stores: a removal cannot wait for a higher
+// level, because the member that holds the level back may be the one that is dead.
+
+import type { SettingCommand } from "./command.ts";
+import type { Metadata } from "./metadata.ts";
+
+const PREFIX = "removed_member.";
+
+/** The command that records the removal of member `id`. */
+export function removalOf(id: number): SettingCommand {
+  return { op: "set_cluster_setting", name: `${PREFIX}${id}`, value: id };
+}
+
+/** The ids that may never join again, ascending. */
+export function removedMembers(state: Metadata): number[] {
+  return [...state.settings.entries()].filter(([name]) => name.startsWith(PREFIX))
+    .map(([, id]) => id as number).sort((a, b) => a - b);
+}

@@ -1,0 +1,201 @@
+// Removing a machine, recovering a cluster and regaining access, with the commands of
+// docs/operations.md, on `felix server` processes and under a load whose acks are checked.
+
+import { connect } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { freeBasePort, Machines } from "../support/machines.ts";
+import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix, shellBlocks } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
+
+/** The shell blocks of one section of the page, with loopback addresses. */
+async function commandsOf(heading: string): Promise<string[]> {
+  const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
+  const section = page.split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
+  return shellBlocks(section.replaceAll("10.0.0.", "127.0.0.")).map(({ code }) => code);
+}
+
+/** Starts three machines with the stream `orders`. */
+async function found(machines: Machines, flags = ""): Promise<void> {
+  await installFelix(machines.folder);
+  const hosts = "--hosts 127.0.0.1,127.0.0.2,127.0.0.3";
+  await machines.shell.type(
+    `felix cluster init ${hosts} ${flags} --out prod --base-port ${await freeBasePort()}`,
+  );
+  await boot(machines, 1, 2, 3);
+  await poll(() => felix(machines, "stream create orders"), PATIENT);
+}
+
+async function boot(machines: Machines, ...ids: number[]): Promise<void> {
+  for (const id of ids) {
+    await machines.install(id);
+    machines.start(id);
+  }
+}
+
+function felix({ shell }: Machines, line: string): Promise<string> {
+  return shell.type(`felix --context prod/admin ${line}`);
+}
+
+function credentialsOf({ folder }: Machines): { credentials: string } {
+  return { credentials: `${folder}/prod/admin/credentials.json` };
+}
+
+/** Publishes to `orders` before, during and after `work`; appends the acknowledged records. */
+async function underLoad(
+  machines: Machines,
+  records: string[],
+  work: () => Promise<unknown>,
+): Promise<void> {
+  const { deadlineMs } = PATIENT;
+  const patience = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
+  await using client = await poll(
+    () => connect({ ...credentialsOf(machines), ...patience }),
+    PATIENT,
+  );
+  const producer = await client.stream("orders").producer();
+  const publish = async (): Promise<void> => {
+    const record = `record ${records.length}`;
+    await producer.publish(record);
+    records.push(record);
+  };
+  await publish();
+  let isWorking = true;
+  const load = async (): Promise<void> => {
+    while (isWorking) await publish().then(() => new Promise((done) => setTimeout(done, 25)));
+  };
+  const outcomes = await Promise.allSettled([work().finally(() => isWorking = false), load()]);
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  await publish();
+}
+
+/** Waits until exactly these machines vote and hold `orders`, in sync up to `records`. */
+async function expectMembers(machines: Machines, ids: readonly number[], end = 0): Promise<void> {
+  using admin = new AdminClient(credentialsOf(machines));
+  await poll(async () => {
+    const { voters, learners } = await admin.consensus();
+    assertEquals([...voters, ...learners].map(({ id }) => id), ids);
+    assertEquals(learners, []);
+    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
+    const inSync = shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset >= end);
+    assertEquals(inSync.map(({ nodeId }) => nodeId).sort(), ids.map((id) => `node-${id}`));
+    assertEquals(await admin.placement.moves(), []);
+    return true;
+  }, PATIENT);
+}
+
+/** Starts a machine that was removed, which has to refuse. */
+async function expectFenced(machines: Machines, id: number): Promise<void> {
+  machines.start(id);
+  await poll(() => /was removed from the cluster[^]*stopped/.test(machines.log(id)), PATIENT);
+  assert(!machines.log(id).includes("started the"));
+  assertEquals(await machines.ended(id), 2);
+}
+
+Deno.test("running, dead and never-started machines are removed under load", async () => {
+  await using folder = await temporaryFolder();
+  await using machines = new Machines(folder.path, folder.path);
+  await found(machines, "--zones a,b,c");
+  const [add, remove] = await commandsOf("Remove a machine");
+  const records: string[] = [];
+  await underLoad(machines, records, async () => {
+    await machines.shell.type(`${add!.trim()} --zones c`);
+    await boot(machines, 4);
+    await poll(async () => /zone +c/.test(await felix(machines, "node show node-4")), PATIENT);
+    await machines.shell.type(remove!);
+    assertEquals(await machines.ended(3), 2);
+    await machines.shell.type(remove!);
+    await expectMembers(machines, [1, 2, 4]);
+
+    await felix(machines, "cluster add --hosts 127.0.0.5");
+    await felix(machines, "cluster remove --hosts 127.0.0.5 --yes");
+    await machines.install(5);
+    await expectFenced(machines, 5);
+    assertMatch(await felix(machines, "cluster add --hosts 127.0.0.5"), /node-6/);
+
+    await machines.kill(4);
+    using admin = new AdminClient(credentialsOf(machines));
+    const isRefused = (error: Error): boolean => /lose its quorum/.test(error.message);
+    await poll(
+      () => admin.members.remove(2, { dryRun: true }).then(() => false, isRefused),
+      PATIENT,
+    );
+    await assertRejects(() => felix(machines, "cluster remove node-2 --yes"), Error, "quorum");
+    await felix(machines, "cluster remove node-4 --yes");
+    await expectMembers(machines, [1, 2]);
+    // The leader removes itself, from a group of two.
+    const { leader } = await admin.consensus();
+    await felix(machines, `cluster remove node-${leader} --yes`);
+    await expectMembers(machines, [3 - leader]);
+    const names = (await felix(machines, "credential list")).match(/^node-\d/gm);
+    assertEquals<unknown>(names, [`node-${3 - leader}`, "node-6"]);
+  });
+  await machines.expectRecords(records);
+});
+
+Deno.test("one machine recovers the cluster, and old directories restore it", async () => {
+  await using folder = await temporaryFolder();
+  await using machines = new Machines(folder.path, folder.path);
+  const { shell } = machines;
+  const onFirst = (code: string): Promise<string> => shell.type(`cd machines/1\n${code}`);
+  await found(machines);
+  const [recover, grow, keep, replace] = await commandsOf("Recover from the loss of a majority");
+  const [preview, confirmed] = recover!.split("\n");
+  const records: string[] = [];
+  await underLoad(machines, records, async () => {
+    // From another member, and older than the replicas, which move on to a later generation.
+    await shell.type("cp -a machines/3/prod/node-3/data/metadata old-metadata");
+    await assertRejects(() => onFirst(confirmed!), Error, "stop felix server first");
+    await poll(async () => {
+      await felix(machines, "shard move orders/0 node-3 || true");
+      return /orders\/0 +stream +node-3/.test(await felix(machines, "shard list"));
+    }, PATIENT);
+  });
+  await poll(
+    async () => (await felix(machines, "shard list")).match(/in sync/g)?.length === 2,
+    PATIENT,
+  );
+  await expectMembers(machines, [1, 2, 3], records.length);
+  await Promise.all([1, 2, 3].map((id) => machines.kill(id)));
+  await shell.type("cp -a machines backup; cp -a prod old-prod");
+
+  assertMatch(await onFirst(preview!), /node-2, node-3[^]*orders\/0.*follower[^]*Nothing was/);
+  await shell.type("cmp {backup,machines}/1/prod/node-1/cluster.json");
+  await onFirst(confirmed!);
+  machines.start(1);
+  await machines.expectRecords(records);
+  await expectFenced(machines, 2);
+  const restored = [...records];
+  await underLoad(machines, records, async () => {
+    assertMatch(await shell.type(grow!), /node-4[^]*node-5/);
+    await boot(machines, 4, 5);
+    await expectMembers(machines, [1, 4, 5]);
+    await machines.kill(1);
+  });
+  await machines.expectRecords(records);
+
+  await Promise.all([4, 5].map((id) => machines.kill(id)));
+  await shell.type(
+    `rm -r machines prod; cp -a backup machines; mv old-prod prod
+     rm -r machines/[12]/prod/*/data/metadata
+     mv old-metadata machines/1/prod/node-1/data/metadata`,
+  );
+  await onFirst(keep!);
+  machines.start(1);
+  await poll(() => shell.type(replace!), PATIENT);
+  await shell.type("cp -r prod/node-2 machines/2/prod");
+  machines.start(2);
+  await underLoad(machines, restored, async () => {
+    await expectMembers(machines, [1, 2]);
+    using admin = new AdminClient(credentialsOf(machines));
+    await assertRejects(() => admin.credentials.delete("admin"), Error, "last administrator");
+    await onFirst((await commandsOf("Regain access"))[0]!);
+    await assertRejects(() => felix(machines, "credential list"), Error, "not valid");
+    await shell.type("cp machines/1/rescue.credentials.json prod/admin/credentials.json");
+  });
+  await machines.expectRecords(restored);
+});
