@@ -96,6 +96,20 @@ async function expectFenced(machines: Machines, id: number): Promise<void> {
   assertEquals(await machines.ended(id), 2);
 }
 
+/** Asks the leader to add a member, as one with an empty disk does. */
+function addMember({ folder, shell }: Machines, id: number): Promise<string> {
+  const { clusterId, ports: { raft } } = JSON.parse(
+    Deno.readTextFileSync(`${folder}/prod/admin/cluster.json`),
+  );
+  const peers = [1, 2, 4].map((id) => `${id}=127.0.0.${id}:${raft}`);
+  return shell.type(
+    `cd prod/node-${id}; FELIX_RAFT_CLUSTER_ID=${clusterId} FELIX_RAFT_PEERS=${peers} \\
+       FELIX_RAFT_PEER_TOKEN_FILE=peer.token FELIX_RAFT_TLS_CA=ca.pem \\
+       FELIX_RAFT_TLS_CERT=cert.pem FELIX_RAFT_TLS_KEY=key.pem \\
+       felix raft add ${id}=127.0.0.${id}:${raft}`,
+  );
+}
+
 Deno.test("running, dead and never-started machines are removed under load", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
@@ -115,6 +129,7 @@ Deno.test("running, dead and never-started machines are removed under load", asy
     await felix(machines, "cluster remove --hosts 127.0.0.5 --yes");
     await machines.install(5);
     await expectFenced(machines, 5);
+    await assertRejects(() => addMember(machines, 5), Error, "removed_member");
     assertMatch(await felix(machines, "cluster add --hosts 127.0.0.5"), /node-6/);
 
     await machines.kill(4);
@@ -169,6 +184,8 @@ Deno.test("one machine recovers the cluster, and old directories restore it", as
   machines.start(1);
   await machines.expectRecords(records);
   await expectFenced(machines, 2);
+  const asOldMember = "felix cluster create-admin machines/2/prod/node-2 old";
+  await assertRejects(() => shell.type(asOldMember), Error, "no leader answered");
   const restored = [...records];
   await underLoad(machines, records, async () => {
     assertMatch(await shell.type(grow!), /node-4[^]*node-5/);
