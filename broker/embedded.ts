@@ -58,6 +58,7 @@ export const LATER_SETTINGS = {
   indexSpacingBytes: 4096,
   maxRecordsPerRead: 10_000,
   verifyAllOnOpen: false,
+  diskReserveBytes: null,
   scrubBytesPerSecond: 2_097_152,
   scrubIntervalSeconds: 3600,
   repairChecksumTail: false,

@@ -47,6 +47,10 @@ groups:
       - alert: FelixLogFailed
         expr: felix_storage_failed_logs > 0
         labels: { severity: critical }
+      - alert: FelixDiskFilling
+        expr: felix_storage_disk_free_bytes < 2 * felix_storage_disk_reserve_bytes or felix_storage_disk_free_bytes < 0.1 * felix_storage_disk_bytes
+        for: 1m
+        labels: { severity: warning }
       - alert: FelixDiskFull
         expr: increase(felix_storage_full_total[5m]) > 0
         labels: { severity: critical }
@@ -64,6 +68,10 @@ groups:
         labels: { severity: warning }
       - alert: FelixTimersLate
         expr: felix_jobs_timer_lateness_seconds > 10
+        for: 1m
+        labels: { severity: warning }
+      - alert: FelixClockWrong
+        expr: felix_clock_offset_seconds != 0
         for: 1m
         labels: { severity: warning }
       - alert: FelixCertificateEnds

@@ -2,7 +2,8 @@
 
 export type { IncomingLog } from "./backup/incoming_log.ts";
 export type { LogSnapshot } from "./backup/log_snapshot.ts";
-export type { Disk, DiskFile, DiskLock, OpenMode } from "./disk/disk.ts";
+export type { Disk, DiskFile, DiskLock, DiskSpace, OpenMode } from "./disk/disk.ts";
+export type { DiskReserve, ReserveSettings, ReserveStatus } from "./disk_reserve.ts";
 export { RealDisk } from "./disk/real_disk.ts";
 export { CRASH_SHAPES, SimulatedCrash, SimulatedDisk } from "./disk/simulated_disk.ts";
 export type { CrashShape, DiskOperation, Fault } from "./disk/simulated_disk.ts";

@@ -6,6 +6,8 @@
 import { INCOMING, IncomingLog } from "./backup/incoming_log.ts";
 import { RestingFiles } from "./disk/resting_files.ts";
 import type { Disk, DiskLock } from "./disk/disk.ts";
+import { DiskReserve } from "./disk_reserve.ts";
+import type { ReserveSettings } from "./disk_reserve.ts";
 import { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 import type { ShardKey } from "./format/shard_directory.ts";
 import { EncodeBuffer } from "./log/encode_buffer.ts";
@@ -39,6 +41,8 @@ export interface StoreOptions {
   readonly settings?: Partial<LogSettings>;
   /** When the logs of some kinds are flushed, if not as `settings` say. */
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
+  /** Free space that new data may not use; absent: none. */
+  readonly reserve?: ReserveSettings;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
   /**
@@ -82,6 +86,8 @@ export class LogStore {
   onRetained: (() => void) | null = null;
   /** Evidence of lost data in replicated logs. */
   readonly replicas: ReplicaInventory;
+  /** The free space of the volume; its owner calls `measure` regularly. */
+  readonly reserve: DiskReserve;
   /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
   readonly syncs: { readonly pending: number; readonly completed: number };
   readonly #scrubber = new Scrubber();
@@ -97,11 +103,12 @@ export class LogStore {
 
   private constructor(
     environment: LogEnvironment,
-    { root, fsyncOf = {} }: StoreOptions,
+    { disk, root, fsyncOf = {}, reserve = { bytes: 0, writers: 1 } }: StoreOptions,
     lock: DiskLock | null,
     files: RestingFiles,
   ) {
     this.replicas = new ReplicaInventory(files, root);
+    this.reserve = new DiskReserve(() => disk.space?.(root), reserve, environment.counters);
     this.syncs = files.syncs;
     this.#environment = environment;
     this.#fsyncOf = fsyncOf;
@@ -324,9 +331,10 @@ export class LogStore {
 
   /**
    * Removes what the logs' policies let go; a log for which that fails is tried again next time.
+   * Without `byAge`, only size limits and trims apply.
    */
-  async retain(): Promise<void> {
-    const now = this.#environment.nowMicros();
+  async retain(byAge = true): Promise<void> {
+    const now = byAge ? this.#environment.nowMicros() : 0;
     for (const { key, log, retention } of this.#slots.values()) {
       if (log === null || log.failure !== null) continue;
       try {
@@ -363,7 +371,9 @@ export class LogStore {
   #of(kind: LogKind): LogEnvironment {
     const { settings } = this.#environment;
     const fsync = this.#fsyncOf[kind] ?? settings.fsync;
-    return { ...this.#environment, settings: { ...settings, fsync } };
+    // Acks are written to these, and let retention free space.
+    const reserve = kind === "groups" || kind === "dead-letters" ? {} : { reserve: this.reserve };
+    return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };
   }
 
   #rootOf(kind: LogKind): string {

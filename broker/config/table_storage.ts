@@ -68,6 +68,11 @@ export const STORAGE_SETTINGS = {
       summary: "Seconds between retention checks; capped at 2000000.",
     },
   ),
+  diskReserveBytes: setting("FELIX_DURABLE_RESERVE_BYTES", BYTES_OR_ZERO, null, {
+    key: "storage.reserve_bytes",
+    summary: "Free space below which new data is refused, so that acks, trims and deletes still " +
+      "work; unset: an eighth of the volume, at most 1 GiB; 0: no reserve.",
+  }),
   compactionBytesPerSecond: setting(
     "FELIX_STORAGE_COMPACTION_BYTES_PER_SEC",
     BYTES_OR_ZERO,

@@ -65,3 +65,4 @@ export type { JobReference, JobView } from "./jobs/job_queries.ts";
 export { kindIn, stampIn, StampKind, withoutStamp } from "./jobs/job_stamp.ts";
 export { checkpointIn, firstJobIn, floorIn } from "./jobs/retention_floor.ts";
 export { Smallest } from "./smallest.ts";
+export { DISK_FULL_MESSAGE } from "./publish_outcomes.ts";

@@ -43,6 +43,7 @@ export type PublishOutcome =
     readonly code: "storage";
     readonly message: string;
     readonly unsure: boolean;
+    readonly reason?: "disk_full";
   };
 
 /** One publish on its way to one shard. */

@@ -32,6 +32,17 @@ export const APPEND_FAILED: PublishOutcome = Object.freeze({
   message: "the append failed",
 });
 
+/** What a client is told of a write that a full disk has refused. */
+export const DISK_FULL_MESSAGE: string =
+  "the broker's disk is full and nothing was written; retry when an operator has freed space";
+const DISK_FULL: PublishOutcome = Object.freeze({
+  kind: "failed",
+  code: "storage",
+  message: DISK_FULL_MESSAGE,
+  unsure: false,
+  reason: "disk_full",
+});
+
 /** What every publish to a shard gets now; `null`: it takes them. */
 export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome | null {
   if (active) return log?.isStalled ? STALLED : null;
@@ -42,6 +53,7 @@ export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome 
 export function refused(failure: KeepFailure): PublishOutcome {
   if (failure instanceof UnkeptError) return { kind: "unknown", code: failure.code };
   const { code } = failure;
+  if (code === "full") return DISK_FULL;
   // A failed flush leaves it open whether the records are there; everything else wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure

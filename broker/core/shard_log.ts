@@ -304,6 +304,7 @@ export class ShardLog {
   }
 
   #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
+    this.#log.checkSpace(envelope.payloadBytes);
     // The log refuses the append if another record takes `base`, the offset that is acknowledged.
     const { base, storage, count, blocks, publisher } = envelope;
     return form === null && blocks === null && publisher === null

@@ -23,6 +23,9 @@ export interface ClusterMetrics {
   readonly assignments: () => number;
   /** Shards of this broker whose records are in another data directory. */
   readonly refused: () => number;
+  /** How far the wall clock is ahead of the cluster; 0 while that is tolerated. */
+  readonly clockOffsetMs: () => number;
+  readonly isClockWrong: () => boolean;
   /** What is between it and the other brokers; `null`: they are not listened to. */
   readonly peers: () => PeerReadings | null;
 }
@@ -73,6 +76,16 @@ export function clusterFamilies(metrics: ClusterMetrics): Family[] {
       "felix_broker_shards_refused",
       "Shards of this broker whose records are in another data directory",
       metrics.refused,
+    ),
+    gauge(
+      "felix_clock_offset_seconds",
+      "How far the wall clock is ahead of the cluster; 0 within 5 seconds",
+      () => metrics.clockOffsetMs() / 1000,
+    ),
+    gauge(
+      "felix_broker_clock_wrong",
+      "1 while the broker leads no shards and fires no timers because of its clock",
+      () => Number(metrics.isClockWrong()),
     ),
     ...peerFamilies(metrics.peers),
   ];

@@ -2,7 +2,7 @@
 // its open logs when somebody scrapes.
 
 import type { LogStore } from "@felix/storage";
-import { counter, gauge } from "@felix/service";
+import { counter, gauge, processGauge } from "@felix/service";
 import type { Family } from "@felix/service";
 
 /** Every family of storage. */
@@ -55,6 +55,7 @@ export function storageFamilies(store: LogStore): Family[] {
     counter("felix_storage_read_records_total", "Records read back", () => counters.readRecords),
     counter("felix_storage_read_bytes_total", "Payload bytes read back", () => counters.readBytes),
     ...upkeepFamilies(store),
+    ...spaceFamilies(store),
     gauge("felix_storage_logs", "Logs that are open", () => store.logs.length),
     gauge(
       "felix_storage_failed_logs",
@@ -81,6 +82,26 @@ export function storageFamilies(store: LogStore): Family[] {
       "felix_storage_unsynced_records",
       "Records not known to be fsynced",
       sum((log) => log.tail - log.durable),
+    ),
+  ];
+}
+
+/** Where free space cannot be measured there are none, rather than a disk that looks full. */
+function spaceFamilies({ reserve }: LogStore): Family[] {
+  const first = reserve.status;
+  if (first === null) return [];
+  const status = () => reserve.status ?? first;
+  return [
+    processGauge("felix_storage_disk_bytes", "Size of the data volume", () => status().bytes),
+    processGauge(
+      "felix_storage_disk_free_bytes",
+      "Free space of the data volume",
+      () => status().freeBytes,
+    ),
+    processGauge(
+      "felix_storage_disk_reserve_bytes",
+      "Free space below which new data is refused",
+      () => status().reserveBytes,
     ),
   ];
 }

@@ -15,6 +15,7 @@ import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { createBrokerMetrics } from "../metrics/counters.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import { brokerFamilies } from "../metrics/families.ts";
+import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
 import { keyFailover } from "../routing/key_failover.ts";
 import type { ClusterView } from "../server/cluster_view.ts";
 import type { ForwardLinks } from "../server/forwarding/forward.ts";
@@ -40,6 +41,7 @@ export interface Parts {
   readonly view: ClusterView | null;
   readonly metrics: BrokerMetrics;
   readonly log: Logger;
+  readonly clock: BrokerClock;
 }
 
 /** Counters at zero and an empty catalog. */
@@ -49,6 +51,7 @@ export function makeParts(
   view: ClusterView | null,
   log: Logger,
   isCopied: (shard: CatalogShard) => boolean = () => false,
+  clock: BrokerClock = SYSTEM_CLOCK,
 ): Parts {
   const metrics = createBrokerMetrics({ tenantMetricsMax: settings.tenantMetricsMax });
   const cacheMemoryBytes = Math.floor(settings.cacheMemoryBytes / settings.workers);
@@ -65,19 +68,20 @@ export function makeParts(
     },
     cacheMemoryBytes,
     jobMemoryBytes: Math.floor(settings.jobMemoryBytes / settings.workers),
-    cacheEnvironment: cacheEnvironment(settings, cacheMemoryBytes, log),
+    cacheEnvironment: cacheEnvironment(settings, cacheMemoryBytes, log, clock),
     mayConvertJournals: () => view?.features?.has("group_journal") ?? true,
     mayRecordJobs: () =>
       ["deno_jobs", "deno_job_records"].every((name) => view?.features?.has(name) ?? true),
-    groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log),
+    groupEnvironment: groupEnvironment(settings.groups, metrics.groups.records, log, clock),
   });
-  return { settings, catalog, store, view, metrics, log };
+  return { settings, catalog, store, view, metrics, log, clock };
 }
 
 function cacheEnvironment(
   settings: BrokerSettings,
   memoryBytes: number,
   log: Logger,
+  clock: BrokerClock,
 ): CacheEnvironment {
   const pace = new Pace(
     settings.compactionBytesPerSecond / settings.workers,
@@ -87,7 +91,7 @@ function cacheEnvironment(
   return {
     values: new ValueMemory(memoryBytes),
     pace,
-    nowMs: () => Date.now(),
+    nowMs: clock.nowMs,
     onCompactionFailed: (shard, error) => {
       const code = error instanceof StorageError ? error.code : "internal";
       log.error("compaction failed; will retry", { shard, code, error });
@@ -135,7 +139,7 @@ export interface Serving {
 
 /** Serves clients; `null`: the listener cannot be started, and the log says why. */
 export async function listen(
-  { settings, catalog, store, view, metrics, log }: Parts,
+  { settings, catalog, store, view, metrics, log, clock }: Parts,
   { clientTransport, tcpTransport }: BrokerHost,
   { keySource, catalog: listed, clientCa = null }: Prepared,
   tls: KeyPair,
@@ -146,7 +150,7 @@ export async function listen(
   const isComplete = listed !== null || settings.nodeId !== null;
   const tokens = createTokenVerifier({
     source: keySource,
-    clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
+    clock: { wallMs: clock.nowMs, monotonicMs: () => performance.now() },
     file: keyFile,
     fetch: fetchKeys,
     log: log.child("auth"),
@@ -175,7 +179,8 @@ export async function listen(
       forwarding,
       log,
       metrics,
-      health: () => readHealth(store, settings.durableStorageDir, certificates),
+      clock,
+      health: () => readHealth(store, certificates),
     });
     if (listeners.some(({ engine }) => engine === clientTransport)) {
       log.info("quic listener started", {

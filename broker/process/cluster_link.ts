@@ -9,6 +9,7 @@ import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";
 import { awaitCatchUp } from "../routing/catch_up.ts";
+import type { ClusterClock } from "../routing/cluster_clock.ts";
 import { ClusterMap } from "../routing/cluster_map.ts";
 import { ClusterMember } from "../routing/cluster_member.ts";
 import { ClusterMemory } from "../routing/cluster_memory.ts";
@@ -20,6 +21,7 @@ import { LogCollector } from "../routing/log_collector.ts";
 import { Membership } from "../routing/membership.ts";
 import { NodeCredential } from "../routing/node_credential.ts";
 import type { NodeCredentialOptions, RefreshTokenFile } from "../routing/node_credential.ts";
+import { healthReport, type HealthSources, watchHealth } from "../routing/node_health.ts";
 import { RECORD_FORMS } from "../server/record_forms.ts";
 import { applyCatalog } from "./catalog_reload.ts";
 import type { PeerIdentity } from "./certificates.ts";
@@ -30,6 +32,7 @@ import { PeerLink } from "./peer_link.ts";
 import { interruptibleSleep } from "./shutdown.ts";
 import { retentionOf } from "./storage.ts";
 import type { OpenStorage } from "./storage.ts";
+import { VERSION } from "./version.ts";
 
 /** Between two looks for logs that are no longer needed. */
 const COLLECT_MS = 2000;
@@ -55,6 +58,8 @@ export class ClusterLink {
     heartbeatAgeMs: () => this.#membership?.heartbeatAgeMs ?? 0,
     assignments: () => this.map.assignments.size,
     refused: () => this.map.refused().length,
+    clockOffsetMs: () => this.#clock.check(),
+    isClockWrong: () => this.#clock.state === "wrong",
     peers: () => this.#peers,
   };
   /** Whether readiness still waits for the replicas (`FELIX_READINESS_CATCH_UP_MS`). */
@@ -62,6 +67,7 @@ export class ClusterLink {
   readonly #settings: BrokerSettings;
   readonly #host: BrokerHost;
   readonly #log: Logger;
+  readonly #clock: ClusterClock;
   readonly #memory: ClusterMemory;
   readonly #credential: NodeCredential | ExchangedCredential;
   readonly #controlPlane: ControlPlane;
@@ -78,7 +84,13 @@ export class ClusterLink {
   #running: Promise<unknown> = Promise.resolve();
 
   /** `settings` name a node. `storeId`: of its data directory; `null`: everything is in memory. */
-  constructor(settings: BrokerSettings, storeId: string | null, host: BrokerHost, log: Logger) {
+  constructor(
+    settings: BrokerSettings,
+    storeId: string | null,
+    host: BrokerHost,
+    log: Logger,
+    clock: ClusterClock,
+  ) {
     const { fetch } = host;
     const { nodeId, durableStorageDir, jwksStaleMaxSeconds } = settings;
     this.#settings = settings;
@@ -86,6 +98,7 @@ export class ClusterLink {
     this.#storeId = storeId;
     this.#host = host;
     this.#log = log;
+    this.#clock = clock;
     const urls = settings.controlplaneUrl!.split(",");
     const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
     this.#memory = new ClusterMemory(file === null ? null : memoryFile(host, file, log));
@@ -106,7 +119,7 @@ export class ClusterLink {
       fetch,
       memory: this.#memory,
       keepMs: jwksStaleMaxSeconds * 1000,
-      wallMs: () => Date.now(),
+      wallMs: clock.nowMs,
     });
     this.map = new ClusterMap({
       node_id: nodeId!,
@@ -234,12 +247,17 @@ export class ClusterLink {
    * Becomes a member that clients reach at `port`; `refused` is called when the cluster does not
    * want this process.
    */
-  join(port: number, refused: (error: unknown) => void): void {
+  join(
+    port: number,
+    machine: Pick<HealthSources, "disk" | "certificateEndMs">,
+    refused: (error: unknown) => void,
+  ): void {
     const { nodeZone, regionId } = this.#settings;
     const { node_id } = this.map.self;
     const addr = clientAddressOf(this.#settings, port);
     this.map.self = { node_id, addr };
     const storeId = this.#storeId;
+    const health = { ...machine, version: VERSION, clock: this.#clock };
     const membership = this.#membership = new Membership({
       controlPlane: this.#controlPlane,
       registration: {
@@ -261,6 +279,8 @@ export class ClusterLink {
       counters: this.metrics,
       log: this.#log,
       onFeatures: (features) => this.#takeFeatures(features),
+      health: (sent) => healthReport(health, sent.wallMs),
+      onClock: (sent, offsetMs) => this.#clock.compare(sent, offsetMs),
       now: instant,
       random: Math.random,
       sleep: interruptibleSleep,
@@ -270,6 +290,7 @@ export class ClusterLink {
     this.#membering = membership.run(this.#leaving.signal).catch(refused);
     this.#running = Promise.all([
       this.#running,
+      watchHealth(health, () => membership.hurry(), interruptibleSleep, signal),
       this.#peers?.report(signal),
       this.#peers?.holdLeads(signal, () => ({
         isValid: membership.lease.isValid(instant()),

@@ -3,6 +3,7 @@
 import { createLog } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { load } from "../config/config_fixture.ts";
+import { ClusterClock } from "../routing/cluster_clock.ts";
 import { makeParts } from "./assemble.ts";
 import { ClusterLink } from "./cluster_link.ts";
 import { realHost } from "./host.ts";
@@ -21,7 +22,13 @@ async function linesOf(storeId: string | null): Promise<[level: string, hint: st
       FELIX_CONTROLPLANE_URL: "http://127.0.0.1:9",
     },
   });
-  const link = new ClusterLink(settings, storeId, realHost(settings, null), log);
+  const link = new ClusterLink(
+    settings,
+    storeId,
+    realHost(settings, null),
+    log,
+    new ClusterClock(Date.now, () => 0, log),
+  );
   const { catalog } = makeParts(settings, null, link.map, log);
   assertEquals(await link.openPeers(null, null, catalog), true);
   assertEquals(link.map.copies, null);

@@ -3,18 +3,21 @@
 
 import type { Logger } from "@felix/service";
 import type { GroupCounters, GroupEnvironment, GroupSettings } from "../core/mod.ts";
+import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
 
 /** The surroundings of the groups of one broker. */
 export function groupEnvironment(
   settings: GroupSettings,
   counters: GroupCounters,
   log: Logger,
+  clock: BrokerClock = SYSTEM_CLOCK,
 ): Omit<GroupEnvironment, "jobs"> {
   return {
     settings,
     counters,
     nowMs: () => performance.now(),
-    wallMs: () => Date.now(),
+    wallMs: clock.nowMs,
+    isClockTrusted: clock.isTrusted,
     after: (delayMs, run) => {
       const timer = setTimeout(run, delayMs);
       return () => clearTimeout(timer);

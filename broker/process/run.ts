@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
+import { ClusterClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
 import type { RunningBroker } from "../server/server.ts";
 import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts } from "./assemble.ts";
@@ -36,11 +37,15 @@ export async function runBroker(
   host: BrokerHost = realHost(settings, prepared.keyServerCa),
 ): Promise<number> {
   const { durableStorageDir } = settings;
+  const memberClock = settings.nodeId === null
+    ? null
+    : new ClusterClock(() => Date.now(), () => performance.now(), log.child("cluster"));
+  const clock = memberClock ?? SYSTEM_CLOCK;
   const storage = durableStorageDir === null
     ? null
-    : await openStorage(settings, host.disk, durableStorageDir, log);
+    : await openStorage(settings, host.disk, durableStorageDir, log, 0, clock);
   if (storage === null && durableStorageDir !== null) return EXIT.failed;
-  const cluster = settings.nodeId === null ? null : await clusterLink(settings, host, log);
+  const cluster = memberClock && await clusterLink(settings, host, log, memberClock);
   const workers = settings.workers === 1 ? null : new Workers({
     settings,
     log,
@@ -48,7 +53,7 @@ export async function runBroker(
   });
   const view = cluster?.map ?? workers?.map ?? null;
   const isCopied = (shard: CatalogShard): boolean => cluster?.map.copies?.has(shard) === true;
-  const parts = makeParts(settings, storage?.store ?? null, view, log, isCopied);
+  const parts = makeParts(settings, storage?.store ?? null, view, log, isCopied, clock);
   const certificates = new CertificateWatch(log);
   const isListening = cluster === null ||
     await cluster.openPeers(prepared.peerTls, storage, parts.catalog);
@@ -78,10 +83,11 @@ async function clusterLink(
   settings: BrokerSettings,
   host: BrokerHost,
   log: Logger,
+  clock: ClusterClock,
 ): Promise<ClusterLink> {
   const { durableStorageDir: directory } = settings;
   const storeId = directory === null ? null : await storeIdOf(host.disk, resolve(directory));
-  return new ClusterLink(settings, storeId, host, log.child("cluster"));
+  return new ClusterLink(settings, storeId, host, log.child("cluster"), clock);
 }
 
 async function serve(prepared: Prepared, parts: Parts, links: Links): Promise<number> {
@@ -194,7 +200,7 @@ async function bindProbes(
 /** Resolves with the exit code when the broker has been told to stop and has drained. */
 async function stopped(
   broker: RunningBroker,
-  { settings, catalog, metrics, log }: Parts,
+  { settings, catalog, store, metrics, log }: Parts,
   { cluster, workers, certificates }: Links,
   state: ProbeState,
   requests: StopRequests,
@@ -237,7 +243,11 @@ async function stopped(
         .then(() => touchRunning(settings));
     },
   });
-  cluster?.join(broker.port, (error) => {
+  const machine = {
+    disk: () => store?.reserve.status ?? null,
+    certificateEndMs: () => certificates.firstToExpire?.endMs,
+  };
+  cluster?.join(broker.port, machine, (error) => {
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });
     code = EXIT.failed;
     if (shutdown === null) stop("membership refused");

@@ -7,6 +7,13 @@ import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
 import { resolve } from "node:path";
 import type { BrokerSettings } from "../config/settings.ts";
+import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
+import { watchDisk } from "./disk_watch.ts";
+
+/** Between two measurements of free space. */
+const DISK_WATCH_MS = 1000;
+/** Between two passes of retention while the disk is full. */
+const FULL_RETENTION_MS = 5000;
 
 /** Storage that is open. */
 export interface OpenStorage {
@@ -25,6 +32,7 @@ export async function openStorage(
   directory: string,
   log: Logger,
   worker = 0,
+  clock: BrokerClock = SYSTEM_CLOCK,
 ): Promise<OpenStorage | null> {
   const root = resolve(directory);
   let store: LogStore;
@@ -41,7 +49,8 @@ export async function openStorage(
         repairChecksumTail: settings.repairChecksumTail,
       },
       fsyncOf: flushesAcksLater(settings) ? { groups: "periodic" } : {},
-      nowMicros: () => Date.now() * 1000,
+      reserve: { bytes: settings.diskReserveBytes, writers: settings.workers },
+      nowMicros: () => clock.nowMs() * 1000,
       warn: (what) => log.warn(what, { code: "storage" }),
       owner: worker > 0 ? null : `pid ${Deno.pid}, since ${new Date().toISOString()}`,
     });
@@ -65,7 +74,7 @@ export async function openStorage(
     fsync: settings.fsyncMode,
     verified_ms: Math.round(performance.now() - started),
   });
-  const stopTimers = startTimers(store, settings);
+  const stopTimers = startTimers(store, settings, clock, log);
   return {
     store,
     async close() {
@@ -111,7 +120,12 @@ function flushesAcksLater({ fsyncMode, groupAckFsync }: BrokerSettings): boolean
   return fsyncMode === "on_commit" && groupAckFsync === "periodic";
 }
 
-function startTimers(store: LogStore, settings: BrokerSettings): () => void {
+function startTimers(
+  store: LogStore,
+  settings: BrokerSettings,
+  clock: BrokerClock,
+  log: Logger,
+): () => void {
   const timers: ReturnType<typeof setInterval>[] = [];
   const every = (ms: number, pass: () => Promise<void>): void => {
     let running = false;
@@ -125,8 +139,15 @@ function startTimers(store: LogStore, settings: BrokerSettings): () => void {
   if (settings.fsyncMode === "periodic" || flushesAcksLater(settings)) {
     every(settings.fsyncIntervalMs, () => store.flush());
   }
+  let retaining: Promise<void> | null = null;
+  const retain = () =>
+    retaining ??= store.retain(clock.isTrusted()).finally(() => retaining = null);
   // Also without bounds of the broker's own: a stream may have some, and get them at any time.
-  every(settings.retentionIntervalSeconds * 1000, () => store.retain());
+  every(settings.retentionIntervalSeconds * 1000, retain);
+  timers.push(setInterval(watchDisk(store.reserve, log), DISK_WATCH_MS));
+  every(FULL_RETENTION_MS, async () => {
+    if (store.reserve.status?.isLow) await retain();
+  });
   const scrub = {
     budgetBytes: Math.ceil(settings.scrubBytesPerSecond / settings.workers),
     intervalMs: settings.scrubIntervalSeconds * 1000,

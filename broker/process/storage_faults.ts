@@ -15,6 +15,7 @@ export function faultyDisk(disk: Disk, path: string): Disk {
     makeDirectory: (name) => disk.makeDirectory(name),
     keepPrivate: (name) => disk.keepPrivate?.(name),
     identityOf: (name) => disk.identityOf?.(name),
+    space: (name) => disk.space?.(name),
     rename: (from, to) => disk.rename(from, to),
     unlink: (name) => disk.unlink(name),
     removeDirectory: (name) => disk.removeDirectory(name),

@@ -3,7 +3,7 @@
 // that gives it; what is answered as stored has been compared or written, never assumed; one
 // request changes the log at a time.
 
-import { StorageError } from "@felix/storage";
+import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
 import { refusal } from "./messages.ts";
 import type { CopiedBatch, Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
@@ -171,6 +171,11 @@ export class CopiedLog {
     const { log } = this;
     const at = log.tail;
     const end = first + records.length;
+    // Elections and trims have to succeed on a full disk.
+    const isControl = records.kinds?.slice(at - first).every((kind) =>
+      kind === RecordKind.generationStart || kind === RecordKind.trim
+    );
+    if (!isControl) log.checkSpace(records.bodyBytes, true);
     await log.generations.label(at, epochs.filter(({ start }) => start < end));
     try {
       await log.append(records.without(at - first), at);

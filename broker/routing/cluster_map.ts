@@ -92,6 +92,7 @@ export class ClusterMap implements ClusterView {
   /** `null`: this broker keeps no copies with others. */
   copies: LocalCopies | null = null;
   features: ReadonlySet<string> = new Set();
+  isStale = false;
   /** How long this broker counts itself a member yet, in milliseconds. */
   leaseMs: () => number = () => 0;
   #brokers = new Map<string, KnownBroker>();
@@ -295,6 +296,7 @@ export class ClusterMap implements ClusterView {
 
   /** Knows what was known before, until the control plane says more. */
   restore({ tenants, streams, caches, assignments, brokers, features }: SavedMap): void {
+    this.isStale = true;
     this.features = new Set(features);
     this.tenants.restore(tenants);
     this.streams.restore(streams);

@@ -127,6 +127,7 @@ export class ClusterMember {
     if (this.#isAway) log.info("control plane reachable again");
     this.#isAway = false;
     await this.#apply();
+    map.isStale = false;
     this.#tellRefused();
     if (this.#isUnsaved && this.#options.nowMs() - this.#savedMs >= SAVE_MS) this.#save();
     return true;

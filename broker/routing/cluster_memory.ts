@@ -10,6 +10,9 @@ interface SavedKeys {
   readonly atMs: number;
 }
 
+/** Unchanged keys are written this often, so that their age is right after a restart. */
+const REWRITE_KEYS_MS = 60_000;
+
 interface Contents {
   readonly map: SavedMap | null;
   readonly keys: Readonly<Record<string, SavedKeys>>;
@@ -30,6 +33,7 @@ export class ClusterMemory {
   readonly #file: MemoryFile | null;
   readonly #keys: Map<string, SavedKeys>;
   #map: SavedMap | null;
+  #keysWrittenMs = -Infinity;
 
   /** Reads what is there. `null`: it remembers only while it runs. */
   constructor(file: MemoryFile | null) {
@@ -50,11 +54,13 @@ export class ClusterMemory {
     return this.#keys.get(path);
   }
 
-  /** Remembers keys; the disk learns of them when they are others than before. */
+  /** Remembers keys; changed ones are written at once. */
   keepKeys(path: string, keys: SavedKeys): void {
     const isNew = this.#keys.get(path)?.text !== keys.text;
     this.#keys.set(path, keys);
-    if (isNew) this.#write();
+    if (!isNew && Math.abs(keys.atMs - this.#keysWrittenMs) < REWRITE_KEYS_MS) return;
+    this.#keysWrittenMs = keys.atMs;
+    this.#write();
   }
 
   #write(): void {

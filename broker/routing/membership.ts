@@ -38,6 +38,10 @@ export interface MembershipOptions {
   readonly log: Logger;
   /** Told what the fleet has enabled, with every answer. */
   readonly onFeatures?: (features: ReadonlySet<string>) => void;
+  /** What a heartbeat that is sent now reports of the machine. */
+  readonly health?: (sent: Instant) => object;
+  /** Receives the `clock_offset_ms` of each heartbeat's response. */
+  readonly onClock?: (sent: Instant, offsetMs: number | null | undefined) => void;
   readonly now: () => Instant;
   /** From 0 to 1. */
   readonly random: () => number;
@@ -50,6 +54,11 @@ interface Terms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
   readonly fleet_features?: readonly string[];
+}
+
+interface HeartbeatResponse extends Terms {
+  readonly lifecycle: string;
+  readonly clock_offset_ms?: number | null;
 }
 
 interface Registered extends Terms {
@@ -181,13 +190,14 @@ export class Membership {
       const sent = now();
       const timeoutMs = heartbeatTimeoutMs(this.#terms.expiry_timeout_ms);
       try {
-        const { lifecycle, ...terms } = await controlPlane.ask<Terms & { lifecycle: string }>(
+        const { lifecycle, ...terms } = await controlPlane.ask<HeartbeatResponse>(
           "POST",
           path,
-          { body: this.#beatOf(incarnation), timeoutMs, signal },
+          { body: this.#beatOf(incarnation, sent), timeoutMs, signal },
         );
         counters.heartbeats++;
         failures = 0;
+        this.#options.onClock?.(sent, terms.clock_offset_ms);
         const next = this.#take(sent, lifecycle, terms);
         if (next !== "member") return next;
       } catch (error) {
@@ -206,10 +216,9 @@ export class Membership {
     return "stay_out";
   }
 
-  #beatOf(incarnation: number): object {
-    return this.#suspects.length === 0
-      ? { incarnation }
-      : { incarnation, suspects: this.#suspects };
+  #beatOf(incarnation: number, sent: Instant): object {
+    const beat = { incarnation, health: this.#options.health?.(sent) };
+    return this.#suspects.length === 0 ? beat : { ...beat, suspects: this.#suspects };
   }
 
   #take(sent: Instant, lifecycle: string, terms: Terms) {

@@ -23,6 +23,11 @@ export interface CopySet {
 export interface ClusterView {
   /** What the fleet has enabled; absent: these are the workers of one broker. */
   readonly features?: ReadonlySet<string> | undefined;
+  /**
+   * Whether it runs on metadata from before its start, which may lack what was created since.
+   * Absent: there is no control plane.
+   */
+  readonly isStale?: boolean;
   /** What the others call this broker. */
   readonly nodeId?: string;
   /** What an operator is told of a shard's assignment and copies; absent: there are none. */

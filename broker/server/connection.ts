@@ -152,8 +152,8 @@ export class ClientConnection {
     });
   }
 
-  /** Verifies the token of one stream; `null` = refused (counted and logged here). */
-  async authenticate(auth: AuthMessage): Promise<Peer | null> {
+  /** Verifies the token of one stream; a refusal is counted and logged here. */
+  async authenticate(auth: AuthMessage): Promise<Peer | Refusal> {
     const { client_flags = "", client_features = "", client_features_hi = "" } = auth;
     const offer =
       `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext}`;
@@ -163,7 +163,7 @@ export class ClientConnection {
       this.#context.metrics.auth.ok++;
       return known;
     }
-    if (this.preauth.isShut) return null;
+    if (this.preauth.isShut) return REFUSAL.authFailed;
     let grants: Grants;
     try {
       grants = await this.#context.tokens.verify(auth.tenant_id, auth.token);
@@ -171,7 +171,11 @@ export class ClientConnection {
       if (!(error instanceof AuthRefused)) throw error;
       this.#context.onAuthRefused(error.reason, this.remoteAddress);
       this.preauth.refused();
-      return null;
+      const { cluster } = this.#context;
+      const isUndecided = error.reason === "keys_unavailable"
+        ? cluster?.isStale !== undefined
+        : error.reason === "unknown_tenant" && cluster?.isStale === true;
+      return isUndecided ? REFUSAL.noKeys : REFUSAL.authFailed;
     }
     this.preauth.accepted();
     clearTimeout(this.#authTimer);

@@ -14,7 +14,7 @@ import type { BrokerContext } from "./context.ts";
 import { notServed } from "./elsewhere.ts";
 import { listSubscriptions } from "./streams/list_subscriptions.ts";
 import type { Peer } from "./negotiation.ts";
-import { cacheNotFound, REFUSAL, streamNotFound } from "./refusal.ts";
+import { cacheNotFound, REFUSAL, streamNotFound, unlessStale } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
 const FORBIDDEN: Refusal = {
@@ -44,7 +44,10 @@ export function inspect(
   const named = { kind, tenant, namespace, name, shard };
   const listed = find(context, named);
   if (listed === null) {
-    return (kind === "stream" ? streamNotFound : cacheNotFound)(tenant, namespace, name);
+    return unlessStale(
+      context,
+      (kind === "stream" ? streamNotFound : cacheNotFound)(tenant, namespace, name),
+    );
   }
   if (shard >= listed.shards) return REFUSAL.shardRange;
   return { type: "shard_inspect_info", view: viewOf(context, named, listed), request_id };

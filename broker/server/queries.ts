@@ -24,6 +24,17 @@ export type Query =
   | CacheShardsMessage
   | ShardOwnersMessage;
 
+/** Whether the response would call a stream or cache unknown that a stale broker may just lack. */
+export function isUnanswerable(context: BrokerContext, { grants }: Peer, query: Query): boolean {
+  if (query.type === "topology" || context.cluster?.isStale !== true) return false;
+  const [kind, name] = query.type === "shard_owners"
+    ? [query.kind, query.name]
+    : query.type === "stream_shards"
+    ? ["stream", query.stream] as const
+    : ["cache", query.cache] as const;
+  return find(context, grants, kind, query.tenant_id, query.namespace, name) === undefined;
+}
+
 /** The answer to one question. */
 export function answerQuery(context: BrokerContext, peer: Peer, query: Query): Message {
   const { grants } = peer;

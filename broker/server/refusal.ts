@@ -13,6 +13,7 @@ import type {
   RetryClass,
 } from "@felix/wire";
 import { FLAG_BINARY_PUBLISH_ACK_CODE, FLAG_BINARY_PUBLISH_ACK_DETAIL } from "@felix/wire";
+import type { ClusterView } from "./cluster_view.ts";
 
 /** Why a request was not served. */
 export interface Refusal {
@@ -32,6 +33,16 @@ export interface Refusal {
 export const REFUSAL = {
   authRequired: { code: "unauthenticated", message: "auth required" },
   authFailed: { code: "unauthenticated", message: "auth failed" },
+  noKeys: {
+    code: "shard_unavailable",
+    reason: "not_ready",
+    message: "the token cannot be verified until this broker reaches the control plane; retry",
+  },
+  staleCatalog: {
+    code: "shard_unavailable",
+    reason: "not_ready",
+    message: "this broker has not reached the control plane since its start; retry",
+  },
   authTwice: { code: "invalid_request", message: "auth already established" },
   tenantMismatch: { code: "forbidden", message: "tenant mismatch" },
   forbidden: { code: "forbidden", message: "forbidden" },
@@ -93,6 +104,14 @@ export const REFUSAL = {
   },
   shardRange: { code: "invalid_request", message: "shard is out of range for the stream" },
 } as const satisfies Record<string, Refusal>;
+
+/** `notFound`, unless the broker's metadata is too old to know that. */
+export function unlessStale(
+  { cluster }: { readonly cluster: ClusterView | null },
+  notFound: Refusal,
+): Refusal {
+  return cluster?.isStale ? REFUSAL.staleCatalog : notFound;
+}
 
 /** An unknown stream. */
 export function streamNotFound(tenant: string, namespace: string, stream: string): Refusal {

@@ -35,6 +35,8 @@ export interface BrokerOptions extends ListenerOptions {
   readonly metrics: BrokerMetrics;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
   readonly health?: () => BrokerHealth;
+  /** Time since the Unix epoch, and whether entries may expire by it; default: the system's. */
+  readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
 
 /** A broker that serves. */
@@ -124,8 +126,10 @@ class BrokerServer implements RunningBroker {
     };
     metrics.publish.queueDepth = (): number => this.#pipeline.queuedJobs;
     this.#sweep = setInterval(() => {
-      catalog.caches.sweep(Date.now(), SWEEP_ENTRIES);
-      catalog.caches.sweepLogs(Date.now(), SWEEP_ENTRIES);
+      if (options.clock?.isTrusted() ?? true) {
+        catalog.caches.sweep(this.#context.wallMs(), SWEEP_ENTRIES);
+        catalog.caches.sweepLogs(this.#context.wallMs(), SWEEP_ENTRIES);
+      }
       for (const client of this.#connections) {
         client.reportDrops();
         client.endExpired();
@@ -157,7 +161,7 @@ class BrokerServer implements RunningBroker {
       writers: new WriterPool(),
       quickRequest: new QuickRequest(),
       nowMs,
-      wallMs: () => Date.now(),
+      wallMs: this.#options.clock?.nowMs ?? (() => Date.now()),
       pump,
       onStorageFailure: (what, error) => this.#storageFailed(what, error),
       onAuthRefused: (reason, remoteAddress) => this.#authRefused(reason, remoteAddress),

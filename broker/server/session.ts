@@ -25,7 +25,7 @@ import { Outbox } from "./outbox.ts";
 import { answerProducerInit } from "./streams/producer_init.ts";
 import { Publisher } from "./streams/publisher.ts";
 import type { PublishVerdict } from "./streams/publisher.ts";
-import { answerQuery } from "./queries.ts";
+import { answerQuery, isUnanswerable } from "./queries.ts";
 import type { Query } from "./queries.ts";
 import { encodeError, errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
@@ -253,6 +253,9 @@ export class Session {
     if (query.type !== "topology" && query.tenant_id !== peer.tenant) {
       return this.#end(REFUSAL.tenantMismatch);
     }
+    if (peer.readsCodes && isUnanswerable(this.#context, peer, query)) {
+      return this.#error(REFUSAL.staleCatalog);
+    }
     return this.#say(answerQuery(this.#context, peer, query));
   }
 
@@ -306,9 +309,9 @@ export class Session {
   async #authenticate(auth: AuthMessage): Promise<void> {
     if (this.#openedWhileDraining) return this.#refuseWhileDraining(auth);
     const peer = await this.#connection.authenticate(auth);
-    if (peer === null) {
+    if ("code" in peer) {
       // The codes an answer may carry are those that the refused `auth` itself offered.
-      encodeError(REFUSAL.authFailed, offersCodes(auth), this.#outbox.writer);
+      encodeError(peer, offersCodes(auth), this.#outbox.writer);
       this.#ended = true;
       return;
     }

@@ -2,7 +2,7 @@
 // names files and is for the operator's log; a client learns whether trying again can help.
 
 import { StorageError } from "@felix/storage";
-import { GroupRefused, NotReadyError, UnkeptError } from "../core/mod.ts";
+import { DISK_FULL_MESSAGE, GroupRefused, NotReadyError, UnkeptError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -23,6 +23,10 @@ export function storageRefusal(
   const code = error instanceof StorageError ? error.code : "internal";
   if (code === "internal") {
     return { code, message: `${operation} not served: internal error` };
+  }
+  if (code === "full") {
+    const message = `${operation} not served: ${DISK_FULL_MESSAGE}`;
+    return { code: "storage", message, retry: "retry", reason: "disk_full" };
   }
   // A failed flush leaves it open whether the record is there; everything else wrote nothing.
   const unsure = code === "sync_failed";

@@ -49,6 +49,21 @@ export interface NodeInfo {
     readonly reasons: readonly string[];
     readonly heartbeatAgeMs: number;
   };
+  /** From its last heartbeat; absent until the control plane's leader has received one. */
+  readonly health?: {
+    readonly version?: string;
+    /** The volume of its data directory. `isLow`: it refuses new data. */
+    readonly disk?: {
+      readonly bytes: number;
+      readonly freeBytes: number;
+      readonly reserveBytes: number;
+      readonly isLow: boolean;
+    };
+    /** `offsetMs`: how far it is ahead of the majority of brokers; `null`: no majority agrees. */
+    readonly clock?: { readonly offsetMs: number | null; readonly isWrong: boolean };
+    /** Of its certificate that expires first. */
+    readonly certificateExpiresAtMillis?: number;
+  };
 }
 
 /** Brokers. Needs `node.view` over the cluster, and `node.manage` to change them. */

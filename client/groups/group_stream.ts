@@ -34,6 +34,8 @@ export interface StreamRequest {
   message(requestId: bigint, named: boolean): Message;
   /** Called when a broker answers that another one leads, and so has not applied the request. */
   redirected?(): void;
+  /** The broker refused it because its disk is full. */
+  refusedAsFull?(): void;
 }
 
 /** What answers such a request. */
@@ -162,6 +164,7 @@ export class GroupStream implements ChannelUser {
       }
       case "error": {
         const { call, error } = this.#pending.refused(message);
+        if (message.detail?.reason === "disk_full") call.request.refusedAsFull?.();
         return call.reject(error);
       }
       case "unsupported": {

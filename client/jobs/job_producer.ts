@@ -130,6 +130,13 @@ export class JobProducer {
         feature: "consumerGroup",
         answer: "deno.job_added",
         redirected: () => sent.count--,
+        refusedAsFull: () => {
+          // Delayed jobs are written apart from others, so some of several may have been added.
+          const isPlain = jobs.every((job) =>
+            job.delay_ms === undefined && job.at_ms === undefined
+          );
+          if (isPlain || jobs.length === 1) sent.count--;
+        },
         message: (request_id) => {
           sent.count++;
           const body = { request_id, producer, sequence, jobs, shards, ...routing };

@@ -16,7 +16,7 @@ import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
 import { ShardKeyBody } from "../model/feed_schemas.ts";
 import { demand, overNode, withinCluster } from "./guards.ts";
-import { LifecycleName, NodeBody, NodeSpecBody } from "../model/node_schemas.ts";
+import { HealthReportBody, LifecycleName, NodeBody, NodeSpecBody } from "../model/node_schemas.ts";
 import { json, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
 
@@ -31,7 +31,13 @@ const Terms = {
   fleet_features: z.array(z.string()),
 };
 
-const Standing = z.object({ node_id: z.string(), lifecycle: LifecycleName, ...Terms });
+const Standing = z.object({
+  node_id: z.string(),
+  lifecycle: LifecycleName,
+  ...Terms,
+  /** How far the reported clock is ahead of the majority; `null`: no majority agrees. */
+  clock_offset_ms: Millis.nullable().optional(),
+});
 
 const Registration = NodeSpecBody.extend({
   node_id: z.string().regex(/^[a-z0-9._-]{1,253}$/, "lowercase letters, digits, '-', '.' and '_'"),
@@ -81,7 +87,11 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   route("POST /v1/nodes/{node}/heartbeat", {
     summary: "Send a broker's heartbeat",
     guard: overNode("node.manage"),
-    body: z.object({ incarnation: Count, suspects: z.array(z.string()).default([]) }),
+    body: z.object({
+      incarnation: Count,
+      suspects: z.array(z.string()).default([]),
+      health: HealthReportBody.optional(),
+    }),
     answers: { 200: json(Standing, "The broker's state and lease") },
   }, async ({ path: { node: node_id }, body }) => await heartbeats.take({ node_id, ...body }));
   route("POST /v1/nodes/{node}/replica-status", {

@@ -3,6 +3,7 @@
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import type { HeardNode } from "../leader/fleet_view.ts";
 import type { Node } from "../model/records.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { found } from "./errors.ts";
@@ -31,18 +32,23 @@ const LifeQuery = z.object({
   }),
 });
 
-function viewOf({ nowMs, heartbeats }: ApiContext, node: Node) {
+function viewOf({ nowMs, heartbeats }: ApiContext, node: Node, heard: HeardNode | undefined) {
   const expiryTimeoutMs = heartbeats.terms.expiry_timeout_ms;
-  const clock = { nowMs: nowMs(), lastHeardMs: heartbeats.lastHeardMs(node), expiryTimeoutMs };
+  const now = nowMs();
+  const lastHeardMs = heard === undefined
+    ? heartbeats.lastHeardMs(node)
+    : Math.floor(now - heard.silentMs);
+  const clock = { nowMs: now, lastHeardMs, expiryTimeoutMs };
   // A heartbeat that the leader has heard may be ahead of this clock.
   const last_heartbeat_at_millis = Math.min(clock.lastHeardMs, clock.nowMs);
   const shown = { ...node, status: { ...node.status, last_heartbeat_at_millis } };
-  return { node: shown, placement: standingOf(node, clock) };
+  const health = heard?.health === undefined ? {} : { health: heard.health };
+  return { node: shown, placement: standingOf(node, clock, heard?.health), ...health };
 }
 
 /** Adds the routes. */
 export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
-  const { store } = context;
+  const { store, heartbeats } = context;
   const route = routesOf(app, context, "Nodes");
   route("GET /v1/nodes", {
     summary: "List nodes",
@@ -52,13 +58,17 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
   }, ({ query }) => {
     const rows = store.state.nodes.under([], afterOf(query)).filter((node) => isMeant(node, query));
     const { items, ...next } = pageFrom(rows, query, ({ node_id }) => node_id);
-    return { items: items.map((node) => viewOf(context, node)), ...next };
+    const heardOf = heartbeats.fleet.reader();
+    return { items: items.map((node) => viewOf(context, node, heardOf(node))), ...next };
   });
   route(`GET ${ONE}`, {
     summary: "Show a node",
     guard: overCluster("node.view"),
     answers: { 200: json(NodeViewBody, "The node") },
-  }, ({ path: { node } }) => viewOf(context, found(store.state.nodes.get(node), `node ${node}`)));
+  }, ({ path: { node: id } }) => {
+    const node = found(store.state.nodes.get(id), `node ${id}`);
+    return viewOf(context, node, heartbeats.fleet.reader()(node));
+  });
   route(`PATCH ${ONE}`, {
     summary: "Change a node's location, labels or capacity, or start or cancel its drain",
     guard: overNode("node.manage"),

@@ -1,5 +1,6 @@
 // A broker with what placement and other brokers make of it (spec/controlplane.md §7.5). Pure.
 
+import type { NodeHealth } from "../model/node_schemas.ts";
 import type { Node } from "../model/records.ts";
 import { isServing } from "../state/node_commands.ts";
 
@@ -25,6 +26,7 @@ export interface NodeClock {
 export function standingOf(
   node: Node,
   { nowMs, lastHeardMs, expiryTimeoutMs }: NodeClock,
+  health?: NodeHealth,
 ): NodeStanding {
   const { spec: { capacity }, status: { lifecycle } } = node;
   const heartbeat_age_ms = Math.max(0, nowMs - lastHeardMs);
@@ -36,6 +38,8 @@ export function standingOf(
     !isFresh && isServing(node)
       ? `its last heartbeat is ${heartbeat_age_ms} ms old; ${expiryTimeoutMs} ms are allowed`
       : null,
+    health?.clock?.is_wrong && isServing(node) ? "its clock is wrong" : null,
+    health?.disk?.is_low && isServing(node) ? "its disk is full" : null,
     capacity.weight === 0 ? "its weight is 0" : null,
   ].filter((reason) => reason !== null);
   return {

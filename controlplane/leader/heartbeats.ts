@@ -2,19 +2,22 @@
 // lease rests on, so it leaves only after a majority confirmed, later than the heartbeat was noted,
 // that this instance leads.
 
+import type { HealthReport } from "../model/node_schemas.ts";
 import type { Lifecycle, Node } from "../model/records.ts";
 import type { NodeIncarnation } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
+import { FleetView } from "./fleet_view.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
 import { NodeLiveness } from "./node_liveness.ts";
-import type { LivenessSettings } from "./node_liveness.ts";
+import type { Clocks, LivenessSettings } from "./node_liveness.ts";
 
 /** A broker says that it is there. */
 export interface Heartbeat extends NodeIncarnation {
   /** Leaders that it cannot reach. */
   readonly suspects: readonly string[];
+  readonly health?: HealthReport | undefined;
 }
 
 /** What every broker is told again and again. */
@@ -29,14 +32,8 @@ export interface FleetTerms {
 export interface HeartbeatAnswer extends FleetTerms {
   readonly node_id: string;
   readonly lifecycle: Lifecycle;
-}
-
-/** Clocks in milliseconds. */
-export interface Clocks {
-  /** Monotonic. */
-  readonly nowMs: () => number;
-  /** Since 1970. */
-  readonly wallMs: () => number;
+  /** How far the reported clock is ahead of the majority; `null`: no majority agrees. */
+  readonly clock_offset_ms?: number | null;
 }
 
 /** What a leader has heard, and the way to tell it. */
@@ -46,8 +43,10 @@ export class Heartbeats {
    * @throws {StoreUnavailable}
    */
   readonly take: (beat: Heartbeat) => Promise<HeartbeatAnswer>;
-  /** Called on the leading instance when a broker cannot reach another one any more. */
+  /** Called on the leading instance when a heartbeat has news for placement. */
   suspected: (() => void) | null = null;
+  /** What the leader has heard, on every instance. */
+  readonly fleet: FleetView;
   readonly #store: MetadataStore;
   readonly #settings: LivenessSettings;
   readonly #clocks: Clocks;
@@ -59,6 +58,7 @@ export class Heartbeats {
     this.#settings = settings;
     this.#clocks = clocks;
     this.#liveness = new NodeLiveness(settings);
+    this.fleet = new FleetView(store, desk, () => this.liveness, clocks);
     this.take = desk.add("heartbeat", (beat: Heartbeat) => this.#hear(beat));
   }
 
@@ -90,13 +90,21 @@ export class Heartbeats {
 
   async #hear(beat: Heartbeat): Promise<HeartbeatAnswer> {
     this.#lifecycleOf(beat);
-    if (this.liveness.hear(beat, beat.suspects, this.#clocks.nowMs())) this.suspected?.();
+    const { liveness } = this;
+    const nowMs = this.#clocks.nowMs();
+    if (liveness.hear(beat, beat.suspects, nowMs)) this.suspected?.();
+    if (liveness.health.hear(beat, beat.health, nowMs)) this.suspected?.();
     const reign = this.#reign;
     await this.#store.barrier();
     const lifecycle = this.#lifecycleOf(beat);
     // Another instance may have begun to judge without this heartbeat.
     if (this.#store.reign !== reign) throw new StoreUnavailable("the leader has changed");
-    return { node_id: beat.node_id, lifecycle, ...this.terms };
+    const answer = { node_id: beat.node_id, lifecycle, ...this.terms };
+    const clock = beat.health?.clock;
+    if (clock === undefined) return answer;
+    const majority = liveness.health.majority(this.#store.state.nodes.values(), nowMs);
+    const clock_offset_ms = majority && Math.round(clock.wall_millis - nowMs - majority.baseMs);
+    return { ...answer, clock_offset_ms };
   }
 
   #lifecycleOf({ node_id, incarnation }: Heartbeat): Lifecycle {

@@ -1,14 +1,17 @@
 // What the leading instance does by itself: takes silent brokers out, places shards, notes when
-// brokers were last heard, forgets expired tokens (spec/controlplane.md §7, §9).
+// brokers were last heard, forgets expired tokens (spec/controlplane.md §7, §9). Every instance
+// also fetches what the leader has heard.
 
 import type { MetadataStore } from "../store/metadata_store.ts";
-import type { Clocks, Heartbeats } from "./heartbeats.ts";
+import type { Heartbeats } from "./heartbeats.ts";
+import type { Clocks } from "./node_liveness.ts";
 import { Periodic } from "./periodic.ts";
 import { newsOf } from "./shard_placement.ts";
 import type { ShardPlacement } from "./shard_placement.ts";
 
 /** How often the times of heartbeats are written down, for listings of other instances. */
 const CHECKPOINT_MS = 5000;
+const FLEET_VIEW_MS = 1000;
 const PURGE_MS = 3_600_000;
 
 /** What the loops need. */
@@ -40,6 +43,7 @@ export class LeaderLoops {
       placing,
       loop("expiry", () => this.#sweep(), options.sweepIntervalMs),
       loop("checkpoint", () => this.#checkpoint(), CHECKPOINT_MS),
+      loop("fleet_view", () => options.heartbeats.fleet.refresh(), FLEET_VIEW_MS),
       loop("purge", () => this.#purge(), PURGE_MS),
     ];
     options.heartbeats.suspected = () => placing.wake();

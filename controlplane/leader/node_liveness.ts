@@ -4,6 +4,7 @@
 
 import type { Node } from "../model/records.ts";
 import type { NodeIncarnation } from "../state/command.ts";
+import { FleetHealth } from "./fleet_health.ts";
 
 /** How long brokers may be silent (spec/controlplane.md §10). */
 export interface LivenessSettings {
@@ -11,6 +12,14 @@ export interface LivenessSettings {
   readonly expiryTimeoutMs: number;
   /** Time beyond the expiry until a broker's shards may be given away. */
   readonly regrantMarginMs: number;
+}
+
+/** Clocks in milliseconds. */
+export interface Clocks {
+  /** Monotonic. */
+  readonly nowMs: () => number;
+  /** Since 1970. */
+  readonly wallMs: () => number;
 }
 
 interface Heard {
@@ -22,12 +31,15 @@ interface Heard {
 
 /** What one leader has heard. */
 export class NodeLiveness {
+  /** What the heartbeats have reported. */
+  readonly health: FleetHealth;
   readonly #settings: LivenessSettings;
   readonly #heard = new Map<string, Heard>();
 
   /** Nothing heard yet. */
   constructor(settings: LivenessSettings) {
     this.#settings = settings;
+    this.health = new FleetHealth(settings.expiryTimeoutMs);
   }
 
   /** A broker was heard at `nowMs`; whether it names somebody whom it did not name before. */

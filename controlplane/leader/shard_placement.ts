@@ -19,8 +19,7 @@ import { supportedFeatures } from "../state/node_commands.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { WriteOutcome } from "../state/shard_commands.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import type { Clocks } from "./heartbeats.ts";
-import type { NodeLiveness } from "./node_liveness.ts";
+import type { Clocks, NodeLiveness } from "./node_liveness.ts";
 import { policyInForce } from "./stored_policy.ts";
 import { withRests } from "./with_rests.ts";
 
@@ -130,6 +129,7 @@ export class ShardPlacement {
       paused: state.placement.paused,
       nowMillis,
       suspects: heard.suspects(nodes, now),
+      impaired: heard.health.impaired(nodes),
       joinPositions: this.#joins,
     };
   }

@@ -45,6 +45,33 @@ export const NodeBody = z.object({
   }),
 }).openapi("Node");
 
+const Bytes = z.number().min(0);
+
+const Machine = z.object({
+  version: z.string().max(64).optional(),
+  /** The volume of the data directory. `is_low`: the broker refuses new data. */
+  disk: z.object({ bytes: Bytes, free_bytes: Bytes, reserve_bytes: Bytes, is_low: z.boolean() })
+    .optional(),
+  /** Of the broker's certificate that expires first. */
+  certificate_expires_at_millis: Millis.optional(),
+});
+
+/** What a heartbeat reports of the broker's machine. */
+export const HealthReportBody = Machine.extend({
+  clock: z.object({ wall_millis: Millis, is_wrong: z.boolean() }).optional(),
+}).openapi("NodeHealthReport");
+
+/** The parsed `HealthReportBody`. */
+export type HealthReport = z.infer<typeof HealthReportBody>;
+
+const NodeHealthBody = Machine.extend({
+  /** `offset_ms`: how far it is ahead of the majority; `null`: no majority agrees. */
+  clock: z.object({ offset_ms: Millis.nullable(), is_wrong: z.boolean() }).optional(),
+}).openapi("NodeHealth");
+
+/** What a listing shows of a broker's machine. */
+export type NodeHealth = z.infer<typeof NodeHealthBody>;
+
 /** A broker and how it stands. */
 export const NodeViewBody = z.object({
   node: NodeBody,
@@ -54,6 +81,8 @@ export const NodeViewBody = z.object({
     reasons: z.array(z.string()),
     heartbeat_age_ms: Millis,
   }),
+  /** Absent until the leader has had a heartbeat that reports it. */
+  health: NodeHealthBody.optional(),
 }).openapi("NodeView");
 
 /** What may change of a broker. */

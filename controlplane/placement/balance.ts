@@ -16,7 +16,8 @@ export function isOverShare({ fleet }: Pass, id: string): boolean {
 /** Whether a broker can lead one more within its share. */
 export function isUnderShare({ fleet }: Pass, id: string): boolean {
   const broker = fleet.broker(id);
-  return broker !== undefined && broker.weight > 0 && planned(broker) < fleet.leaderShare;
+  return broker !== undefined && broker.weight > 0 && fleet.isHealthy(id) &&
+    planned(broker) < fleet.leaderShare;
 }
 
 /** A move from one broker to another waits for its slot. */

@@ -29,6 +29,10 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
     return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
   }
   if (!isHalted(shard, id)) return false;
+  // A broker that is back with another data directory has nothing to wait for.
+  const store = shard.assignment?.stores?.[id];
+  const current = fleet.broker(id)?.storeId;
+  if (store !== undefined && current !== undefined && current !== store) return true;
   const { reason, since_millis } = shard.report!.halted[id]!;
   const waitMs = reason === "diverged" ? Math.min(DAMAGED_MS, restoreAfterMs) : restoreAfterMs;
   return input.nowMillis - since_millis >= waitMs;

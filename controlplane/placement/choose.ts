@@ -34,7 +34,9 @@ function leastLoaded(fleet: Fleet, shard: Shard, brokers: readonly Broker[]): Br
 
 /** Who leads a shard that nobody holds. */
 export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
-  const withRoom = fleet.eligible(shard).filter(hasRoom);
+  const all = fleet.eligible(shard).filter(hasRoom);
+  const healthy = all.filter(({ id }) => fleet.isHealthy(id));
+  const withRoom = healthy.length > 0 ? healthy : all;
   const underCap = withRoom.filter(({ roles }) => roles < fleet.cap);
   const underShare = underCap.filter(({ leads }) => leads < fleet.leaderShare);
   return favourite(fleet, shard, underShare) ?? favourite(fleet, shard, underCap) ??

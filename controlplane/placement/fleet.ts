@@ -26,6 +26,8 @@ export interface Broker {
   readonly domain: string;
   readonly standing: Standing;
   readonly silentMs: number;
+  /** Why it should not lead; `undefined`: it may. */
+  readonly impairment: "clock" | "disk" | undefined;
   /** 0: nothing new is placed there. */
   readonly weight: number;
   readonly maxRoles: number;
@@ -56,6 +58,7 @@ function brokers(input: PlacementInput): Broker[] {
       domain: spec.zone === undefined ? `node ${node_id}` : `zone ${spec.zone}`,
       standing: serves ? status.lifecycle as "live" | "draining" : inWindow ? "leaving" : "gone",
       silentMs,
+      impairment: input.impaired?.get(node_id),
       weight: spec.capacity.weight,
       maxRoles: spec.capacity.max_shards ?? Infinity,
       roles: 0,
@@ -87,7 +90,8 @@ export class Fleet {
     const copies = shards.reduce((sum, { owner }) => sum + owner.factor, 0);
     const places = Math.max(1, this.#eligible.length);
     this.cap = Math.max(1, Math.ceil(copies / places));
-    this.leaderShare = Math.max(1, Math.ceil(shards.length / places));
+    const leaders = this.#eligible.filter(({ id }) => this.isHealthy(id)).length || places;
+    this.leaderShare = Math.max(1, Math.ceil(shards.length / leaders));
     for (const assignment of input.assignments) this.replace(undefined, assignment);
   }
 
@@ -100,6 +104,11 @@ export class Fleet {
   /** A broker by its id. */
   broker(id: string): Broker | undefined {
     return this.#byId.get(id);
+  }
+
+  /** Whether a broker's clock and disk allow it to lead. */
+  isHealthy(id: string): boolean {
+    return this.#byId.get(id)?.impairment === undefined;
   }
 
   /** How a broker stands to a shard; one in a region that the shard may not use is draining. */

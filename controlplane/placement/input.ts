@@ -85,6 +85,8 @@ export interface PlacementInput {
   readonly nowMillis: number;
   /** Brokers that a broker cannot reach, by the broker that says so in a fresh heartbeat. */
   readonly suspects?: Readonly<Record<string, readonly string[]>>;
+  /** Brokers that should not lead, because their clock is wrong or their disk is full. */
+  readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
   /** By the text of the shard's key. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
 }

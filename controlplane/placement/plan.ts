@@ -6,6 +6,7 @@ import { type Decision, WAITING, waiting } from "./decision.ts";
 import { planSetChange } from "./change_set.ts";
 import { hasLostLeader, planFailover } from "./failover.ts";
 import { placeAnew } from "./first_placement.ts";
+import { planImpairedLeader } from "./impaired_leader.ts";
 import { planInMemory } from "./in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, openingPass, type Pass } from "./pass.ts";
@@ -25,6 +26,8 @@ export function decide(pass: Pass, shard: Shard): Decision | null {
   if (pass.fleet.standing(shard, current.leader) === "leaving") {
     return waiting(WAITING.leaderStopping);
   }
+  const handOver = planImpairedLeader(pass, shard, current);
+  if (handOver !== null) return handOver;
   // A shard that cannot leave its broker gets its copies all the same.
   const rules = pass.input.movesLeaders === false
     ? [planSetChange, planLeaderMove]

@@ -57,7 +57,8 @@ function chooseDestination(
   if (level.length > 0) return furthest(fleet, shard, level);
   const fresh = fleet.eligible(shard).filter((broker) =>
     broker.id !== current.leader && !current.replicas.includes(broker.id) && hasRoom(broker) &&
-    mayReceive(pass, shard, current, broker.id) && isReached(broker.id)
+    fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
+    isReached(broker.id)
   );
   const isBalance = reason === "balance";
   const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
@@ -82,7 +83,9 @@ export function planLeaderMove(
 ): Decision | null {
   const { fleet, slots, input } = pass;
   const { leader } = current;
-  const reason = fleet.standing(shard, leader) === "live" ? "balance" : "drain";
+  // Nobody else can fire the timers of a shard that has no follower.
+  const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
+  const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
   const isBalance = reason === "balance";
   if (isBalance && !isOverShare(pass, leader)) return null;
   // A leader with followers may still be opening; only its report says that it has the records.

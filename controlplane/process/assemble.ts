@@ -64,7 +64,6 @@ export interface Assembly {
 /** Changes of a feed in one answer. */
 const CHANGES_PER_PAGE = 1000;
 const wallMs = () => Date.now();
-const nowSeconds = () => Math.floor(wallMs() / 1000);
 
 /** Puts the parts together; nothing runs yet. */
 export function assemble(options: InstanceOptions, going: GoingSignals): Assembly {
@@ -80,10 +79,11 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     certificates: options.certificates,
     lacking: () => placement.lacking(),
     isReady,
+    clockOffsetMs: () => heartbeats.fleet.clockOffsetMs,
   });
   const write = limitRefusals(options.audit);
   const base: BaseOptions = {
-    nowMs: wallMs,
+    nowMs: () => heartbeats.fleet.wallMs(),
     instance: name,
     audit: (event) => {
       counts.audited(event);
@@ -139,6 +139,14 @@ function loopsOf(
   const policy = placementPolicy(settings);
   const desk = new LeaderDesk(store);
   const heartbeats = new Heartbeats(store, desk, policy, clocks);
+  heartbeats.fleet.onClockChange = (offset_ms) => {
+    if (offset_ms === 0) return log.info("this machine's clock agrees with the cluster again");
+    log.error("this machine's clock is wrong; tokens use the time of the brokers", {
+      code: "clock_wrong",
+      offset_ms,
+      hint: "set the clock, and check the machine's time synchronization",
+    });
+  };
   const liveness = () => heartbeats.liveness;
   return {
     ...clocks,
@@ -166,6 +174,7 @@ function authOf(
   { tokens: told }: InstanceMetrics,
   { audit, nowMs }: BaseOptions,
 ) {
+  const nowSeconds = () => Math.floor(nowMs() / 1000);
   const providers = new IdentityProviders(providerNetwork, {
     algorithms: settings.oidcAlgorithms,
     allowInsecureHttp: settings.oidcAllowInsecureHttp,

@@ -17,6 +17,8 @@ export interface InstanceReadings {
   readonly certificates: CertificateWatch;
   readonly lacking: () => ShardsLacking;
   readonly isReady: () => boolean;
+  /** How far the wall clock is ahead of the cluster; absent: 0. */
+  readonly clockOffsetMs?: () => number;
 }
 
 /** What an instance counts, and everything as text. */
@@ -53,6 +55,11 @@ export class InstanceMetrics {
   constructor(readings: InstanceReadings) {
     this.#store = readings.store;
     this.#families.push(...stateFamilies(readings), ...shardFamilies(readings));
+    this.#families.push(gauge(
+      "felix_clock_offset_seconds",
+      "How far the wall clock is ahead of the cluster; 0 within 5 seconds",
+      () => (readings.clockOffsetMs?.() ?? 0) / 1000,
+    ));
   }
 
   /** The API answered. */

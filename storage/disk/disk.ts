@@ -43,6 +43,12 @@ export interface DiskLock {
   release(): void;
 }
 
+/** A file system as `df` counts it: blocks reserved for root are neither used nor free. */
+export interface DiskSpace {
+  readonly bytes: number;
+  readonly freeBytes: number;
+}
+
 /** Files and directories. Paths are absolute and use `/`. */
 export interface Disk {
   /**
@@ -63,6 +69,8 @@ export interface Disk {
   keepPrivate?(path: string): void;
   /** A text that differs between a directory and a copy of it; absent: copies cannot be told. */
   identityOf?(path: string): string | undefined;
+  /** The file system that holds a directory; `undefined` or absent: it cannot be measured. */
+  space?(path: string): DiskSpace | undefined;
   /** Replaces the file `to` by `from`, or moves the directory `from` to the unused name `to`. */
   rename(from: string, to: string): void;
   /** Removes a file; a missing one is `io`. */

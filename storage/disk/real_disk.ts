@@ -20,13 +20,14 @@ import {
   readSync,
   renameSync,
   rmdirSync,
+  statfsSync,
   statSync,
   unlinkSync,
   writeSync,
 } from "node:fs";
 import { dirname } from "node:path";
 import { StorageError } from "../storage_error.ts";
-import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
+import type { Disk, DiskFile, DiskLock, DiskSpace, OpenMode } from "./disk.ts";
 import { SpareDescriptor } from "./spare_descriptor.ts";
 
 /** What is written here is nobody else's: records, values, and the keys that sign tokens. */
@@ -240,6 +241,20 @@ export class RealDisk implements Disk {
   identityOf(path: string): string {
     // Not the birth time: some file systems report the last change in its place.
     return attempt("inspecting", path, () => String(Deno.statSync(path).ino));
+  }
+
+  /** Needs `--allow-sys=statfs`. */
+  space(path: string): DiskSpace | undefined {
+    // Without the permission, the call would prompt on a terminal and block the process.
+    if (Deno.permissions.querySync({ name: "sys", kind: "statfs" }).state !== "granted") return;
+    try {
+      const { bsize, blocks, bfree, bavail } = statfsSync(path);
+      // Some file systems report no size.
+      if (blocks === 0) return undefined;
+      return { bytes: (blocks - bfree + bavail) * bsize, freeBytes: bavail * bsize };
+    } catch {
+      return undefined;
+    }
   }
 
   rename(from: string, to: string): void {

@@ -176,6 +176,14 @@ export class SegmentLog {
   }
 
   /**
+   * Call before staging `bytes` of new data, which may not use the disk's reserve; staging itself
+   * does not check, so that trims and deletes can. @throws {StorageError} `full`
+   */
+  checkSpace(bytes: number, isFollower = false): void {
+    this.#state.environment.reserve?.check(bytes, isFollower);
+  }
+
+  /**
    * Writes `records` at consecutive offsets, in one write, without waiting for the device. The
    * answer comes at once unless a new segment has to be made first. With `at` only if that is the
    * tail (`OffsetMismatchError`). Errors: `full` and `io` (nothing was written), `too_large`,

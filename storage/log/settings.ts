@@ -2,6 +2,7 @@
 // when the store opens, and named in the refusal (spec/storage.md §18).
 
 import type { Disk } from "../disk/disk.ts";
+import type { DiskReserve } from "../disk_reserve.ts";
 import type { DirectoryPlan } from "../recovery/recovery_plan.ts";
 import { StorageError } from "../storage_error.ts";
 import type { EncodeBuffer } from "./encode_buffer.ts";
@@ -58,6 +59,8 @@ export interface LogEnvironment {
   readonly counters: StorageCounters;
   /** Shared by the logs of one disk; absent: no flush holds up the turn that asks for it. */
   readonly pace?: SyncPace;
+  /** What `checkSpace` asks; absent: the log may use the reserve. */
+  readonly reserve?: DiskReserve;
   /** Plans of directories that nobody has changed since, by path; each is used once. */
   readonly plans?: Map<string, DirectoryPlan>;
   /** Told what was found wrong and put right. */

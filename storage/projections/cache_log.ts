@@ -244,6 +244,11 @@ export class CacheLog implements CacheIndex, Compactable {
     condition: CacheCondition | null,
     nowMs: number,
   ): Promise<WriteResult> {
+    try {
+      this.#log.checkSpace(value.length);
+    } catch (error) {
+      return Promise.reject(error);
+    }
     // 0 in a record means never, so a life that ended at once ends a millisecond after the epoch.
     const expiresAtMs = ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
     return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });

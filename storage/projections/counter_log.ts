@@ -91,6 +91,11 @@ export class CounterLog implements Compactable {
    * 64 bits: then nothing is written. Rejects with a `StorageError`.
    */
   add(key: string, delta: bigint): Promise<bigint | null> {
+    try {
+      this.#log.checkSpace(key.length);
+    } catch (error) {
+      return Promise.reject(error);
+    }
     return this.#write(key, delta);
   }
 

@@ -2,8 +2,11 @@
 // by name, reads go on, and with room again so do publishes, without a restart (spec/storage.md
 // §16).
 
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
+import { FelixError } from "@felix/client/errors";
+import { statfsSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { connectTo } from "../support/dev_client.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -71,7 +74,10 @@ Deno.test({
   // Mounting needs rights that not every machine gives.
   ignore: !await mayMount(),
   fn: async () => {
-    await using broker = await DevBroker.start({ durable: true });
+    await using broker = await DevBroker.start({
+      durable: true,
+      env: { FELIX_DURABLE_RESERVE_BYTES: "0" },
+    });
     await broker.stop();
     const data = `${broker.state}/data`;
     const mounted = await succeeds("mount", ["-t", "tmpfs", "-o", "size=2m", "tmpfs", data]);
@@ -90,5 +96,23 @@ Deno.test({
       await broker.kill();
       await succeeds("umount", [data]);
     }
+  },
+});
+
+Deno.test({
+  name: "a reserve is measured on the real file system, and refuses publishes by name",
+  // The largest reserve has to exceed the free space.
+  ignore: statfsSync(tmpdir()).bavail * statfsSync(tmpdir()).bsize > 2 ** 40,
+  fn: async () => {
+    const env = { FELIX_DURABLE_RESERVE_BYTES: `${2 ** 40}` };
+    await using broker = await DevBroker.start({ durable: true, env });
+    await using felix = await connectTo(broker);
+    const error = await assertRejects(() => felix.stream("events").publish("x"), FelixError);
+    assertEquals([error.code, error.retryable, error.detail?.reason], [
+      "storage",
+      true,
+      "disk_full",
+    ]);
+    assert(await broker.metric("felix_storage_disk_free_bytes") > 0);
   },
 });

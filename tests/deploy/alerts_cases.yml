@@ -81,6 +81,30 @@ tests:
       - eval_time: 15m
         alertname: FelixDiskFull
         exp_alerts: []
+  - name: a disk nears its reserve, and a clock is wrong for a while
+    interval: 1m
+    input_series:
+      - series: felix_storage_disk_bytes{instance="b"}
+        values: 64x10
+      - series: felix_storage_disk_reserve_bytes{instance="b"}
+        values: 8x10
+      - series: felix_storage_disk_free_bytes{instance="b"}
+        values: 40x2 15x3 40x3
+      - series: felix_clock_offset_seconds{instance="b"}
+        values: 0x2 -3600x3 0x3
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: FelixDiskFilling
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: FelixDiskFilling
+        exp_alerts: [{ exp_labels: { severity: warning, instance: b } }]
+      - eval_time: 5m
+        alertname: FelixClockWrong
+        exp_alerts: [{ exp_labels: { severity: warning, instance: b } }]
+      - eval_time: 9m
+        alertname: FelixClockWrong
+        exp_alerts: []
   - name: a job waits for a worker
     interval: 1m
     input_series:

@@ -40,6 +40,8 @@ export interface GroupEnvironment {
   readonly nowMs: () => number;
   /** Milliseconds since the Unix epoch, for the due times in the journal. */
   readonly wallMs: () => number;
+  /** Whether timers may fire and results may expire; absent: always. */
+  readonly isClockTrusted?: () => boolean;
   /** Calls `run` after `delayMs`; answers how to prevent that. */
   readonly after: (delayMs: number, run: () => void) => () => void;
   /** Told what was found wrong and put right. */

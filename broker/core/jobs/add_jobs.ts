@@ -109,6 +109,10 @@ export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Pro
       return false;
     });
 
+    // Delayed jobs go to the journal, which does not refuse them itself.
+    if (timers.size > 0) {
+      on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
+    }
     ledger.admit(newBytes);
     if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
     const archiving = ledger.archiveIds(timers.keys());

@@ -34,12 +34,13 @@ export class EntrySweeper {
   /** One call at a time. @throws {StorageError} */
   async step(): Promise<void> {
     const { journal: { cache, jobs: { entries, outcomes, settings } }, environment } = this.#on;
-    const expired = cache.sweep(environment.wallMs(), STEP_ENTRIES);
+    const isTrusted = environment.isClockTrusted?.() ?? true;
+    const expired = isTrusted ? cache.sweep(environment.wallMs(), STEP_ENTRIES) : 0;
     cache.sweep(Infinity, outcomes.size - expired - MAX_OUTCOMES);
     await cache.projection.writes.settled();
     const { archive } = this.#ledger;
     await archive.flush(environment.wallMs());
-    if (environment.nowMs() < this.#nextPassMs) return;
+    if (!isTrusted || environment.nowMs() < this.#nextPassMs) return;
     if (this.#pass === null) [this.#pass, this.#left] = [entries.keys(), entries.size];
     for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += TURN_ENTRIES) {
       const keys = this.#pass.take(Math.min(TURN_ENTRIES, this.#left)).toArray();

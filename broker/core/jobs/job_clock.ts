@@ -78,7 +78,8 @@ export class JobClock {
   }
 
   async #round(): Promise<void> {
-    const { environment: { wallMs }, journal: { jobs: { timers } } } = this.#on;
+    const { environment: { wallMs, isClockTrusted }, journal: { jobs: { timers } } } = this.#on;
+    if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
     let pauseMs = 0;
     try {
       // A timer between the rounds of a backlog would take as long as a round.

@@ -5,7 +5,7 @@ import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
 import { CopiedCache, Smallest } from "../../core/mod.ts";
 import { notServed } from "../elsewhere.ts";
-import { cacheNotFound, REFUSAL } from "../refusal.ts";
+import { cacheNotFound, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
 import { coversPrefix, keyRights } from "./cache_rights.ts";
 
@@ -20,7 +20,7 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   const readable = keyRights(context, peer.grants, "cache.read", named);
   if (!coversPrefix(readable, prefix)) return REFUSAL.forbidden;
   const cache = context.catalog.caches.find(tenant, namespace, name);
-  if (cache === undefined) return cacheNotFound(tenant, namespace, name);
+  if (cache === undefined) return unlessStale(context, cacheNotFound(tenant, namespace, name));
   if (shard >= cache.definition.shards) return REFUSAL.shardRange;
   const served = cache.logs === null ? cache.shards[shard]! : cache.logs[shard]!.served;
   if (served === null || cache.elsewhere.has(shard)) return notServed(context, named);

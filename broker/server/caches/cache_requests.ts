@@ -20,7 +20,7 @@ import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
 import { MAX_RECORD_BYTES } from "../record_forms.ts";
 import { QuickCache } from "./quick_cache.ts";
-import { cacheNotFound, errorMessage, REFUSAL } from "../refusal.ts";
+import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { KeyRow } from "../request_types.ts";
 
@@ -92,7 +92,12 @@ export class CacheRequests {
     if (!coversKey(rights, request.key)) return this.#end(REFUSAL.forbidden);
     const cache = this.#cache;
     if (cache === undefined) {
-      this.#fail(cacheNotFound(request.tenant_id, request.namespace, request.cache));
+      this.#fail(
+        unlessStale(
+          this.#context,
+          cacheNotFound(request.tenant_id, request.namespace, request.cache),
+        ),
+      );
     } else {
       const shard = cacheShardOf(request.key, cache.definition.shards);
       const stores = "value" in request || request.type === "counter_add";

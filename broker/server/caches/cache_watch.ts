@@ -15,7 +15,7 @@ import { LogIdentity } from "../log_identity.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
 import type { Outbox } from "../outbox.ts";
-import { cacheNotFound, errorMessage, REFUSAL } from "../refusal.ts";
+import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { WatchStream } from "./watch_stream.ts";
 
@@ -143,7 +143,9 @@ function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): W
     return invalid("retained cannot be combined with from_offset");
   }
   const cache = context.catalog.caches.find(tenant_id, namespace, name);
-  if (cache === undefined || cache.logs === null) return cacheNotFound(tenant_id, namespace, name);
+  if (cache === undefined || cache.logs === null) {
+    return unlessStale(context, cacheNotFound(tenant_id, namespace, name));
+  }
   const { shards } = cache.definition;
   if (key === undefined && request.shard === undefined && shards > 1) {
     return invalid(`a prefix watch needs a shard: the cache has ${shards}`);

@@ -4,6 +4,7 @@
 
 import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
+import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -99,6 +100,9 @@ function codeIn<Code extends string>(detail: string, codes: readonly Code[]): Co
 function unavailable(answer: Failure): Refusal {
   if (answer.kind === "refused" && answer.code === "overload") {
     return REFUSAL.queueFull;
+  }
+  if (answer.kind === "refused" && answer.detail.endsWith(DISK_FULL_MESSAGE)) {
+    return { code: "storage", message: answer.detail, retry: "retry", reason: "disk_full" };
   }
   const code = "shard_unavailable";
   if (answer.kind === "unsent" || answer.kind === "lost") {

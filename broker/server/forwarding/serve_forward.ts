@@ -35,7 +35,8 @@ export function forwardServer(context: BrokerContext): ServeForward {
     } catch (error) {
       if (!(error instanceof AuthRefused)) throw error;
       context.onAuthRefused(error.reason, "another broker");
-      const isLater = error.reason === "keys_unavailable";
+      const isLater = error.reason === "keys_unavailable" ||
+        (error.reason === "unknown_tenant" && context.cluster?.isStale === true);
       return refused(isLater ? "unavailable" : "unauthorized", error.reason);
     }
     return request.kind === "publish"

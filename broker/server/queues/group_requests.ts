@@ -15,7 +15,7 @@ import type { Peer } from "../negotiation.ts";
 import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
 import { featureRefusal } from "../record_forms.ts";
-import { errorMessage, REFUSAL, streamNotFound } from "../refusal.ts";
+import { errorMessage, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
@@ -202,7 +202,9 @@ export class GroupRequests {
   #shardOf(request: GroupRequest): StreamShard | Refusal {
     const { tenant_id, namespace, stream: name, shard: index, group } = request;
     const stream = this.#context.catalog.streams.find(tenant_id, namespace, name);
-    if (stream === undefined) return streamNotFound(tenant_id, namespace, name);
+    if (stream === undefined) {
+      return unlessStale(this.#context, streamNotFound(tenant_id, namespace, name));
+    }
     const shard = stream.shards[index];
     if (shard === undefined) return REFUSAL.shardRange;
     const operation = operationOf(request);

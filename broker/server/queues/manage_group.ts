@@ -14,7 +14,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import { namesOf, notServed } from "../elsewhere.ts";
-import { REFUSAL, streamNotFound } from "../refusal.ts";
+import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { keptGroup } from "./job_requests.ts";
 
@@ -82,7 +82,7 @@ export async function configureGroup(request: GroupConfigureMessage, call: Call)
   const scope = objectPath(tenant_id, namespace, name);
   if (!grants.allowsGroup("group.manage", scope, group)) return REFUSAL.forbidden;
   const stream = catalog.streams.find(tenant_id, namespace, name);
-  if (stream === undefined) return streamNotFound(tenant_id, namespace, name);
+  if (stream === undefined) return unlessStale(context, streamNotFound(tenant_id, namespace, name));
   if (!stream.definition.durable || !isGroupName(keptGroup(request)!)) {
     return { code: "invalid_request", message: "a group needs a durable stream and a valid name" };
   }

@@ -6,7 +6,7 @@ import type { StreamShard } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { namesOf, notServed } from "../elsewhere.ts";
 import type { Peer } from "../negotiation.ts";
-import { REFUSAL, streamNotFound } from "../refusal.ts";
+import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** How requests name a shard. */
@@ -31,7 +31,9 @@ export function findShard(
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
   if (!peer.grants.allows(action, object)) return REFUSAL.forbidden;
   const found = context.catalog.streams.find(tenant_id, namespace, stream);
-  if (found === undefined) return streamNotFound(tenant_id, namespace, stream);
+  if (found === undefined) {
+    return unlessStale(context, streamNotFound(tenant_id, namespace, stream));
+  }
   const { shards, routing } = found.definition;
   const shard = found.shards[index ?? shardForKey(key ?? null, shards, routing)];
   if (shard === undefined) return REFUSAL.shardRange;

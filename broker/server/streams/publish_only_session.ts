@@ -92,7 +92,7 @@ export class PublishOnlySession {
   async #authenticate({ flags, payload }: Frame): Promise<void> {
     const message = flags === 0 ? decodeMessage(payload) : null;
     const peer = message?.type === "auth" ? await this.#connection.authenticate(message) : null;
-    if (peer === null || this.#context.draining()) {
+    if (peer === null || "code" in peer || this.#context.draining()) {
       this.#ended = true;
       return;
     }

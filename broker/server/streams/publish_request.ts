@@ -112,6 +112,7 @@ export function refusalOf(
         code: "storage",
         message: outcome.message,
         ...(outcome.unsure ? {} : { retry: "retry" }),
+        ...(outcome.reason === undefined ? {} : { reason: outcome.reason }),
       };
     case "sequence_refused":
       return sequenceRefusal(outcome, request.condition as ProducerStamp);

@@ -40,7 +40,7 @@ import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "../forwarding/publish_forwards.ts";
 import { PublishRequest, refusalOf } from "./publish_request.ts";
 import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
-import { REFUSAL, streamNotFound } from "../refusal.ts";
+import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
@@ -269,7 +269,9 @@ export class Publisher {
     acked: boolean,
   ): StreamShard | Refusal {
     const stream = scope.stream();
-    if (stream === undefined) return streamNotFound(scope.tenant, scope.namespace, scope.name);
+    if (stream === undefined) {
+      return unlessStale(this.#context, streamNotFound(scope.tenant, scope.namespace, scope.name));
+    }
     const { shards, routing } = stream.definition;
     const index = explicitShard ?? (shards === 1 ? 0 : shardForKey(key, shards, routing));
     const shard = stream.shards[index];

@@ -14,6 +14,10 @@ export const DATA_DIRECTORY = "/data";
 export class Volume {
   /** Replace it only while the broker is down. */
   disk = new SimulatedDisk();
+  /** The size that the broker measures; `null`: it cannot measure free space. */
+  sizeBytes: number | null = null;
+  /** What other programs use of that. */
+  otherBytes = 0;
   /** Added to every sync and asynchronous read. */
   slowMs = 0;
   /** Syncs and asynchronous reads do not return. */
@@ -80,6 +84,11 @@ export class Volume {
       list: (path) => disk.list(path),
       fileSize: (path) => disk.fileSize(path),
       makeDirectory: (path) => disk.makeDirectory(path),
+      space: () => {
+        if (this.sizeBytes === null) return undefined;
+        const usedBytes = disk.paths().reduce((sum, path) => sum + disk.fileSize(path)!, 0);
+        return { bytes: this.sizeBytes, freeBytes: this.sizeBytes - usedBytes - this.otherBytes };
+      },
       rename: (from, to) => disk.rename(from, to),
       unlink: (path) => disk.unlink(path),
       removeDirectory: (path) => disk.removeDirectory(path),

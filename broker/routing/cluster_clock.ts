@@ -1,0 +1,132 @@
+// The time that a cluster member uses (spec/controlplane.md §7.8): its wall clock while that agrees
+// with the majority of the brokers. Rule: a step of the wall clock is not believed before the
+// majority has confirmed it, so that no timer fires and nothing expires early.
+
+import type { Logger } from "@felix/service";
+import { elapsedMs, type Instant } from "./lease.ts";
+
+/** A larger step or offset is a wrong clock. */
+const TOLERANCE_MS = 5000;
+/** An offset has to last this long: when all clocks are set, one of them is the first. */
+const CONFIRM_MS = 2000;
+/** A slower heartbeat measures its own delay rather than the clock. */
+const MAX_ROUND_TRIP_MS = 1500;
+/** How long a starting broker waits for its first comparison. */
+const FIRST_CHECK_MS = 5000;
+
+/** The time of a broker. */
+export interface BrokerClock {
+  /** Milliseconds since the Unix epoch. */
+  readonly nowMs: () => number;
+  /** Whether timers may fire and data may expire. */
+  readonly isTrusted: () => boolean;
+}
+
+/** The clock of a standalone broker, which has nothing to compare it with. */
+export const SYSTEM_CLOCK: BrokerClock = { nowMs: () => Date.now(), isTrusted: () => true };
+
+/**
+ * `doubted`: the wall clock has stepped, or differs from the majority since a moment ago. `wrong`:
+ * the majority has confirmed that it differs.
+ */
+export type ClockState = "right" | "doubted" | "wrong";
+
+/** A wall clock that is checked against the monotonic clock and against the cluster. */
+export class ClusterClock implements BrokerClock {
+  state: ClockState = "right";
+  readonly #wallMs: () => number;
+  readonly #monotonicMs: () => number;
+  readonly #log: Logger;
+  /** The trusted time minus the monotonic time. */
+  #baseMs: number;
+  /** The wall clock at the last check, if that found it right; otherwise `NaN`. */
+  #checkedMs: number;
+  /** Monotonic time since which every comparison has found an offset. */
+  #differsSinceMs = Infinity;
+  /** Monotonic time until which the first comparison is awaited. */
+  #uncheckedUntilMs = Infinity;
+
+  /** It is not trusted before `start`. */
+  constructor(wallMs: () => number, monotonicMs: () => number, log: Logger) {
+    this.#wallMs = wallMs;
+    this.#monotonicMs = monotonicMs;
+    this.#log = log;
+    this.#checkedMs = wallMs();
+    this.#baseMs = this.#checkedMs - monotonicMs();
+  }
+
+  /** The wall clock, or the cluster's time while that is wrong. */
+  readonly nowMs = (): number => {
+    const wallMs = this.#wallMs();
+    if (Math.abs(wallMs - this.#checkedMs) <= TOLERANCE_MS) return wallMs;
+    const offsetMs = this.check();
+    // In doubt either clock may be at fault, and the earlier time does no harm.
+    const isKept = this.state === "right" || (this.state === "doubted" && offsetMs < 0);
+    return isKept ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
+  };
+
+  /** False while the clock is wrong, and until the first comparison. */
+  readonly isTrusted = (): boolean =>
+    this.state !== "wrong" && this.#monotonicMs() >= this.#uncheckedUntilMs;
+
+  /** Heartbeats begin. Without a response soon, the clock is trusted as it is. */
+  start(): void {
+    this.#uncheckedUntilMs = this.#monotonicMs() + FIRST_CHECK_MS;
+  }
+
+  /** Looks for a step; call it at least once a second. Returns how far the wall clock is ahead. */
+  check(): number {
+    const wallMs = this.#wallMs();
+    const offsetMs = wallMs - this.#monotonicMs() - this.#baseMs;
+    if (this.#isTolerated(offsetMs)) {
+      this.#baseMs += offsetMs;
+      this.#checkedMs = wallMs;
+      this.#become("right", offsetMs);
+      return 0;
+    }
+    this.#checkedMs = NaN;
+    if (this.state === "right") this.#become("doubted", offsetMs);
+    return offsetMs;
+  }
+
+  /**
+   * Takes the response to a heartbeat: how far the wall clock was ahead of the majority when it was
+   * `sent`. `null`: no majority agrees. `undefined`: the control plane compares no clocks.
+   */
+  compare(sent: Instant, offsetMs: number | null | undefined): void {
+    const now = { wallMs: this.#wallMs(), monotonicMs: this.#monotonicMs() };
+    if (elapsedMs(sent, now) > MAX_ROUND_TRIP_MS) return;
+    this.#uncheckedUntilMs = -Infinity;
+    if (offsetMs === null) return;
+    const errorMs = offsetMs === undefined || this.#isTolerated(offsetMs) ? 0 : offsetMs;
+    this.#baseMs = sent.wallMs - errorMs - sent.monotonicMs;
+    if (this.check() === 0 || errorMs === 0) return;
+    this.#differsSinceMs = Math.min(this.#differsSinceMs, now.monotonicMs);
+    if (now.monotonicMs - this.#differsSinceMs >= CONFIRM_MS) this.#become("wrong", errorMs);
+  }
+
+  /** A wrong clock has to come closer than the tolerance, so that it does not flap. */
+  #isTolerated(offsetMs: number): boolean {
+    return Math.abs(offsetMs) <= (this.state === "wrong" ? TOLERANCE_MS / 2 : TOLERANCE_MS);
+  }
+
+  #become(state: ClockState, offsetMs: number): void {
+    const before = this.state;
+    if (state === before) return;
+    this.state = state;
+    const offset_ms = Math.round(offsetMs);
+    if (state === "right") {
+      this.#differsSinceMs = Infinity;
+      this.#log.info("this machine's clock agrees with the cluster again");
+    } else if (state === "doubted") {
+      const fields = { code: "clock_doubted", offset_ms };
+      this.#log.warn("this machine's clock may be wrong; comparing it with the cluster", fields);
+    } else {
+      this.#log.error("this machine's clock is wrong; its shards are handed over", {
+        code: "clock_wrong",
+        offset_ms,
+        hint: "set the clock, and check the machine's time synchronization",
+      });
+    }
+  }
+}

@@ -1,0 +1,67 @@
+// A member's clock follows the majority, and never runs ahead of it after a step.
+
+import { silentLog } from "@felix/service";
+import { assertEquals } from "@std/assert";
+import { ClusterClock } from "./cluster_clock.ts";
+
+const HOUR_MS = 3_600_000;
+const START_MS = 1_800_000_000_000;
+
+function machine(offsetMs = 0) {
+  const time = { monotonicMs: 0, offsetMs };
+  const wallMs = () => START_MS + time.monotonicMs + time.offsetMs;
+  const clock = new ClusterClock(wallMs, () => time.monotonicMs, silentLog);
+  clock.start();
+  const beat = (answer: number | null | undefined, roundTripMs = 10) => {
+    time.monotonicMs += 1000;
+    const sent = { wallMs: wallMs(), monotonicMs: time.monotonicMs };
+    time.monotonicMs += roundTripMs;
+    clock.compare(sent, answer);
+  };
+  /** Its state, how far `nowMs` is from the true time, and whether it is trusted. */
+  const seen = () => {
+    const errorMs = clock.nowMs() - START_MS - time.monotonicMs;
+    return [clock.state, errorMs, clock.isTrusted()];
+  };
+  return { time, beat, seen };
+}
+
+Deno.test("a step forward is ignored at once, then named, and forgotten when it is undone", () => {
+  const { time, beat, seen } = machine();
+  beat(0);
+  time.offsetMs = HOUR_MS;
+  assertEquals(seen(), ["doubted", 0, true]);
+  for (let count = 0; count < 3; count++) beat(HOUR_MS);
+  assertEquals(seen(), ["wrong", 0, false]);
+  beat(null);
+  assertEquals(seen(), ["wrong", 0, false]);
+  time.offsetMs = 0;
+  assertEquals(seen(), ["right", 0, true]);
+});
+
+Deno.test("a clock that is wrong from the start is never used for expiry", () => {
+  for (const offsetMs of [HOUR_MS, -HOUR_MS]) {
+    const { beat, seen } = machine(offsetMs);
+    assertEquals(seen()[2], false);
+    beat(offsetMs);
+    assertEquals(seen(), ["doubted", Math.min(0, offsetMs), true]);
+    for (let count = 0; count < 2; count++) beat(offsetMs);
+    assertEquals(seen(), ["wrong", 0, false]);
+  }
+});
+
+Deno.test("a step is followed if the majority made it too, or the control plane is older", () => {
+  for (const answer of [0, undefined]) {
+    const { time, beat, seen } = machine();
+    time.offsetMs = HOUR_MS;
+    beat(HOUR_MS);
+    beat(answer);
+    assertEquals(seen(), ["right", HOUR_MS, true]);
+  }
+});
+
+Deno.test("slow heartbeats prove nothing, and without any the clock is trusted", () => {
+  const { beat, seen } = machine();
+  for (let count = 0; count < 3; count++) beat(-8000, 8000);
+  assertEquals(seen(), ["right", 0, true]);
+});

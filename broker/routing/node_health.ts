@@ -1,0 +1,52 @@
+// What a broker reports of its machine with each heartbeat (spec/controlplane.md §7.8). Rule: a
+// change that placement acts on is sent at once.
+
+import type { ReserveStatus } from "@felix/storage";
+import type { ClusterClock } from "./cluster_clock.ts";
+
+/** Between two looks at the clock and the disk. */
+const WATCH_MS = 500;
+
+/** Where the reported facts come from. */
+export interface HealthSources {
+  readonly version: string;
+  readonly clock: ClusterClock;
+  /** `null`: there is no data directory, or its free space is unknown. */
+  readonly disk: () => ReserveStatus | null;
+  /** When the first of its certificates expires, since the Unix epoch. */
+  readonly certificateEndMs: () => number | undefined;
+}
+
+/** The `health` of a heartbeat that is sent when the wall clock reads `wallMs`. */
+export function healthReport(sources: HealthSources, wallMs: number): object {
+  const [disk, endMs] = [sources.disk(), sources.certificateEndMs()];
+  return {
+    version: sources.version,
+    clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
+    ...(disk === null ? {} : {
+      disk: {
+        bytes: disk.bytes,
+        free_bytes: disk.freeBytes,
+        reserve_bytes: disk.reserveBytes,
+        is_low: disk.isLow,
+      },
+    }),
+    ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
+  };
+}
+
+/** Calls `hurry` whenever a heartbeat should not wait, until `signal` is aborted. */
+export async function watchHealth(
+  { clock, disk }: HealthSources,
+  hurry: () => void,
+  sleep: (ms: number, signal: AbortSignal) => Promise<void>,
+  signal: AbortSignal,
+): Promise<void> {
+  clock.start();
+  for (let reported = ""; !signal.aborted; await sleep(WATCH_MS, signal)) {
+    clock.check();
+    const current = `${clock.state} ${disk()?.isLow}`;
+    if (current !== reported || clock.state === "doubted") hurry();
+    reported = current;
+  }
+}

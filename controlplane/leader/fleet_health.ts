@@ -1,0 +1,89 @@
+// What brokers have reported of their disks, clocks and certificates, as the leader knows it
+// (spec/controlplane.md §7.8). Rules: it is never written to the Raft log; clocks are compared with
+// each other on the leader's monotonic clock, so the leader's own wall clock has no vote.
+
+import type { HealthReport, NodeHealth } from "../model/node_schemas.ts";
+import type { Node } from "../model/records.ts";
+import type { NodeIncarnation } from "../state/command.ts";
+
+/** Clocks agree if they differ by this much at most. */
+export const CLOCK_TOLERANCE_MS = 5000;
+
+/** The time on which most brokers agree. */
+export interface MajorityClock {
+  /** That time minus the leader's monotonic time. */
+  readonly baseMs: number;
+  /** How many brokers agree. */
+  readonly brokers: number;
+}
+
+interface Reported {
+  readonly incarnation: number;
+  readonly atMs: number;
+  /** `undefined`: the broker's release reports nothing. */
+  readonly report: HealthReport | undefined;
+}
+
+/** The latest report of each broker. Times are monotonic milliseconds. */
+export class FleetHealth {
+  readonly #reported = new Map<string, Reported>();
+  readonly #maxAgeMs: number;
+
+  /** A clock that was reported more than `maxAgeMs` ago has no vote. */
+  constructor(maxAgeMs: number) {
+    this.#maxAgeMs = maxAgeMs;
+  }
+
+  /** Takes the report of a heartbeat; returns whether it changes what the broker may lead. */
+  hear(beat: NodeIncarnation, report: HealthReport | undefined, nowMs: number): boolean {
+    const before = this.#reported.get(beat.node_id)?.report;
+    this.#reported.set(beat.node_id, { incarnation: beat.incarnation, atMs: nowMs, report });
+    return impairmentIn(before) !== impairmentIn(report);
+  }
+
+  /** The brokers that should not lead, and why. */
+  impaired(nodes: Iterable<Node>): Map<string, "clock" | "disk"> {
+    return new Map([...nodes].flatMap((node) => {
+      const impairment = impairmentIn(this.#of(node)?.report);
+      return impairment === null ? [] : [[node.node_id, impairment] as const];
+    }));
+  }
+
+  /** `null`: no time has more than half of the brokers, counting those that are down. */
+  majority(nodes: Iterable<Node>, nowMs: number): MajorityClock | null {
+    const bases: number[] = [];
+    let voters = 0;
+    for (const node of nodes) {
+      if (node.status.lifecycle === "left") continue;
+      const reported = this.#of(node);
+      const clock = reported?.report?.clock;
+      if (reported !== undefined && clock === undefined) continue;
+      voters++;
+      if (clock === undefined || nowMs - reported!.atMs > this.#maxAgeMs) continue;
+      bases.push(clock.wall_millis - reported!.atMs);
+    }
+    bases.sort((one, other) => one - other);
+    const median = bases[bases.length >> 1] ?? NaN;
+    const brokers = bases.filter((base) => Math.abs(base - median) <= CLOCK_TOLERANCE_MS).length;
+    return 2 * brokers > voters ? { baseMs: median, brokers } : null;
+  }
+
+  /** What a listing shows of a broker; `undefined`: it has reported nothing to this leader. */
+  shown(node: Node, majority: MajorityClock | null): NodeHealth | undefined {
+    const reported = this.#of(node);
+    if (reported?.report === undefined) return undefined;
+    const { clock, ...rest } = reported.report;
+    if (clock === undefined) return rest;
+    const offset_ms = majority && Math.round(clock.wall_millis - reported.atMs - majority.baseMs);
+    return { ...rest, clock: { offset_ms, is_wrong: clock.is_wrong } };
+  }
+
+  #of({ node_id, status }: Node): Reported | undefined {
+    const reported = this.#reported.get(node_id);
+    return reported?.incarnation === status.incarnation ? reported : undefined;
+  }
+}
+
+function impairmentIn(report: HealthReport | undefined): "clock" | "disk" | null {
+  return report?.clock?.is_wrong ? "clock" : report?.disk?.is_low ? "disk" : null;
+}

@@ -1,0 +1,127 @@
+// Every instance's copy of what only the leader hears: the health of brokers, their silence and the
+// cluster's time (spec/controlplane.md §7.8). Rule: it is fetched in the background, so no request
+// waits for a leader, and it is aged by the monotonic clock, so a wrong wall clock changes nothing.
+
+import type { NodeHealth } from "../model/node_schemas.ts";
+import type { Node } from "../model/records.ts";
+import { StoreUnavailable } from "../store/metadata_store.ts";
+import type { MetadataStore } from "../store/metadata_store.ts";
+import { CLOCK_TOLERANCE_MS } from "./fleet_health.ts";
+import type { LeaderDesk } from "./leader_desk.ts";
+import type { Clocks, NodeLiveness } from "./node_liveness.ts";
+
+/** An older copy is not shown. */
+const MAX_AGE_MS = 10_000;
+/** A slower response measures its own delay rather than the clock. */
+const MAX_ROUND_TRIP_MS = 1500;
+
+/** A broker as the leader knows it. */
+export interface HeardNode {
+  readonly incarnation: number;
+  /** Milliseconds since its last heartbeat. */
+  readonly silentMs: number;
+  readonly health: NodeHealth | undefined;
+}
+
+interface Snapshot {
+  readonly nodes: readonly (readonly [string, HeardNode])[];
+  /** The cluster's time; `null`: there is no majority of two brokers or more. */
+  readonly wallMs: number | null;
+}
+
+/** What one instance knows of the brokers. */
+export class FleetView {
+  /** How far this machine's wall clock is ahead of the cluster; 0 while that is tolerated. */
+  clockOffsetMs = 0;
+  /** Called when `clockOffsetMs` leaves or reaches 0. */
+  onClockChange: ((offsetMs: number) => void) | null = null;
+  readonly #store: MetadataStore;
+  readonly #liveness: () => NodeLiveness;
+  readonly #clocks: Clocks;
+  readonly #ask: (question: null) => Promise<Snapshot>;
+  #nodes: ReadonlyMap<string, HeardNode> = new Map();
+  #fetchedMs = -Infinity;
+  /** The cluster's time minus the monotonic time; `null`: it is not known yet. */
+  #baseMs: number | null = null;
+  #comparedMs = -Infinity;
+
+  constructor(
+    store: MetadataStore,
+    desk: LeaderDesk,
+    liveness: () => NodeLiveness,
+    clocks: Clocks,
+  ) {
+    this.#store = store;
+    this.#liveness = liveness;
+    this.#clocks = clocks;
+    this.#ask = desk.add("fleet_view", () => Promise.resolve(this.#snapshot()));
+  }
+
+  /** The wall clock, or the cluster's time while that is wrong. */
+  wallMs(): number {
+    const [wallMs, nowMs] = [this.#clocks.wallMs(), this.#clocks.nowMs()];
+    const offsetMs = this.#baseMs === null ? 0 : wallMs - nowMs - this.#baseMs;
+    if (Math.abs(offsetMs) <= CLOCK_TOLERANCE_MS) return wallMs;
+    // A step forward would expire every token before the next refresh has noticed it.
+    const isNewStep = offsetMs > 0 && nowMs - this.#comparedMs <= MAX_AGE_MS;
+    return isNewStep || this.clockOffsetMs !== 0 ? Math.floor(wallMs - offsetMs) : wallMs;
+  }
+
+  /** Returns a lookup for one listing; `undefined`: the leader's knowledge is not available. */
+  reader(): (node: Node) => HeardNode | undefined {
+    const { leads } = this.#store;
+    const nodes = leads ? new Map(this.#snapshot().nodes) : this.#nodes;
+    const ageMs = leads ? 0 : this.#clocks.nowMs() - this.#fetchedMs;
+    return ({ node_id, status }) => {
+      const heard = nodes.get(node_id);
+      if (ageMs > MAX_AGE_MS || heard === undefined) return undefined;
+      // A broker that has registered since then was heard when it did.
+      return heard.incarnation < status.incarnation
+        ? { incarnation: status.incarnation, silentMs: ageMs, health: undefined }
+        : { ...heard, silentMs: heard.silentMs + ageMs };
+    };
+  }
+
+  /** Asks the leader. Without one, or with one of an earlier release, the copy ages. */
+  async refresh(): Promise<void> {
+    const { nowMs, wallMs } = this.#clocks;
+    const askedMs = nowMs();
+    try {
+      const snapshot = this.#store.leads ? this.#snapshot() : await this.#ask(null);
+      this.#nodes = new Map(snapshot.nodes);
+      this.#fetchedMs = nowMs();
+      if (snapshot.wallMs !== null && nowMs() - askedMs <= MAX_ROUND_TRIP_MS) {
+        this.#comparedMs = nowMs();
+        this.#baseMs = snapshot.wallMs - this.#comparedMs;
+        return this.#setOffset(wallMs() - snapshot.wallMs);
+      }
+    } catch (error) {
+      if (!(error instanceof StoreUnavailable)) throw error;
+    }
+    // Only a majority declares a clock wrong, but one that has been set right needs none.
+    if (this.clockOffsetMs !== 0) this.#setOffset(wallMs() - nowMs() - this.#baseMs!);
+  }
+
+  #setOffset(offsetMs: number): void {
+    const wasRight = this.clockOffsetMs === 0;
+    const isRight = Math.abs(offsetMs) <= CLOCK_TOLERANCE_MS;
+    this.clockOffsetMs = isRight ? 0 : Math.round(offsetMs);
+    if (isRight !== wasRight) this.onClockChange?.(this.clockOffsetMs);
+  }
+
+  #snapshot(): Snapshot {
+    const liveness = this.#liveness();
+    const nowMs = this.#clocks.nowMs();
+    const nodes = [...this.#store.state.nodes.values()];
+    const majority = liveness.health.majority(nodes, nowMs);
+    return {
+      nodes: nodes.map((node) => [node.node_id, {
+        incarnation: node.status.incarnation,
+        silentMs: liveness.silentMs(node, nowMs),
+        health: liveness.health.shown(node, majority),
+      }]),
+      // One broker's credential must not be enough to change when tokens expire.
+      wallMs: majority !== null && majority.brokers > 1 ? majority.baseMs + nowMs : null,
+    };
+  }
+}

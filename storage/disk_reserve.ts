@@ -1,0 +1,90 @@
+// The free space that new data may not use, so that acks, trims, deletes and metadata still can
+// (spec/storage.md §16). Rule: a write far from the reserve costs one comparison; the file system
+// is asked on a timer, and whenever half of the space above the reserve has been written.
+
+import type { DiskSpace } from "./disk/disk.ts";
+import type { StorageCounters } from "./log/storage_counters.ts";
+import { StorageError } from "./storage_error.ts";
+
+/** The default reserve is this part of the volume, and `MAX_DEFAULT_BYTES` at most. */
+const DEFAULT_SHARE = 1 / 8;
+const MAX_DEFAULT_BYTES = 1024 * 1024 * 1024;
+/** Writes resume at this multiple of the reserve, so that a full disk does not flap. */
+const RESUME_FACTOR = 1.25;
+/** Bytes that are appended between two measurements at least, apart from those of the timer. */
+const MIN_STEP_BYTES = 64 * 1024;
+
+/** How much space a store keeps free. */
+export interface ReserveSettings {
+  /** 0: none. `null`: an eighth of the volume, and 1 GiB at most. */
+  readonly bytes: number | null;
+  /** Stores of this process that write to the volume; 1 or more. */
+  readonly writers: number;
+}
+
+/** The volume of a store at its last measurement. */
+export interface ReserveStatus extends DiskSpace {
+  readonly reserveBytes: number;
+  /** Whether new data is refused. */
+  readonly isLow: boolean;
+}
+
+/** The reserve of one store. Where free space cannot be measured, it refuses nothing. */
+export class DiskReserve {
+  /** `null`: free space is unknown. */
+  status: ReserveStatus | null = null;
+  readonly #space: () => DiskSpace | undefined;
+  readonly #settings: ReserveSettings;
+  readonly #counters: StorageCounters;
+  /** `appendedBytes` at the last measurement. */
+  #measuredAt = 0;
+  /** While `appendedBytes` stays below this, every write fits. */
+  #safeBelow = Infinity;
+
+  /** Measures once. `counters` are those of the store's logs. */
+  constructor(
+    space: () => DiskSpace | undefined,
+    settings: ReserveSettings,
+    counters: StorageCounters,
+  ) {
+    this.#space = space;
+    this.#settings = settings;
+    this.#counters = counters;
+    this.measure();
+  }
+
+  /** Asks the file system, and returns the new `status`. */
+  measure(): ReserveStatus | null {
+    const space = this.#space();
+    this.#measuredAt = this.#counters.appendedBytes;
+    this.#safeBelow = Infinity;
+    if (space === undefined) return this.status = null;
+    const { bytes, writers } = this.#settings;
+    const reserveBytes = bytes ??
+      Math.min(MAX_DEFAULT_BYTES, Math.floor(space.bytes * DEFAULT_SHARE));
+    const spareBytes = space.freeBytes - reserveBytes * (this.status?.isLow ? RESUME_FACTOR : 1);
+    if (reserveBytes > 0) this.#safeBelow = this.#measuredAt + spareBytes / (2 * writers);
+    return this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
+  }
+
+  /**
+   * Refuses `bytes` of new data if they would use the reserve. A follower (`isFollower`) may use
+   * half of it, so that it can store what a leader with as much free space has accepted.
+   *
+   * @throws {StorageError} `full`
+   */
+  check(bytes: number, isFollower = false): void {
+    const { appendedBytes } = this.#counters;
+    if (appendedBytes + bytes < this.#safeBelow) return;
+    if (appendedBytes - this.#measuredAt >= MIN_STEP_BYTES) this.measure();
+    if (this.status === null) return;
+    const { freeBytes, reserveBytes, isLow } = this.status;
+    const floorBytes = isFollower ? reserveBytes / 2 : reserveBytes;
+    const isReached = isFollower ? freeBytes < floorBytes : isLow;
+    // The write that crosses the floor may take half of what is below it.
+    if (!isReached && freeBytes - bytes >= floorBytes / 2) return;
+    this.#counters.fullWrites++;
+    const message = `the disk is full: ${freeBytes} bytes are free, ${reserveBytes} are reserved`;
+    throw new StorageError("full", message);
+  }
+}

@@ -1,0 +1,210 @@
+// One full disk, wrong clock or early start does not stop the cluster, and is reported as what it
+// is (spec/storage.md §16, spec/controlplane.md §7.8, §11.3).
+
+import { FelixError } from "@felix/client/errors";
+import { SimulatedDisk } from "@felix/storage";
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { poll, sleep } from "../../../support/poll.ts";
+import type { SimulatedBroker } from "../broker.ts";
+import type { SimulatedCluster } from "../cluster.ts";
+import type { Scenarios } from "../scenario.ts";
+import { connectRaw, create, nextLeader, startLoad } from "./scene.ts";
+import { asSteps } from "./steps.ts";
+
+const MIB = 1024 * 1024;
+const HOUR_MS = 3_600_000;
+const SINGLE = { replicas: 1, consistency: "Leader" } as const;
+
+interface NodeHealth {
+  readonly disk?: { readonly is_low: boolean };
+  readonly clock?: { readonly offset_ms: number | null; readonly is_wrong: boolean };
+}
+
+async function healthOf({ plane }: SimulatedCluster, { id }: SimulatedBroker) {
+  return (await plane.ask<{ health?: NodeHealth }>("GET", `/v1/nodes/${id}`)).health;
+}
+
+/** Restarts the brokers on volumes whose free space they can measure. */
+async function limitVolumes(cluster: SimulatedCluster): Promise<void> {
+  for (const broker of cluster.brokers) {
+    await broker.stop();
+    broker.volume.sizeBytes = 16 * MIB;
+    broker.start();
+  }
+  await poll(async () => (await cluster.members()).length === cluster.brokers.length);
+}
+
+async function isRefusedAsFull(call: () => Promise<unknown>): Promise<void> {
+  const error = await assertRejects(call, FelixError, "disk is full");
+  assertEquals([error.code, error.retryable, error.detail?.reason], ["storage", true, "disk_full"]);
+}
+
+async function fillAllDisks(cluster: SimulatedCluster): Promise<void> {
+  await limitVolumes(cluster);
+  for (const name of ["big", "jobs"]) await create(cluster, "stream", name);
+  await create(cluster, "cache", "values");
+  const client = await cluster.connect();
+  const [big, jobs, cache] = [client.stream("big"), client.stream("jobs"), client.cache("values")];
+  await jobs.publish("job");
+  await cache.put("key", "value");
+  let next = 0n;
+  await poll(async () => {
+    await big.publish(new Uint8Array(60_000)).then(({ offset }) => next = offset! + 1n, () => {});
+    const health = await Promise.all(cluster.brokers.map((each) => healthOf(cluster, each)));
+    return health.every((each) => each?.disk?.is_low);
+  }, { everyMs: 1, deadlineMs: 120_000, what: "three full disks" });
+  await cluster.settled();
+  await isRefusedAsFull(() => jobs.publish("more"));
+  await isRefusedAsFull(() => jobs.publish("later", { delayMs: 1000 }));
+  await isRefusedAsFull(() => cache.put("key", "other"));
+  for (const broker of cluster.brokers) {
+    assert(await broker.metric("felix_storage_disk_free_bytes") > MIB, "half of the reserve");
+  }
+  const [claim] = await jobs.group("workers").poll({ maxRecords: 1 });
+  await claim!.ack();
+  await cache.delete("key");
+  // An election writes a record too.
+  const leader = await cluster.leaderOf("big");
+  await leader.stop();
+  await nextLeader(cluster, "big", leader);
+  leader.start();
+  await cluster.settled();
+  const end = await poll(async () => (await big.read({ from: next })).next, { what: "a read" });
+  await big.trim(next, { expectedOffset: end });
+  await poll(() => jobs.publish("more"), { deadlineMs: 60_000, what: "a write after the trim" });
+}
+
+async function fillOneDisk(cluster: SimulatedCluster): Promise<void> {
+  await limitVolumes(cluster);
+  const [leader] = await create(cluster, "stream", "orders");
+  const load = await startLoad(cluster, "orders");
+  leader.volume.otherBytes = 15.5 * MIB;
+  const next = await nextLeader(cluster, "orders", leader);
+  await load.flows();
+  await load.flows(200);
+  const lag = await next.metric("felix_broker_replication_lag_records");
+  assert(lag >= 200, "the full follower has written into its reserve");
+  leader.volume.otherBytes = 0;
+  await cluster.settled();
+  assertEquals((await load.finish()).slice(0, 10), []);
+}
+
+/** The clock of each leader jumps in turn, with the control plane's if `isShared`. */
+function jump(offsetMs: number, isShared = false) {
+  return async (cluster: SimulatedCluster): Promise<void> => {
+    const retention = { max_age_seconds: 600, max_size_bytes: null };
+    await create(cluster, "stream", "orders", { retention });
+    await create(cluster, "cache", "values");
+    const client = await cluster.connect();
+    const [orders, cache] = [client.stream("orders"), client.cache("values")];
+    for (let count = 0; count < 3; count++) await orders.publish(new Uint8Array(60_000));
+    await orders.publish("later", { delayMs: 600_000 });
+    await cache.put("key", "value", { ttlMs: 600_000 });
+    const setClock = (broker: SimulatedBroker, toMs: number): void => {
+      broker.process.wallOffsetMs = toMs;
+      if (isShared) cluster.plane.process.wallOffsetMs = toMs;
+    };
+    for (const name of ["orders", "values"]) {
+      const wrong = await cluster.leaderOf(name);
+      setClock(wrong, offsetMs);
+      await nextLeader(cluster, name, wrong);
+      await sleep(20_000);
+      assert(await cluster.leaderOf(name) !== wrong, "balancing gave the shard back");
+      const { placement } = await cluster.plane.ask<{ placement: object }>(
+        "GET",
+        `/v1/nodes/${wrong.id}`,
+      );
+      assert(JSON.stringify(placement).includes("its clock is wrong"));
+      for (const each of cluster.brokers) {
+        const { is_wrong, offset_ms } = (await healthOf(cluster, each))!.clock!;
+        const expected = each === wrong ? [true, offsetMs, 1] : [false, 0, 0];
+        const metric = await each.metric("felix_broker_clock_wrong");
+        assertEquals([is_wrong, Math.round(offset_ms! / 1000) * 1000 + 0, metric], expected);
+        assertEquals(await each.metric("felix_storage_retention_segments_deleted_total"), 0);
+      }
+      assert(await cache.get("key") !== null, "the entry has expired early");
+      assertEquals((await orders.read()).records.length, 3, "records were removed or added");
+      setClock(wrong, 0);
+      await poll(async () => !(await healthOf(cluster, wrong))!.clock!.is_wrong);
+    }
+    await orders.publish("x");
+  };
+}
+
+async function holdTimers(cluster: SimulatedCluster): Promise<void> {
+  const [leader] = await create(cluster, "stream", "orders");
+  await cluster.plane.ask("POST", "/v1/placement/pause");
+  const orders = (await cluster.connect()).stream("orders");
+  await orders.publish("later", { delayMs: 10_000 });
+  leader.process.wallOffsetMs = HOUR_MS;
+  await sleep(20_000);
+  assertEquals((await orders.read()).records.length, 0);
+  leader.process.wallOffsetMs = 0;
+  await poll(async () => (await orders.read()).records.length === 1, { what: "the timer" });
+}
+
+async function startFirst(cluster: SimulatedCluster): Promise<void> {
+  const [broker] = await create(cluster, "stream", "known");
+  const stranger = cluster.brokers.find((each) => each !== broker)!;
+  await (await cluster.connect()).stream("known").publish("x");
+  await broker.stop();
+  await cluster.createStream("new");
+  const reconnect = cluster.cut(broker, cluster.plane);
+  broker.start();
+  await poll(() => broker.isReady, { what: "a start from cached metadata" });
+  const ask = await connectRaw(cluster, broker);
+  const publish = (stream: string) => ask("publish", { stream, payload: "", ack: "per_message" });
+  assertEquals(await publish("known"), "publish_ok");
+  assertEquals(await publish("new"), "publish_error shard_unavailable not_ready");
+  assertEquals(await ask("stream_shards", { stream: "new" }), "error shard_unavailable not_ready");
+  reconnect();
+  await poll(async () => await publish("missing") === "publish_error not_found");
+
+  // This one has no cached keys, and cannot tell a good token from a bad one.
+  await stranger.stop();
+  const { disk } = stranger.volume;
+  const memory = JSON.parse(new TextDecoder().decode(disk.bytes("/data/cluster.json")));
+  const withoutKeys = JSON.stringify({ ...memory, keys: {} });
+  disk.setBytes("/data/cluster.json", new TextEncoder().encode(withoutKeys));
+  cluster.cut(stranger, cluster.plane);
+  stranger.start();
+  await poll(() => stranger.isReady, { what: "a start from cached metadata" });
+  const alone = () => cluster.connect({ addresses: [stranger.address] });
+  const error = await assertRejects(alone, FelixError, "control plane");
+  assert(error.retryable, error.code);
+}
+
+async function wipe(cluster: SimulatedCluster): Promise<void> {
+  const [, follower] = await create(cluster, "stream", "orders");
+  await (await cluster.connect()).stream("orders").publish(new Uint8Array(50_000));
+  follower.kill();
+  follower.volume.disk = new SimulatedDisk();
+  follower.start();
+  await poll(
+    async () => follower.isReady && await follower.metric("felix_storage_bytes") > 50_000,
+    {
+      deadlineMs: 60_000,
+      what: "a rebuilt replica",
+    },
+  );
+  await cluster.settled();
+}
+
+export const SCENARIOS: Scenarios = {
+  "full disks refuse data, serve acks, deletes and elections, and a trim frees them": {
+    run: fillAllDisks,
+  },
+  "one full disk hands over its shards, and catches up when it has space": { run: fillOneDisk },
+  "a clock an hour ahead expires nothing, and hands over its shards": { run: jump(HOUR_MS) },
+  "a clock an hour behind hands over its shards": { run: jump(-HOUR_MS) },
+  "a wrong clock that the control plane shares is outvoted": { run: jump(48 * HOUR_MS, true) },
+  "a wrong clock hands over shards with one replica": { profile: SINGLE, run: jump(HOUR_MS) },
+  "a wrong clock that keeps its shard fires no timer until it is right": { run: holdTimers },
+  "a start before the control plane refuses what is unknown as transient": {
+    profile: SINGLE,
+    run: startFirst,
+  },
+  "a wiped broker that is back is rebuilt at once": { run: wipe },
+};
+
+Deno.test("one bad machine does not stop the cluster", asSteps(import.meta.url, SCENARIOS));
