@@ -143,6 +143,18 @@ async function holdTimers(cluster: SimulatedCluster): Promise<void> {
   await poll(async () => (await orders.read()).records.length === 1, { what: "the timer" });
 }
 
+async function holdRetention(cluster: SimulatedCluster): Promise<void> {
+  const retention = { max_age_seconds: 10, max_size_bytes: null };
+  const [, follower] = await create(cluster, "stream", "orders", { retention });
+  await (await cluster.connect()).stream("orders").publish("x");
+  follower.process.wallOffsetMs = HOUR_MS;
+  await sleep(30_000);
+  const removed = () => follower.metric("felix_storage_retention_segments_deleted_total");
+  assertEquals(await removed(), 0);
+  follower.process.wallOffsetMs = 0;
+  await poll(async () => await removed() > 0, { what: "retention" });
+}
+
 async function startFirst(cluster: SimulatedCluster): Promise<void> {
   const [broker] = await create(cluster, "stream", "known");
   const stranger = cluster.brokers.find((each) => each !== broker)!;
@@ -200,6 +212,7 @@ export const SCENARIOS: Scenarios = {
   "a wrong clock that the control plane shares is outvoted": { run: jump(48 * HOUR_MS, true) },
   "a wrong clock hands over shards with one replica": { profile: SINGLE, run: jump(HOUR_MS) },
   "a wrong clock that keeps its shard fires no timer until it is right": { run: holdTimers },
+  "a follower with a wrong clock removes nothing by age until it is right": { run: holdRetention },
   "a start before the control plane refuses what is unknown as transient": {
     profile: SINGLE,
     run: startFirst,
