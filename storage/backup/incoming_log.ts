@@ -36,6 +36,7 @@ export class IncomingLog {
     const log = this.#log;
     const bytes = joined(this.#partial, chunk);
     const batch = new StoredBatch(bytes, log.tail, log.label);
+    log.checkSpace(batch.size);
     if (batch.count > 0) await log.stageStored(batch);
     this.#partial = bytes.slice(batch.consumed);
   }
