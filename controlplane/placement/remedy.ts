@@ -48,18 +48,21 @@ export function canBeServed(pass: Pass, shard: Shard, current: ShardAssignment):
     2 * counted.filter((id) => isSound(pass, shard, id)).length > counted.length;
 }
 
-/** What to do about a shard that waits for brokers that are gone; `undefined`: it does not. */
+/** What to do about a shard that waits for lost brokers or disks; `undefined`: it does not. */
 export function remedyFor(pass: Pass, shard: Shard): string | undefined {
   const { assignment: current, owner, key } = shard;
   if (current === undefined || !owner.durable || canBeServed(pass, shard, current)) return;
   const counted = members(current);
   const gone = counted.filter((id) => pass.fleet.standing(shard, id) === "gone");
-  if (gone.length === 0) return;
+  const wiped = counted.filter((id) => !gone.includes(id) && !hasItsDisk(pass, current, id));
+  if (gone.length + wiped.length === 0) return;
   const usable = counted.filter((id) => canKeep(pass, shard, current, id));
   const kept = furthest(pass.fleet, shard, usable);
   const name = `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}`;
   const command = `felix shard abandon ${name}${key.kind === "cache" ? " --cache" : ""}`;
-  const start = `start ${gone.join(" or ")}`;
+  const start = gone.length > 0
+    ? `start ${gone.join(" or ")}`
+    : `put back the data directory of ${wiped.join(" or ")}`;
   if (kept !== undefined) return `${start}, or accept a loss: ${command} --keep ${kept}`;
   const isSettling = counted.some((id) => !gone.includes(id) && hasItsDisk(pass, current, id));
   return isSettling ? start : `${start}, or lose its records: ${command}`;

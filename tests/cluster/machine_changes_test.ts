@@ -1,92 +1,21 @@
 // Removing a machine, recovering a cluster and regaining access, with the commands of
 // docs/operations.md, on `felix server` processes and under a load whose acks are checked.
 
-import { connect } from "@felix/client";
 import { AdminClient } from "@felix/client/admin";
 import { assert, assertEquals, assertMatch, assertRejects } from "@std/assert";
-import { freeBasePort, Machines } from "../support/machines.ts";
+import { Machines } from "../support/machines.ts";
+import {
+  boot,
+  commandsOf,
+  credentialsOf,
+  expectMembers,
+  felix,
+  found,
+  PATIENT,
+  underLoad,
+} from "../support/operations_page.ts";
 import { poll } from "../support/poll.ts";
-import { REPOSITORY_ROOT } from "../support/repository.ts";
-import { installFelix, shellBlocks } from "../support/shell_page.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
-
-const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
-
-/** The shell blocks of one section of the page, with loopback addresses. */
-async function commandsOf(heading: string): Promise<string[]> {
-  const page = await Deno.readTextFile(new URL("docs/operations.md", REPOSITORY_ROOT));
-  const section = page.split("\n## ").find((text) => text.startsWith(`${heading}\n`))!;
-  return shellBlocks(section.replaceAll("10.0.0.", "127.0.0.")).map(({ code }) => code);
-}
-
-/** Starts three machines with the stream `orders`. */
-async function found(machines: Machines, flags = ""): Promise<void> {
-  await installFelix(machines.folder);
-  const hosts = "--hosts 127.0.0.1,127.0.0.2,127.0.0.3";
-  await machines.shell.type(
-    `felix cluster init ${hosts} ${flags} --out prod --base-port ${await freeBasePort()}`,
-  );
-  await boot(machines, 1, 2, 3);
-  await poll(() => felix(machines, "stream create orders"), PATIENT);
-}
-
-async function boot(machines: Machines, ...ids: number[]): Promise<void> {
-  for (const id of ids) {
-    await machines.install(id);
-    machines.start(id);
-  }
-}
-
-function felix({ shell }: Machines, line: string): Promise<string> {
-  return shell.type(`felix --context prod/admin ${line}`);
-}
-
-function credentialsOf({ folder }: Machines): { credentials: string } {
-  return { credentials: `${folder}/prod/admin/credentials.json` };
-}
-
-/** Publishes to `orders` before, during and after `work`; appends the acknowledged records. */
-async function underLoad(
-  machines: Machines,
-  records: string[],
-  work: () => Promise<unknown>,
-): Promise<void> {
-  const { deadlineMs } = PATIENT;
-  const patience = { reconnect: { attempts: 1000, deadlineMs }, requestTimeoutMs: deadlineMs };
-  await using client = await poll(
-    () => connect({ ...credentialsOf(machines), ...patience }),
-    PATIENT,
-  );
-  const producer = await client.stream("orders").producer();
-  const publish = async (): Promise<void> => {
-    const record = `record ${records.length}`;
-    await producer.publish(record);
-    records.push(record);
-  };
-  await publish();
-  let isWorking = true;
-  const load = async (): Promise<void> => {
-    while (isWorking) await publish().then(() => new Promise((done) => setTimeout(done, 25)));
-  };
-  const outcomes = await Promise.allSettled([work().finally(() => isWorking = false), load()]);
-  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
-  await publish();
-}
-
-/** Waits until exactly these machines vote and hold `orders`, in sync up to `records`. */
-async function expectMembers(machines: Machines, ids: readonly number[], end = 0): Promise<void> {
-  using admin = new AdminClient(credentialsOf(machines));
-  await poll(async () => {
-    const { voters, learners } = await admin.consensus();
-    assertEquals([...voters, ...learners].map(({ id }) => id), ids);
-    assertEquals(learners, []);
-    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
-    const inSync = shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset >= end);
-    assertEquals(inSync.map(({ nodeId }) => nodeId).sort(), ids.map((id) => `node-${id}`));
-    assertEquals(await admin.placement.moves(), []);
-    return true;
-  }, PATIENT);
-}
 
 /** Starts a machine that was removed, which has to refuse. */
 async function expectFenced(machines: Machines, id: number): Promise<void> {
