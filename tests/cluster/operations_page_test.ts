@@ -46,7 +46,7 @@ Deno.test("every section of the page that has commands is run by a test", async 
   assertEquals(headings.filter((heading) => !tests.includes(`commandsOf("${heading}")`)), []);
 });
 
-Deno.test("brokers are added, renamed and removed, and machines restarted, under load", async () => {
+Deno.test("brokers are added, renamed and removed, and machines restart, under load", async () => {
   await using folder = await temporaryFolder();
   await using machines = new Machines(folder.path, folder.path);
   const { shell } = machines;
