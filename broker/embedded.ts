@@ -135,6 +135,11 @@ function verifierOfAllGrants(tokens: TokenVerifier): VerifierOfAllGrants {
 
 const ON_STREAM = { "group.consume": "stream.subscribe", "group.manage": "stream.manage" } as const;
 
+const BROADER: Readonly<Record<string, string>> = {
+  "stream.read": "stream.subscribe",
+  "stream.append": "stream.publish",
+};
+
 /** What `grants` allow, what they do not know of included. */
 export function allGrants(grants: Grants): AllGrants {
   const { tenant, subject, expiresAtSeconds } = grants;
@@ -143,7 +148,10 @@ export function allGrants(grants: Grants): AllGrants {
     subject,
     expiresAtSeconds,
     viewsCluster: grants.viewsCluster ?? false,
-    allows: (action, object) => grants.allows(action, object),
+    // A verifier that predates the narrower actions is asked for those that include them.
+    allows: (action, object) =>
+      grants.allows(action, object) ||
+      Object.hasOwn(BROADER, action) && grants.allows(BROADER[action]!, object),
     allowsGroup: (action, stream, group) =>
       grants.allowsGroup?.(action, stream, group) ??
         grants.allows(ON_STREAM[action], `stream:${stream}`),

@@ -24,6 +24,7 @@ import { FelixGroup } from "./groups/group_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import { Groups } from "./groups/groups.ts";
 import { HookRunner } from "./hooks.ts";
+import type { ClientStatus } from "./hooks.ts";
 import { inspectorOf } from "./inspect/inspector.ts";
 import { Jobs } from "./jobs/jobs.ts";
 import { countQueues, findQueues } from "./jobs/list_queues.ts";
@@ -34,6 +35,7 @@ import { withCredentials } from "./credential_options.ts";
 import * as known from "./known_options.ts";
 import type { Broker } from "./link/broker.ts";
 import type { ClientCore } from "./link/client_core.ts";
+import { controlPlaneLink } from "./link/control_plane_link.ts";
 import { Fleet } from "./link/fleet.ts";
 import { withRetries } from "./link/retrier.ts";
 import { Counters } from "./metrics.ts";
@@ -55,6 +57,8 @@ import { startTimeout } from "./timeout.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
 import { staticToken } from "./token/token_provider.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
+import { createUserToken } from "./token/user_token.ts";
+import type { CreateTokenOptions } from "./token/user_token.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
 /** Milliseconds between two looks at time limits. */
@@ -113,6 +117,9 @@ export class Client implements FelixClient {
   readonly #routes: Routes;
   readonly #creator: Creator;
   readonly #stops: (() => void)[] = [];
+  readonly #access: ConnectOptions["controlPlane"];
+  /** Opened by the first `createToken`. */
+  #controlPlane: ReturnType<typeof controlPlaneLink> | null = null;
   #discovering = false;
   #closing: Promise<void> | null = null;
 
@@ -123,6 +130,7 @@ export class Client implements FelixClient {
     hooks.optionNames.check("connect", options, known.CONNECT);
     const tokens = tokenProvider(options.token, counters, hooks);
     this.tenant = settings.tenant;
+    this.#access = options.controlPlane;
     this.#core = new Core(settings, counters, hooks, tokens);
     this.#fleet = new Fleet(this.#core, (entry) => void this.#discover(entry));
     this.#queries = new Queries(this.#core, this.#fleet);
@@ -191,6 +199,10 @@ export class Client implements FelixClient {
 
   get closed(): boolean {
     return this.#core.closed;
+  }
+
+  get status(): ClientStatus {
+    return this.#core.hooks.status;
   }
 
   namespace(name: string): NamespaceView {
@@ -302,6 +314,26 @@ export class Client implements FelixClient {
     );
   }
 
+  async createToken(options: CreateTokenOptions): Promise<string> {
+    const [core, operation] = [this.#core, "createToken"];
+    core.hooks.optionNames.check(operation, options, known.CREATE_TOKEN);
+    if (this.closed) throw new ClosedError({ message: "the client is closed", operation });
+    if (this.#access === undefined) {
+      const message = "this client knows no control plane to create tokens: " +
+        "connect with credentials, without arguments, or with controlPlane";
+      throw new InvalidArgumentError({ message, operation });
+    }
+    const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
+    const { rest } = this.#controlPlane ??= controlPlaneLink(core, this.#access, pause);
+    const guard = new CallGuard(operation, options, core.settings.requestTimeoutMs);
+    try {
+      const asked = { ...options, signal: guard.signal };
+      return await guard.wait(createUserToken(rest, core.settings, asked));
+    } finally {
+      guard.dispose();
+    }
+  }
+
   endpoints(): readonly string[] {
     return this.#fleet.endpoints().map((address) => address.text);
   }
@@ -372,6 +404,7 @@ export class Client implements FelixClient {
 
   async #close(drainMs: number): Promise<void> {
     this.#core.closed = true;
+    this.#core.hooks.setStatus("closed");
     this.#creator.close();
     for (const stop of this.#stops) stop();
     const drained = Promise.all([
@@ -391,6 +424,7 @@ export class Client implements FelixClient {
     this.#groups.close();
     this.#subscriptions.close();
     this.#watches.close();
+    this.#controlPlane?.close();
     await this.#fleet.close();
   }
 

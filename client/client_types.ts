@@ -7,8 +7,10 @@ import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/gro
 import type { FeatureName } from "./features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
 import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
+import type { ClientStatus } from "./hooks.ts";
 import type { ClientMetrics } from "./metrics.ts";
 import type { StreamHandle } from "./stream_handle.ts";
+import type { CreateTokenOptions } from "./token/user_token.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 
 /** Options of `stream`, `cache` and `counters`. */
@@ -54,6 +56,8 @@ export interface FelixClient extends AsyncDisposable {
   readonly tenant: string;
   /** Whether it was closed. */
   readonly closed: boolean;
+  /** Whether it can reach its brokers; the hook `onStatus` reports changes. */
+  readonly status: ClientStatus;
   /** An operator's questions about shards and subscriptions. */
   readonly inspect: Inspector;
   /** A view on one namespace. */
@@ -82,6 +86,12 @@ export interface FelixClient extends AsyncDisposable {
    * @throws {UnsupportedError} a broker is older than 0.3.0
    */
   queues(options?: CallOptions & { readonly namespace?: string }): Promise<QueueSummary[]>;
+  /**
+   * A short-lived token for one of the application's users, to hand to a browser. Needs a client
+   * that knows its control plane, as one with `credentials` does.
+   * @throws {AdminError} `forbidden`: the client does not have one of the permissions itself
+   */
+  createToken(options: CreateTokenOptions): Promise<string>;
   /** Addresses that it may use: the ones it was given and the ones it learned. */
   endpoints(): readonly string[];
   /** Asks the entry broker which brokers there are. @throws {UnsupportedError} it does not say */

@@ -20,8 +20,21 @@ export interface FelixLogger {
   error(message: string, fields?: LogFields): void;
 }
 
+/** Whether a client can reach its brokers. */
+export interface ClientStatus {
+  /**
+   * `disconnected`: it has no connection, or no token that brokers accept. It keeps trying for as
+   * long as a call, reader or worker needs one, and otherwise connects at the next call.
+   */
+  readonly state: "connected" | "disconnected" | "closed";
+  /** The latest reason for `disconnected`; unless it is `retryable`, it is a refusal. */
+  readonly error: FelixError | null;
+}
+
 /** Called as things happen; all optional, none may throw. */
 export interface ClientHooks {
+  /** The `state` of `client.status` has changed. */
+  onStatus?(status: ClientStatus): void;
   /** A connection was opened and authenticated; `ms` it took. */
   onConnect?(info: {
     broker: string;
@@ -84,6 +97,8 @@ export class HookRunner {
   readonly optionNames: OptionNames = new OptionNames((message) =>
     this.#logger === undefined ? printWarning(message) : this.log("warn", message)
   );
+  /** The client's status now. */
+  status: ClientStatus = { state: "disconnected", error: null };
   readonly #hooks: ClientHooks;
   readonly #logger: FelixLogger | undefined;
   readonly #client: LogFields;
@@ -110,6 +125,16 @@ export class HookRunner {
       this.#complained.add(name);
       this.log("warn", `hook ${name} threw`, { reason: String(error) });
     }
+  }
+
+  /** Records the status, and reports a change of its state. `closed` is final. */
+  setStatus(state: ClientStatus["state"], error: FelixError | null = null): void {
+    const before = this.status;
+    if (before.state === "closed" || before.state === state && before.error === error) return;
+    this.status = { state, error };
+    if (before.state === state) return;
+    this.log(state === "disconnected" ? "warn" : "debug", state, { reason: error?.message });
+    this.call("onStatus", this.status);
   }
 
   /** Writes a log line if there is a logger. */

@@ -38,6 +38,7 @@ const READER = {
   buffer: { maxEvents: true, maxBytes: true, overflow: true },
   onGap: true,
   onCursorError: true,
+  resumeDeadlineMs: true,
 } as const;
 const FOLLOW = {
   ...CALL,
@@ -45,8 +46,8 @@ const FOLLOW = {
   start: true,
   queueCapacity: true,
   follow: true,
-  resumeDeadlineMs: true,
 } as const;
+export const CREATE_TOKEN = { ...CALL, subject: true, allow: true, ttlMs: true } as const;
 export const SUBSCRIBE = { ...FOLLOW, shard: true, end: true } as const;
 export const SHARDED = { ...FOLLOW, shards: true, resume: true } as const;
 export const DELETE = { ...CALL, idempotentRetry: true } as const;

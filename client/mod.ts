@@ -95,9 +95,10 @@ export type {
   StreamCheckpoint,
 } from "./subscribe/sharded_types.ts";
 export type { FeatureName } from "./features.ts";
-export type { ClientHooks, FelixLogger, LogFields } from "./hooks.ts";
+export type { ClientHooks, ClientStatus, FelixLogger, LogFields } from "./hooks.ts";
 export type { ClientMetrics } from "./metrics.ts";
 export type { TokenProvider } from "./token/token_provider.ts";
+export type { CreateTokenOptions } from "./token/user_token.ts";
 export type {
   AckDurability,
   AckMode,

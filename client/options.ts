@@ -89,7 +89,10 @@ export interface ConnectOptions {
   /** Defaults of publishes; `ackOnCommit` asks brokers to answer only after the write. */
   readonly publish?: { readonly ack?: AckMode; readonly ackOnCommit?: boolean };
   /** Defaults of subscriptions. */
-  readonly subscribe?: Pick<SubscribeOptions, "buffer" | "onGap" | "onCursorError">;
+  readonly subscribe?: Pick<
+    SubscribeOptions,
+    "buffer" | "onGap" | "onCursorError" | "resumeDeadlineMs"
+  >;
   /** Ask who published each record; default false. */
   readonly publishers?: boolean;
   /** Ask when each record was appended; default false. */

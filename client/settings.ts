@@ -12,7 +12,7 @@ import type { ConnectOptions, PoolOptions } from "./options.ts";
 import { resolvePolicy } from "./retry_policy.ts";
 import type { ResolvedPolicy } from "./retry_policy.ts";
 import type { Dialer } from "./runtime/fallback.ts";
-import { dialerFor, readTextFile } from "./runtime/runtime.ts";
+import { dialerFor, IS_BROWSER, readTextFile } from "./runtime/runtime.ts";
 import type { AckMode } from "./types.ts";
 
 /** Pool sizes with their defaults. */
@@ -49,7 +49,9 @@ export interface Settings {
   readonly ack: AckMode | undefined;
   readonly tracing: boolean;
   readonly offer: Offer;
-  readonly subscribe: NonNullable<ConnectOptions["subscribe"]>;
+  readonly subscribe: NonNullable<ConnectOptions["subscribe"]> & {
+    readonly resumeDeadlineMs: number;
+  };
   readonly requestTimeoutMs: number;
   readonly dialTimeoutMs: number;
   readonly keepAliveMs: number;
@@ -90,9 +92,16 @@ function resolveWindows(windows: ConnectOptions["windows"] = {}): CommonOptions 
   return resolved;
 }
 
+function resumeDeadlineOf({ subscribe }: ConnectOptions): number {
+  const { resumeDeadlineMs = IS_BROWSER ? Infinity : 30_000 } = subscribe ?? {};
+  return resumeDeadlineMs >= 1
+    ? resumeDeadlineMs
+    : refuse("subscribe.resumeDeadlineMs must be at least 1");
+}
+
 function resolvePools(pools: PoolOptions = {}): PoolSettings {
   const { event, cache, publish, shared } = pools;
-  const topology = pools.topology ?? "perWorkload";
+  const topology = pools.topology ?? (IS_BROWSER ? "shared" : "perWorkload");
   if (topology !== "perWorkload" && topology !== "shared") refuse(`no such topology: ${topology}`);
   const sharding = publish?.sharding ?? "hashStream";
   if (sharding !== "hashStream" && sharding !== "roundRobin") {
@@ -107,7 +116,11 @@ function resolvePools(pools: PoolOptions = {}): PoolSettings {
     publishStreams: count(publish?.streamsPerConnection, "pools.publish.streamsPerConnection", 2),
     roundRobin: sharding === "roundRobin",
     shardStreams: count(publish?.shardStreams, "pools.publish.shardStreams", 16, 0),
-    sharedConnections: count(shared?.maxConnections, "pools.shared.maxConnections", 8),
+    sharedConnections: count(
+      shared?.maxConnections,
+      "pools.shared.maxConnections",
+      IS_BROWSER ? 1 : 8,
+    ),
     sharedStreams: count(shared?.streamsPerConnection, "pools.shared.streamsPerConnection", 1024),
     eager: pools.eager ?? false,
   };
@@ -186,7 +199,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
       publishers: options.publishers ?? false,
       times: options.times ?? false,
     }),
-    subscribe: options.subscribe ?? {},
+    subscribe: { ...options.subscribe, resumeDeadlineMs: resumeDeadlineOf(options) },
     transport,
     webSocketUrl,
     windows: resolveWindows(options.windows),

@@ -1,6 +1,7 @@
 // The monotonic clock read once per turn of the event loop: calls made together share a reading,
 // which is exact enough for deadlines and much cheaper than one reading a call.
 
+import { microtask } from "./microtask.ts";
 import { monotonicMs } from "./runtime/runtime.ts";
 
 /** A clock that stands still within a turn. */
@@ -26,7 +27,7 @@ export class TurnClock {
   now(): number {
     if (this.#fresh) return this.#ms;
     this.#fresh = true;
-    queueMicrotask(this.#expire);
+    microtask(this.#expire);
     const beforeMs = this.#ms;
     this.#ms = monotonicMs();
     if (this.#ms - beforeMs > this.#stallMs) this.#onStall(this.#ms - beforeMs);

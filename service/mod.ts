@@ -20,7 +20,9 @@ export { ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
 export { boundedText } from "./rights/bounded_text.ts";
 export {
+  ALL_BROKER_ACTIONS,
   BROKER_ACTIONS,
+  IMPLIED_ACTIONS,
   MANAGE_CLUSTER,
   splitKeys,
   splitPermission,

@@ -3,7 +3,8 @@
 // broker does not know grants nothing and takes nothing from the others (spec/auth.md §4.2).
 
 import {
-  BROKER_ACTIONS,
+  ALL_BROKER_ACTIONS,
+  IMPLIED_ACTIONS,
   MANAGE_CLUSTER,
   splitKeys,
   splitPermission,
@@ -12,14 +13,7 @@ import {
 import type { Grants } from "./grants.ts";
 import { groupsOf } from "./object_path.ts";
 
-const KNOWN_ACTIONS: ReadonlySet<string> = new Set(BROKER_ACTIONS);
-
-/** Actions that a grant of another action includes. */
-const IMPLIED_BY = {
-  "group.consume": "stream.subscribe",
-  "group.manage": "stream.manage",
-  "stream.trim": "stream.manage",
-} as const satisfies Record<string, string>;
+const KNOWN_ACTIONS: ReadonlySet<string> = new Set(ALL_BROKER_ACTIONS);
 
 const MEMO_ENTRIES = 256;
 const MEMO_OBJECT_LENGTH = 512;
@@ -86,7 +80,7 @@ class TokenGrants implements Grants {
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean {
     const groups = groupsOf(stream);
     if (this.allows(action, groups + group)) return true;
-    const namesGroups = [action, IMPLIED_BY[action]].some((each) =>
+    const namesGroups = [action, IMPLIED_ACTIONS[action]].some((each) =>
       this.#patterns.get(each)?.reachesInto(groups)
     );
     return !namesGroups && this.allows(action, `stream:${stream}`);
@@ -107,8 +101,8 @@ class TokenGrants implements Grants {
 
   #matches(action: string, object: string): boolean {
     if (this.#patterns.get(action)?.matches(object)) return true;
-    const broader = action in IMPLIED_BY
-      ? IMPLIED_BY[action as keyof typeof IMPLIED_BY]
+    const broader = action in IMPLIED_ACTIONS
+      ? IMPLIED_ACTIONS[action as keyof typeof IMPLIED_ACTIONS]
       : undefined;
     return broader !== undefined && (this.#patterns.get(broader)?.matches(object) ?? false);
   }

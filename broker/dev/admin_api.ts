@@ -1,15 +1,23 @@
 // The part of the control plane's REST API that a single development broker can serve: namespaces,
-// streams and caches (spec/operations.md §17). It edits the broker's catalog, so `dev` needs no
-// control plane process.
+// streams, caches and users' tokens (spec/operations.md §17). It edits the broker's catalog, so
+// `dev` needs no control plane process.
 
+import { ALL_BROKER_ACTIONS } from "@felix/service";
 import * as z from "zod";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { namespaceIn } from "./dev_catalog.ts";
 import type { DevCatalog, Entry, Kind, Scope } from "./dev_catalog.ts";
+import type { DevelopmentTokenRequest } from "./development_token.ts";
+import { TENANT } from "./state.ts";
 
 const ROUTE = new URLPattern({
   pathname: "/v1/tenants/:tenant/namespaces/:namespace?/:kind(streams|caches)?/:name?",
 });
+/** A stream, cache, key or group, or a prefix of names or keys (spec/auth.md §8.3). */
+const ON_DATA = new RegExp(
+  `^(stream|cache|group)\\.\\w+:(stream:${TENANT}/[^:/]+/[^:/*]*\\*?|` +
+    `cache:${TENANT}/[^:/]+/([^:/*]*|[^:/*]+/[^*]*)\\*?|group:${TENANT}(/[^:/]+){3})$`,
+);
 const USE_CLUSTER = "use `deno task dev --cluster`";
 
 const Name = z.string().regex(
@@ -25,6 +33,17 @@ const Settings = z.object({
   replication_factor: z.int().min(1).max(9).default(1),
 });
 
+const UserToken = z.strictObject({
+  subject: z.string().min(1).max(200),
+  permissions: z.array(z.string()).min(1).max(256),
+  ttl_seconds: z.int().min(1).max(3600).default(900),
+});
+
+/** Signs a token for the broker. */
+export type MintToken = (
+  request: Pick<DevelopmentTokenRequest, "tenant" | "principal" | "permissions" | "ttlSeconds">,
+) => Promise<string>;
+
 /** A request that is refused, with the control plane's status and code. */
 class Refused extends Error {
   constructor(readonly status: number, readonly code: string, message: string) {
@@ -36,6 +55,7 @@ class Refused extends Error {
 export function adminApi(
   catalog: DevCatalog,
   isOperator: (token: string) => Promise<boolean>,
+  mint: MintToken,
 ): (request: Request) => Promise<Response> {
   return async (request) => {
     try {
@@ -46,12 +66,33 @@ export function adminApi(
         throw new Refused(401, "unauthorized", "use the token in operatorTokenFile of dev.json");
       }
       const body: unknown = await request.json().catch(() => null);
+      const isForUser = new URL(request.url).pathname === `/v1/tenants/${TENANT}/token/user`;
+      if (isForUser && request.method === "POST") return await userToken(body, mint);
       return await catalog.inTurn(() => answer(catalog, request, body));
     } catch (error) {
       const { status, code, message } = refusalOf(error);
       return Response.json({ code, message, request_id: null }, { status });
     }
   };
+}
+
+/** As a control plane responds to a caller that may do everything with the tenant's data. */
+async function userToken(body: unknown, mint: MintToken): Promise<Response> {
+  const { subject, permissions, ttl_seconds: ttlSeconds } = UserToken.parse(body);
+  const wrong = permissions.find((text) =>
+    !ALL_BROKER_ACTIONS.some((action) => text.startsWith(`${action}:`)) || !ON_DATA.test(text)
+  );
+  if (wrong !== undefined) {
+    const example = `stream.read:stream:${TENANT}/default/room-7`;
+    throw new Refused(
+      400,
+      "validation_error",
+      `${wrong} is no permission on data, such as ${example}`,
+    );
+  }
+  const principal = `user:${subject}`;
+  const felix_token = await mint({ tenant: TENANT, principal, permissions, ttlSeconds });
+  return Response.json({ felix_token, expires_in: ttlSeconds, token_type: "Bearer" });
 }
 
 function refusalOf(error: unknown): Refused {

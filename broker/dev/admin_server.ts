@@ -41,6 +41,7 @@ export async function serveAdmin(
   const api = adminApi(
     catalog,
     (token) => jwtVerify(token, keys, { audience: AUDIENCE }).then(() => true, () => false),
+    (request) => mintDevelopmentToken(directory, request),
   );
   const links: SignInLinks = new SignInLinks({
     namespace: NAMESPACE,

@@ -17,13 +17,13 @@ const WRITE_KEY = { owner: "key", permission: "cache.write" } as const;
 const LOG = { owner: "log", inMemory: "baseline" } as const;
 const READ = {
   ...LOG,
-  permission: "stream.subscribe",
+  permission: "stream.read",
   bytes: readBytes,
   handle: answerRead,
 } as const;
 const WRITE = {
   ...LOG,
-  permission: "stream.publish",
+  permission: "stream.append",
   bytes: writeBytes,
   handle: answerWrite,
 } as const;
@@ -51,7 +51,7 @@ const REQUESTS: RequestTable = {
   offset_for_time: READ,
   state_get: READ,
   publish_if: WRITE,
-  commit: { ...WRITE, feature: "atomic_commit" },
+  commit: { ...WRITE, permission: "stream.publish", feature: "atomic_commit" },
   trim_before: { ...WRITE, permission: "stream.trim", feature: "head_trim" },
 
   group_poll: { ...CONSUME, waits: true, handle: claims.poll },

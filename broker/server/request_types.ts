@@ -56,7 +56,7 @@ export interface KeyRow extends Row {
 /** Served by the leader of a stream's shard; other brokers redirect. */
 export interface LogRow<Request> extends HandledRow<Request, LogCall> {
   readonly owner: "log";
-  readonly permission: "stream.subscribe" | "stream.publish" | "stream.trim";
+  readonly permission: "stream.read" | "stream.append" | "stream.publish" | "stream.trim";
 }
 
 /** Served by the leader of a stream's shard, once a majority has confirmed that it still leads. */

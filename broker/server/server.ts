@@ -87,6 +87,7 @@ class BrokerServer implements RunningBroker {
   readonly #storageLog = new LogGate();
   /** So do refused tokens. */
   readonly #authLog = new LogGate();
+  readonly #limitLog = new LogGate();
   readonly #sweep: ReturnType<typeof setInterval>;
   #deadline: ReturnType<typeof setTimeout> | undefined;
   #draining = false;
@@ -208,9 +209,16 @@ class BrokerServer implements RunningBroker {
       const open = this.#connections.size + this.#handshakes;
       if (this.#draining || open >= this.#options.settings.maxClientConnections) {
         connections.refusedLimit++;
+        if (!this.#draining) this.#logLimit("FELIX_MAX_CLIENT_CONNECTIONS");
         incoming.refuse();
       } else this.#admit(incoming, context);
     }
+  }
+
+  #logLimit(setting: string, address?: string): void {
+    if (!this.#limitLog.open(performance.now())) return;
+    const fields = { setting, address, refused: this.#limitLog.takeSuppressed() + 1 };
+    this.#options.log.warn("connection refused: too many are open", fields);
   }
 
   async #admit(incoming: IncomingConnection, context: BrokerContext): Promise<void> {
@@ -233,6 +241,7 @@ class BrokerServer implements RunningBroker {
     const same = this.#perAddress.get(address) ?? 0;
     if (settings.maxConnectionsPerIp > 0 && same >= settings.maxConnectionsPerIp) {
       metrics.connections.refusedPerIp++;
+      this.#logLimit("FELIX_MAX_CONNECTIONS_PER_IP", address);
       connection.close(CLOSE_SHUTDOWN, "too many connections from this address");
       return;
     }

@@ -87,12 +87,17 @@ export class Rest {
   }
 
   /** Reads something, from whichever member answers. */
-  async get<Answer>(path: string, ask: Ask = {}): Promise<Answer> {
+  get<Answer>(path: string, ask: Ask = {}): Promise<Answer> {
+    return this.repeatable("GET", path, ask);
+  }
+
+  /** Sends a request that changes nothing to one member after the other, until one answers. */
+  async repeatable<Answer>(method: "GET" | "POST", path: string, ask: Ask): Promise<Answer> {
     const { urls, retries, pause } = this.#options;
     const attempts = Math.max(retries + 1, urls.length);
     for (let attempt = 1;; attempt++) {
       try {
-        return await this.#send<Answer>("GET", path, ask);
+        return await this.#send<Answer>(method, path, ask, true);
       } catch (error) {
         const mayHelp = error instanceof Error && "retryable" in error && error.retryable;
         if (!mayHelp || attempt >= attempts) throw error;
@@ -128,7 +133,12 @@ export class Rest {
     }
   }
 
-  async #send<Answer>(method: "GET" | Change, path: string, ask: Ask): Promise<Answer> {
+  async #send<Answer>(
+    method: "GET" | Change,
+    path: string,
+    ask: Ask,
+    isRepeatable = false,
+  ): Promise<Answer> {
     const { urls, token: provider, timeoutMs, fetch, warn } = this.#options;
     const { query = {}, body, headers = {}, waitMs = 0, signal, isVerbatim } = ask;
     signal?.throwIfAborted();
@@ -155,6 +165,7 @@ export class Rest {
       timeoutMs: timeoutMs + waitMs,
       signal,
       warn,
+      isRepeatable,
     })
       .catch((error: unknown) => {
         if (error instanceof AdminError && error.status === 401) provider.invalidate?.(token);

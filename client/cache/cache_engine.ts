@@ -10,6 +10,7 @@ import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import { endedAtOnce } from "../link/link.ts";
 import { asFelixError, judge } from "../link/retrier.ts";
+import { microtask } from "../microtask.ts";
 import { PendingCall } from "../pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
@@ -112,7 +113,7 @@ export class CacheEngine implements CacheStreamHost {
       call.later(decision.delayMs, () => this.#route(call));
     } else {
       call.state = "waiting";
-      queueMicrotask(() => call.state === "waiting" && this.#route(call));
+      microtask(() => call.state === "waiting" && this.#route(call));
     }
   }
 

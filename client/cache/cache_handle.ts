@@ -25,9 +25,6 @@ import { resolveWatch } from "./watch_options.ts";
 import type { CacheWatch, FeedItem, WatchItem, WatchOptions } from "./watch_types.ts";
 import type { Watches } from "./watches.ts";
 
-/** Milliseconds that a watch may be interrupted. */
-const RESUME_DEADLINE_MS = 30_000;
-
 /** Settings of a cache write. */
 export interface CacheWriteOptions extends CallOptions {
   /**
@@ -248,7 +245,8 @@ export class FelixCache implements CacheHandle {
   async watch(options: WatchOptions): Promise<CacheWatch> {
     this.#core.hooks.optionNames.check("cache.watch", options, known.WATCH);
     const passes = (item: FeedItem): item is WatchItem => item.type !== "snapshotEnd";
-    const purpose = { passes, resumeDeadlineMs: options.resumeDeadlineMs ?? RESUME_DEADLINE_MS };
+    const { resumeDeadlineMs = this.#core.settings.subscribe.resumeDeadlineMs } = options;
+    const purpose = { passes, resumeDeadlineMs };
     const resolved = resolveWatch(options);
     return await this.#watches.open(this.#scope.route, resolved, purpose, options);
   }

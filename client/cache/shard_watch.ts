@@ -230,7 +230,7 @@ export class ShardWatch implements FrameReceiver {
   /** Opens it again where it stopped; `null` when that cannot be done, which is told. */
   async #again(hint: BrokerAddress | null, cause: unknown): Promise<OpenWatch | null> {
     const { core } = this.#setup.context;
-    const policy = { ...core.settings.policy, attempts: Infinity };
+    const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
     const guard = new CallGuard(WATCH_OPERATION, {}, this.#setup.resumeDeadlineMs);
     this.#resuming = guard;
     try {

@@ -21,7 +21,7 @@ export interface WatchOptions extends CallOptions {
   readonly shard?: number | "all";
   /** What to do when the broker had to drop changes: watch again from there, or end. */
   readonly onLag?: "rewatch" | "end";
-  /** Milliseconds that a resume may take, or `Infinity`; default 30 000. */
+  /** Milliseconds that a resume may take, or `Infinity`; default 30 000, in browsers none. */
   readonly resumeDeadlineMs?: number;
 }
 

@@ -3,23 +3,19 @@
 
 import { AdminError } from "../admin/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
-import { Rest } from "../admin/rest.ts";
 import { streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
 import { CallGuard } from "../call_guard.ts";
 import { ClosedError, InvalidArgumentError, NotFoundError } from "../failure/classes.ts";
 import type { ClientCore } from "../link/client_core.ts";
+import { controlPlaneLink } from "../link/control_plane_link.ts";
 import { withRetries } from "../link/retrier.ts";
 import type { ControlPlaneAccess } from "../options.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Creation, Route } from "../routing/route.ts";
-import { fetchTrusting } from "../runtime/fetch.ts";
-import { staticToken } from "../token/token_provider.ts";
 
 const operation = "create";
 const POLL_MS = 50;
-/** Time limit of one request to the control plane. */
-const REQUEST_MS = 10_000;
 
 /** Creates streams and caches for one client. */
 export class Creator {
@@ -120,19 +116,8 @@ export class Creator {
         "plane to create it: connect with credentials, without arguments, or with controlPlane";
       throw new InvalidArgumentError({ message, operation, resource });
     }
-    const { url, token, caCerts } = this.#access;
-    const trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
+    const { rest, close } = controlPlaneLink(this.#core, this.#access, (ms) => guard.delay(ms));
     try {
-      const rest = new Rest({
-        urls: typeof url === "string" ? [url] : url,
-        token: typeof token === "string" ? staticToken(token) : token,
-        tenant: this.#core.settings.tenant,
-        timeoutMs: REQUEST_MS,
-        retries: 2,
-        fetch: trusting?.fetch ?? ((input, init) => fetch(input, init)),
-        pause: (ms) => guard.delay(ms),
-        warn: (reason) => this.#core.hooks.log("warn", "created with a warning", { reason }),
-      });
       const resources = (kind === "stream" ? streamsOver : cachesOver)(rest, namespace);
       // A conflict means that another process created it first, with other settings.
       const create = () => resources.create({ name }).catch(ignoring("conflict"));
@@ -140,7 +125,7 @@ export class Creator {
       await namespacesOver(rest).create({ namespace }).catch(ignoring("already_exists"));
       await create();
     } finally {
-      trusting?.close();
+      close();
     }
   }
 }

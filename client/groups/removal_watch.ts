@@ -86,7 +86,8 @@ export class RemovalWatch {
       seen.newest = claims.reduce((most, { offset }) => offset > most ? offset : most, -1n);
     } catch (error) {
       // Who may not ask, or cannot, works on.
-      if (error instanceof AuthError || error instanceof UnsupportedError) return;
+      const isRefused = error instanceof AuthError && !error.retryable;
+      if (isRefused || error instanceof UnsupportedError) return;
       for (const claim of claims) claim.release().catch(() => undefined);
       throw error;
     }

@@ -206,5 +206,6 @@ export class WorkerPlan {
 /** Whether a failed poll is worth repeating: anything but a refusal that will come again. */
 export function isPassing(error: unknown): boolean {
   if (!(error instanceof FelixError)) return true;
-  return error.retryable || error.outcomeUnknown || error.code === "timeout";
+  // After `revoked` the next stream asks for another token, and is refused if there is none.
+  return error.retryable || error.outcomeUnknown || ["timeout", "revoked"].includes(error.code);
 }

@@ -7,6 +7,7 @@ import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../failure/cl
 import { FelixError } from "../failure/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
+import { microtask } from "../microtask.ts";
 import type { StreamRouting } from "../types.ts";
 
 /** A request is closed at this size; one job may be larger. */
@@ -66,7 +67,7 @@ export class JobProducer {
     this.#queue.push({ job, call, index });
     if (this.#isRunning) return;
     this.#isRunning = true;
-    queueMicrotask(() => void this.#run());
+    microtask(() => void this.#run());
   }
 
   async #run(): Promise<void> {

@@ -6,6 +6,7 @@ import { Deque } from "../deque.ts";
 import { UnsupportedError } from "../failure/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { isPassing } from "../groups/worker_plan.ts";
+import { microtask } from "../microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 
@@ -85,7 +86,7 @@ export class ResultWaits {
     this.#shards.set(key, waits);
     return new Promise((resolve, reject) => {
       const isFirst = waits.unsent.push({ job, signal, resolve, reject }) === 1;
-      if (isFirst) queueMicrotask(() => this.#send(waits));
+      if (isFirst) microtask(() => this.#send(waits));
     });
   }
 

@@ -14,8 +14,8 @@ import { errorFromRefusal } from "../failure/broker_failure.ts";
 import { AuthError, ConnectionError, ProtocolError } from "../failure/classes.ts";
 import type { FelixError } from "../failure/felix_error.ts";
 import type { Negotiated } from "../features.ts";
-import { monotonicMs } from "../runtime/runtime.ts";
-import { tokenLife } from "../token/token_life.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { remainingMs, tokenLife } from "../token/token_life.ts";
 import type { Channel, ChannelUser } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { refusalOf } from "./refusal.ts";
@@ -24,6 +24,9 @@ import { refusalOf } from "./refusal.ts";
 const MAX_AUTH_BYTES = 65_536;
 /** Minimum time between two looks for a newer token for one stream. */
 const RENEW_MS = 5000;
+/** How long a provider may take. */
+const TOKEN_TIMEOUT_MS = 30_000;
+const EXPIRED = "the token has expired, and its provider has no newer one";
 
 /** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
 const PLAIN: Negotiated = {
@@ -140,7 +143,8 @@ async function authenticateOnce(
   channel.flushSoon();
   try {
     channel.negotiated = await stage.answer;
-    const leftMs = (tokenLife(token)?.expiresMs ?? Infinity) - Date.now();
+    const life = tokenLife(token);
+    const leftMs = life === null ? Infinity : remainingMs(life, Date.now());
     channel.credential = { token, renewAtMs: monotonicMs() + Math.max(leftMs, RENEW_MS) };
     return channel;
   } catch (error) {
@@ -159,16 +163,44 @@ export async function authenticate(
   open: () => Promise<Channel>,
   more = 0,
 ): Promise<Channel> {
-  const token = await askForToken(core);
   try {
-    return await authenticateOnce(core, open, token, more);
+    const channel = await authenticateWithRenewal(core, open, more);
+    core.hooks.setStatus("connected");
+    return channel;
   } catch (error) {
-    if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
-    core.tokens.invalidate?.(token);
-    const other = await askForToken(core);
-    if (other === token) throw error;
-    return await authenticateOnce(core, open, other, more);
+    if (error instanceof AuthError) core.hooks.setStatus("disconnected", error);
+    throw error;
   }
+}
+
+async function authenticateWithRenewal(
+  core: ClientCore,
+  open: () => Promise<Channel>,
+  more: number,
+): Promise<Channel> {
+  for (let token = await askForToken(core), isRenewed = false;; isRenewed = true) {
+    try {
+      return await authenticateOnce(core, open, token, more);
+    } catch (error) {
+      if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
+      core.tokens.invalidate?.(token);
+      const other = isRenewed ? token : await askForToken(core);
+      if (other === token) throw isOverdue(core, token) ? awaitingToken(EXPIRED, error) : error;
+      token = other;
+    }
+  }
+}
+
+/** Whether a source that can replace its token is late in doing so. */
+function isOverdue({ tokens }: ClientCore, token: string): boolean {
+  return tokens.invalidate !== undefined && (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
+}
+
+/** No usable token yet, which is no refusal: the next attempt asks again. */
+function awaitingToken(message: string, cause: unknown): AuthError {
+  const detail = { reason: "token_unavailable" };
+  const init = { message, operation: "connect", detail, retryable: true, cause };
+  return new AuthError("unauthenticated", init);
 }
 
 /** Supersedes a stream whose token has expired, before the broker's leeway ends and cuts it off. */
@@ -179,14 +211,22 @@ export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number
   askForToken(core).then((token) => channel.isSuperseded ||= token !== credential.token, () => {});
 }
 
+/** A provider ends the client's readers and workers only by throwing an `AuthError` itself. */
 async function askForToken(core: ClientCore): Promise<string> {
+  const late = new AbortController();
+  const { promise: timedOut, reject } = Promise.withResolvers<never>();
+  const stopTimer = backgroundTimeout(() => {
+    late.abort(new Error(`no response within ${TOKEN_TIMEOUT_MS} ms`));
+    reject(late.signal.reason);
+  }, TOKEN_TIMEOUT_MS);
   try {
-    return await core.tokens.token();
+    const token = await Promise.race([core.tokens.token({ signal: late.signal }), timedOut]);
+    if (typeof token === "string") return token;
+    throw new TypeError("a token is a string");
   } catch (cause) {
-    throw new AuthError("unauthenticated", {
-      message: "the token provider gave no token",
-      operation: "connect",
-      cause,
-    });
+    if (cause instanceof AuthError && !cause.retryable) throw cause;
+    throw awaitingToken("the token provider gave no token", cause);
+  } finally {
+    stopTimer();
   }
 }

@@ -151,9 +151,17 @@ export class Broker {
       return link;
     } catch (error) {
       this.trouble = error instanceof Error ? error.message : String(error);
-      if (error instanceof ConnectionError) this.suspect = true;
+      if (error instanceof ConnectionError) {
+        this.suspect = true;
+        this.#reportIfCutOff(error);
+      }
       throw error;
     }
+  }
+
+  #reportIfCutOff(error: ConnectionError): void {
+    const { counters, hooks } = this.#core;
+    if (counters.connections.open === 0) hooks.setStatus("disconnected", error);
   }
 
   #lost(): void {
@@ -174,19 +182,19 @@ export class Broker {
     const { counters, hooks } = this.#core;
     counters.connections.open--;
     counters.connections.closed++;
+    const error = info.by === "local" ? null : new ConnectionError("request", {
+      message: `connection ${info.by === "lost" ? "lost" : "closed by the broker"}`,
+      operation: "connect",
+      broker: link.broker,
+    });
     hooks.call("onDisconnect", {
       broker: link.broker,
       role: link.role,
       code: info.applicationCode,
       reason: info.reason,
-      ...(info.by === "local" ? {} : {
-        error: new ConnectionError("request", {
-          message: `connection ${info.by === "lost" ? "lost" : "closed by the broker"}`,
-          operation: "connect",
-          broker: link.broker,
-        }),
-      }),
+      ...error && { error },
     });
+    if (error !== null) this.#reportIfCutOff(error);
     hooks.log("debug", "disconnected", {
       broker: link.broker,
       role: link.role,

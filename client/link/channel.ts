@@ -9,6 +9,7 @@ import type { ByteStream } from "@felix/transport";
 import { InvalidArgumentError, ProtocolError } from "../failure/classes.ts";
 import { FelixError } from "../failure/felix_error.ts";
 import type { Negotiated } from "../features.ts";
+import { microtask } from "../microtask.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 
 /** A write buffer that grew past this is not kept. */
@@ -148,7 +149,7 @@ export class Channel {
   flushSoon(): void {
     if (this.#scheduled || this.#writing !== null) return;
     this.#scheduled = true;
-    queueMicrotask(this.#flushNow);
+    microtask(this.#flushNow);
   }
 
   /** Resolves once the transport has taken everything appended, or the channel has ended. */

@@ -345,7 +345,11 @@ export async function dial(
     core.counters.connections.failed++;
     connection?.close(0, "auth failed");
     const outcome: unknown = await dialling?.catch((failure) => failure);
-    await connection?.closed;
+    const ended = await connection?.closed;
+    if (ended?.by === "peer" && ended.reason !== "" && error instanceof ConnectionError) {
+      const message = `${address.text} closed the connection: ${ended.reason}`;
+      throw new ConnectionError(error.phase, { ...error, message, cause: error });
+    }
     if (error instanceof TimeoutError) {
       const why = isUnreachable(outcome) ? ` (${outcome.message})` : "";
       throw new ConnectionError(connection === null ? "dial" : "auth", {

@@ -10,6 +10,7 @@ import type { Broker } from "../link/broker.ts";
 import type { ClientCore } from "../link/client_core.ts";
 import type { Fleet } from "../link/fleet.ts";
 import { asFelixError, judge } from "../link/retrier.ts";
+import { microtask } from "../microtask.ts";
 import { PendingCall } from "../pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
 import { BrokerWriters } from "./broker_writers.ts";
@@ -293,7 +294,7 @@ export class Publisher implements LaneHost, WriterHost {
   #again(call: PublishCall): void {
     call.state = "waiting";
     // The writer is still settling this call: it takes its place again right after.
-    queueMicrotask(() => call.state === "waiting" && this.#start(call));
+    microtask(() => call.state === "waiting" && this.#start(call));
   }
 
   #later(call: PublishCall, delayMs: number): void {

@@ -3,9 +3,13 @@
 
 import { browserDialer } from "@felix/transport/browser";
 import { UnsupportedError } from "../failure/classes.ts";
+import { microtask } from "../microtask.ts";
 import { startTimeout } from "../timeout.ts";
 import type { Dialer } from "./fallback.ts";
 import type { TransportName } from "./runtime.ts";
+
+/** Whether this is a web page. */
+export const IS_BROWSER: boolean = true;
 
 function unsupported(feature: string, advice: string): UnsupportedError {
   const message = `browsers have no ${feature}: ${advice}`;
@@ -51,5 +55,5 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
 
 /** Calls `run` soon. A browser has no turn of the event loop that is cheap enough to wait for. */
 export function afterWrites(run: () => void): void {
-  queueMicrotask(run);
+  microtask(run);
 }

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import process from "node:process";
+import { setImmediate } from "node:timers";
 import { rootCertificates } from "node:tls";
 import {
   nativeTransport,
@@ -19,6 +20,9 @@ import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
 
 /** How a client reaches brokers: over QUIC, TLS and TCP, WebSocket, or whichever works. */
 export type TransportName = "auto" | "quic" | "tcp" | "websocket";
+
+/** Whether this is a web page, which may be offline for long and should open few sockets. */
+export const IS_BROWSER: boolean = false;
 
 /** Whether this is Deno, whose own functions know its permissions. */
 const isDeno: boolean = "Deno" in globalThis;
@@ -95,8 +99,6 @@ function unref(timer: number | { unref(): unknown }): void {
 
 /** Calls `run` once transports have had their turn to send what was written in this one. */
 export function afterWrites(run: () => void): void {
-  // Test environments such as jsdom have no immediates.
-  const later: (task: () => void) => unknown = globalThis.setImmediate ?? queueMicrotask;
   // The TCP engine sends in an immediate that may be queued after the first of these.
-  later(() => later(run));
+  setImmediate(() => setImmediate(run));
 }

@@ -338,7 +338,7 @@ export class EventFeed implements EventSink {
     const guard = new CallGuard("subscribe", {}, this.#options.resumeDeadlineMs);
     this.#resuming = guard;
     try {
-      const policy = { ...core.settings.policy, attempts: Infinity };
+      const policy = { ...core.settings.policy, attempts: Infinity, deadlineMs: Infinity };
       const open = await this.#openAt(start, hint, guard, policy);
       // `onCursorError` may have moved the start back.
       const isRewound = typeof start === "bigint" && (open.startOffset ?? start) < start;

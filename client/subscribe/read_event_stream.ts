@@ -89,7 +89,8 @@ export function endOf(message: Message, context: StreamContext): StreamEnd {
     case "error": {
       const error = errorFromRefusal(refusalOf(message), context);
       // The token's time is over: with another one it goes on, and with none it is refused.
-      return error.code === "revoked" ? { kind: "lost", cause: error } : { kind: "refused", error };
+      const mayResume = error.code === "revoked" || error.retryable;
+      return mayResume ? { kind: "lost", cause: error } : { kind: "refused", error };
     }
     default:
       throw breach(context, `${message.type} on an event stream`);

@@ -37,7 +37,7 @@ export interface SubscribeOptions extends CallOptions {
   readonly onCursorError?: "throw" | "nearest" | "earliest" | "latest";
   /** Resume after moves and lost connections; default true. */
   readonly follow?: boolean;
-  /** Milliseconds that a resume may take, or `Infinity`; default 30 000. */
+  /** Milliseconds that a resume may take, or `Infinity`; default 30 000, in browsers none. */
   readonly resumeDeadlineMs?: number;
 }
 
@@ -91,7 +91,7 @@ function oneOf<T extends string>(value: T, words: readonly T[], name: string): T
 /** Checks options and fills in defaults. @throws {InvalidArgumentError} */
 export function resolveSubscribe(
   options: SubscribeOptions,
-  defaults: Pick<SubscribeOptions, "buffer" | "onGap" | "onCursorError">,
+  defaults: Pick<SubscribeOptions, "buffer" | "onGap" | "onCursorError" | "resumeDeadlineMs">,
 ): ResolvedSubscribe {
   const { end } = options;
   if (end !== undefined) requireOffset(end, "end", "subscribe");
@@ -128,6 +128,6 @@ export function resolveSubscribe(
     follow: options.follow ?? true,
     resumeDeadlineMs: options.resumeDeadlineMs === Infinity
       ? Infinity
-      : count(options.resumeDeadlineMs, "resumeDeadlineMs", 30_000, 1),
+      : count(options.resumeDeadlineMs, "resumeDeadlineMs", defaults.resumeDeadlineMs ?? 30_000, 1),
   };
 }

@@ -2,7 +2,7 @@
 // come together share one fetch, and a fetch that fails does not take away a token that still holds
 // (spec/client.md §14).
 
-import { refreshAtMs, tokenLife } from "./token_life.ts";
+import { refreshAtMs, remainingMs, tokenLife } from "./token_life.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
 /** Settings of {@link refreshingToken}. */
@@ -61,7 +61,7 @@ class RefreshingToken implements TokenProvider {
   #hold(token: string): void {
     const life = tokenLife(token);
     this.#held = token;
-    this.#expiresMs = life === null ? Infinity : life.expiresMs;
+    this.#expiresMs = life === null ? Infinity : this.#now() + remainingMs(life, this.#now());
     this.#refreshMs = life === null ? Infinity : refreshAtMs(life, this.#now());
   }
 
@@ -102,7 +102,11 @@ class RefreshingToken implements TokenProvider {
       return await Promise.race([fetching.result, aborted]);
     } finally {
       give();
-      if (--fetching.waiting === 0 && this.#fetching === fetching) fetching.abort.abort();
+      if (--fetching.waiting === 0 && this.#fetching === fetching) {
+        // A fetch that ignores its signal may never end, so the next caller starts another.
+        this.#fetching = null;
+        fetching.abort.abort();
+      }
     }
   }
 }

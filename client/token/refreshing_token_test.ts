@@ -108,3 +108,27 @@ Deno.test("life of a token", () => {
   assertEquals(tokenLife("opaque"), null);
   assertEquals(tokenLife("a.!!!.c"), null);
 });
+
+Deno.test("a clock that is an hour wrong neither fetches for every call nor too late", async () => {
+  for (const wrongMs of [3_600_000, -3_600_000]) {
+    let [seconds, fetches] = [10_000, 0];
+    const provider = refreshingToken({
+      now: () => seconds * 1000 + wrongMs,
+      fetch: () => Promise.resolve(jwt({ iat: seconds, exp: seconds + 300, n: ++fetches })),
+    });
+    await provider.token();
+    seconds += 199;
+    await provider.token();
+    assertEquals(fetches, 1);
+    seconds += 2;
+    await provider.token();
+    assertEquals(fetches, 2);
+  }
+});
+
+Deno.test("a fetch that never ends does not hold up the next caller", async () => {
+  const results = [new Promise<string>(() => {}), Promise.resolve("second")];
+  const provider = refreshingToken({ fetch: () => results.shift()! });
+  await assertRejects(async () => await provider.token({ signal: AbortSignal.timeout(1) }));
+  assertEquals(await provider.token(), "second");
+});

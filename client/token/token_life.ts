@@ -29,7 +29,16 @@ export function tokenLife(token: string): TokenLife | null {
   return { issuedMs: issued, expiresMs: exp * 1000 };
 }
 
+/**
+ * What is left at `nowMs` of a token that has just been issued or accepted. If that time lies
+ * outside its life, this machine's clock is wrong, and the token counts as new.
+ */
+export function remainingMs({ issuedMs, expiresMs }: TokenLife, nowMs: number): number {
+  const isClockWrong = issuedMs !== undefined && (nowMs < issuedMs || nowMs >= expiresMs);
+  return Math.max(0, expiresMs - (isClockWrong ? issuedMs : nowMs));
+}
+
 /** When to replace a token held since `heldSinceMs`: after two thirds of what was left of it. */
 export function refreshAtMs(life: TokenLife, heldSinceMs: number): number {
-  return heldSinceMs + Math.max(0, life.expiresMs - heldSinceMs) * (2 / 3);
+  return heldSinceMs + remainingMs(life, heldSinceMs) * (2 / 3);
 }

@@ -4,7 +4,7 @@
 export type AuditEventName =
   | `${"tenant" | "namespace" | "stream" | "cache"}.${"create" | "delete"}`
   | `${"stream" | "cache" | "node"}.patch`
-  | `token.${"exchange" | "refresh" | "replay" | "delegate" | "dev" | "credential"}`
+  | `token.${"exchange" | "refresh" | "replay" | "delegate" | "dev" | "credential" | "user"}`
   | `credential.${"create" | "rotate" | "delete"}`
   | `rbac.${"policy" | "grouping"}.${"add" | "remove"}`
   | `idp.${"upsert" | "delete"}`

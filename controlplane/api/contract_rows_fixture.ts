@@ -355,6 +355,12 @@ const CREDENTIALS: readonly ContractRow[] = [
     }),
     status: 200,
   },
+  {
+    route: `POST ${T}/token/user`,
+    rights: ["t1", "stream.subscribe:stream:t1/ns/room-*"],
+    body: { subject: "ada", permissions: ["stream.read:stream:t1/ns/room-7"] },
+    status: 200,
+  },
   { route: `DELETE ${T}/credentials/{credential}`, rights: GRANTOR, ...SHOP, status: 204 },
 ];
 

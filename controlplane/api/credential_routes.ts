@@ -22,7 +22,7 @@ import { keyOf } from "../state/table.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { Text, TokensBody } from "./auth_schemas.ts";
+import { NarrowingBody, Text, TokensBody } from "./auth_schemas.ts";
 import { ApiError, found } from "./errors.ts";
 import { withinTenant } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
@@ -164,18 +164,18 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
   routesOf(app, context, "Credentials", "Tokens")("POST /v1/tenants/{tenant}/token/credential", {
     summary: "A token for a credential's secret, which stays valid",
     audit: "token.credential",
-    body: z.object({ name: Name, secret: Text, audience: z.string().optional() }),
+    body: z.object({ name: Name, secret: Text, ...NarrowingBody.shape }),
     answers: {
       200: json(TokensBody.omit({ refresh_token: true, refresh_expires_in: true }), "The token"),
     },
-  }, async ({ path: { tenant }, body: { name, secret, ...audience }, request }) => {
+  }, async ({ path: { tenant }, body: { name, secret, ...narrowing }, request }) => {
     request.set("object", name);
     const isCurrent = await catchUp(store);
     const credential = store.state.credentials.get(keyOf(tenant, name));
     const hashes = credential === undefined ? [] : validHashes(credential, nowMs());
     if (isOneOfSecrets(hashSecret(secret), hashes)) {
       const permissions = credentialPermissions(credential!);
-      return await tokens.grant(tenant, credentialSubject(name), permissions, audience);
+      return await tokens.grant(tenant, credentialSubject(name), permissions, narrowing);
     }
     if (!isCurrent) throw new Refused("cannot_verify", "this instance is not ready yet");
     const advice = "it may have been rotated or deleted; ask an administrator for a new file";

@@ -128,3 +128,41 @@ Deno.test("revoking a broker's credential warns, and its token registers no more
   assertStringIncludes(headers.get("x-felix-warnings")!, "broker n1 drops out");
   assertEquals((await api.ask("POST /v1/nodes", token, node)).status, 401);
 });
+
+Deno.test("an exchange returns no more than was asked for", async () => {
+  const { api, create } = await open();
+  const { secret } = (await create("shop", ["stream.subscribe:stream:t1/shop/*", PUBLISH])).body;
+  const narrowing = { requested: ["stream.subscribe"], resources: ["stream:t1/shop/a"] };
+  const asked = { name: "shop", secret, ...narrowing };
+  const { body } = await api.ask("POST /v1/tenants/t1/token/credential", null, asked);
+  const { perms } = readUnverified(body.felix_token).payload;
+  assertEquals(perms, ["stream.subscribe:stream:t1/shop/a"]);
+});
+
+Deno.test("a user's token names its creator, and is not stored", async () => {
+  const { api, create, exchange } = await open();
+  const { secret } = (await create("shop", ["stream.publish:stream:t1/shop/room-*"])).body;
+  const backend = (await exchange("shop", secret, "felix-controlplane")).body.felix_token;
+  const permissions = ["stream.append:stream:t1/shop/room-7"];
+  const ask = (more: object, token = backend) =>
+    api.ask("POST /v1/tenants/t1/token/user", token, { subject: "7", permissions, ...more });
+  const stored = () => new Blob([...saveMetadata(api.store.state)] as BlobPart[]).text();
+  const before = await stored();
+  const { felix_token } = (await ask({ ttl_seconds: 600 })).body;
+  const { sub, act, aud, perms, exp, iat } = readUnverified(felix_token).payload;
+  assertEquals([sub, act, aud, perms, Number(exp) - Number(iat)], [
+    "user:7",
+    { sub: "credential:shop" },
+    "felix-broker",
+    permissions,
+    600,
+  ]);
+  assertEquals(await stored(), before);
+  const refused = [
+    ask({ allow: [] }),
+    ask({ ttl_seconds: 3601 }),
+    ask({ permissions: [PUBLISH] }),
+    ask({}, felix_token),
+  ];
+  assertEquals((await Promise.all(refused)).map(({ status }) => status), [400, 400, 403, 401]);
+});

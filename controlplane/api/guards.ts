@@ -89,6 +89,11 @@ export function overNode(action: Action): CallerGuard {
   return ofAny((request) => demand(request, action, nodeObject(request.req.param("node")!)));
 }
 
+/** Any valid token of the path's tenant: the route judges its permissions. */
+export function anyOfTenant(): CallerGuard {
+  return ofTenant(() => {});
+}
+
 function ofTenant(judge: (request: Context<ApiVariables>) => void): CallerGuard {
   return async (request, { callers }) => {
     const tenant = request.req.param("tenant")!;

@@ -15,17 +15,35 @@ import {
   TokensBody,
 } from "./auth_schemas.ts";
 import { ErrorBody, found } from "./errors.ts";
-import { authorization, overPath } from "./guards.ts";
+import { anyOfTenant, authorization, overPath } from "./guards.ts";
 import { whyNotReady } from "./readiness.ts";
 import { json, routesOf } from "./route.ts";
 
 const TENANT = "/v1/tenants/{tenant}";
+/** A user's token outlives the permissions that it was made from by this long at most. */
+const MAX_USER_TOKEN_SECONDS = 3600;
 
 /** Adds the routes. */
 export function addTokenRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   addIssuing(app, context);
   const { store, tokenEvents } = context;
   const route = routesOf(app, context, "Tokens");
+  route(`POST ${TENANT}/token/user`, {
+    summary: "A token for one of the caller's own users, with some of the caller's permissions",
+    guard: anyOfTenant(),
+    audit: "token.user",
+    body: z.strictObject({
+      subject: Text.max(200),
+      permissions: z.array(Text).min(1).max(256),
+      ttl_seconds: z.number().int().min(1).max(MAX_USER_TOKEN_SECONDS).optional(),
+    }),
+    answers: {
+      200: json(TokensBody.omit({ refresh_token: true, refresh_expires_in: true }), "The token"),
+    },
+  }, ({ body: { subject, permissions, ttl_seconds }, caller, request }) => {
+    request.set("object", subject);
+    return context.tokens.grantToUser(caller, subject, permissions, ttl_seconds);
+  });
   route(`POST ${TENANT}/refresh-tokens/revoke`, {
     summary: "Revoke every refresh token of a principal",
     guard: overPath("tenant.manage", "tenant"),

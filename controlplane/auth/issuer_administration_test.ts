@@ -47,6 +47,7 @@ Deno.test("an administrator removes what he added unless he gains by it", async 
 /** Where removing takes more than adding, and why. */
 const UNEQUAL: Readonly<Record<string, string>> = {
   "/v1/nodes/{node}": "a broker registers itself; that it is gone for good is an operator's word",
+  "/v1/system/members/{member}": "a member joins through Raft; no route adds one",
   "/v1/tenants/{tenant}/idp-issuers/{issuer}": "as the test above has it",
 };
 

@@ -1,13 +1,13 @@
 // What may be done, and a right as text: `action:object` (spec/auth.md §8.2, §8.3). Rule: the
 // spellings are frozen, and what cannot be read grants nothing. Pure.
 
-import { BROKER_ACTIONS, splitPermission } from "@felix/service";
+import { ALL_BROKER_ACTIONS, splitPermission } from "@felix/service";
 import { formatObject, parseObjectOf, within } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
 
 /** Every action. */
 export const ACTIONS = [
-  ...BROKER_ACTIONS,
+  ...ALL_BROKER_ACTIONS,
   "node.view",
   "node.manage",
   "token.delegate",
@@ -23,7 +23,7 @@ export interface Permission {
 }
 
 const KNOWN: ReadonlySet<string> = new Set(ACTIONS);
-const KNOWN_TO_BROKERS: ReadonlySet<string> = new Set(BROKER_ACTIONS);
+const KNOWN_TO_BROKERS: ReadonlySet<string> = new Set(ALL_BROKER_ACTIONS);
 
 /** Whether `text` names an action. */
 export function isAction(text: string): text is Action {

@@ -64,7 +64,10 @@ export function parseObject(text: string): RbacObject | null {
   const colon = text.indexOf(":");
   const kind = text.slice(0, Math.max(0, colon));
   const segments = text.slice(colon + 1).split("/");
-  if (!segments.every(isSegment)) return null;
+  const mayHavePrefix = kind === "stream" || kind === "cache";
+  const isValid = (name: string, at: number): boolean =>
+    isSegment(name) || mayHavePrefix && at === 2 && /^[^:*]+\*$/.test(name);
+  if (!segments.every(isValid)) return null;
   if (kind === "node") {
     const named = segments.length === 1 && segments[0] !== "*";
     return named ? { kind, tenant: null, path: segments } : null;
@@ -103,7 +106,12 @@ export function namesKeys({ kind, path }: RbacObject): boolean {
   return kind === "cache" && path.length > NAMES.cache;
 }
 
-/** A star alone is the prefix of everything; only keys have longer ones. */
+/** Whether an object is the streams or caches whose names begin with something. */
+export function namesPrefix({ path: [, name = ""] }: RbacObject): boolean {
+  return name.length > 1 && name.endsWith("*");
+}
+
+/** A star alone is the prefix of everything. */
 function covers(scope: string, name: string | undefined): boolean {
   if (name === undefined) return false;
   return scope.endsWith("*") ? name.startsWith(scope.slice(0, -1)) : scope === name;

@@ -4,6 +4,7 @@
 
 import type { Narrowing, RefreshToken } from "../model/records.ts";
 import { bearerToken } from "./caller.ts";
+import type { Caller } from "./caller.ts";
 import { effectivePermissions } from "./effective_permissions.ts";
 import type { Principal } from "./effective_permissions.ts";
 import { isAudience, mintToken } from "./felix_token.ts";
@@ -17,6 +18,7 @@ import { Refused } from "./refusal.ts";
 import { familyOf } from "./refresh_family.ts";
 import { createRefreshCredential, newFamilyId, readRefreshToken } from "./refresh_secret.ts";
 import type { TokenEvents, TokenState } from "./token_state.ts";
+import { userPermissions, withGroupLimits } from "./user_token.ts";
 
 /** Needs of a `TokenExchange`. */
 export interface TokenExchangeOptions {
@@ -141,7 +143,7 @@ export class TokenExchange {
   }
 
   /**
-   * An access token with the given permissions and no refresh token: nothing is stored.
+   * An access token with what `request` leaves of `granted`. Nothing is stored.
    *
    * @throws {Refused}
    */
@@ -149,13 +151,41 @@ export class TokenExchange {
     tenant: string,
     subject: string,
     granted: readonly Permission[],
-    request: Pick<Narrowing, "audience">,
+    request: Omit<Narrowing, "may_act">,
   ): Promise<Pick<IssuedTokens, "felix_token" | "expires_in" | "token_type">> {
-    const audience = audienceOf(request);
-    const permissions = audience === "felix-broker" ? forBrokers(granted) : granted;
+    const audience = checkRequest(tenant, request);
+    const narrowed = withGroupLimits(granted, narrow(tenant, granted, request));
+    const permissions = audience === "felix-broker" ? forBrokers(narrowed) : narrowed;
     if (permissions.length === 0) throw nothingLeft();
     const felix_token = await this.#mint(tenant, subject, { audience }, permissions);
     return { felix_token, expires_in: this.#options.accessTtlSeconds, token_type: "Bearer" };
+  }
+
+  /**
+   * A token for brokers with some of the caller's permissions, for a user that only the caller
+   * knows. Nothing is stored.
+   *
+   * @throws {Refused}
+   */
+  async grantToUser(
+    { tenant, subject: actor, permissions: held, actor: delegate }: Caller,
+    user: string,
+    wanted: readonly string[],
+    ttlSeconds: number = this.#options.accessTtlSeconds,
+  ): Promise<Pick<IssuedTokens, "felix_token" | "expires_in" | "token_type">> {
+    if (delegate !== null) {
+      throw new Refused("forbidden", "a delegated token cannot create another");
+    }
+    const { state, nowSeconds } = this.#options;
+    const permissions = userPermissions(tenant, held, wanted);
+    const keys = state.signingKeys(tenant);
+    if (keys === null) throw notReady();
+    // The prefix keeps a caller from posing as a credential or an identity provider's principal.
+    const names = { tenant, subject: `user:${user}`, actor };
+    const times = { issuedAtSeconds: nowSeconds(), ttlSeconds };
+    const content = { audience: "felix-broker", ...names, permissions, ...times } as const;
+    const felix_token = await mintToken(keys.current, content);
+    return { felix_token, expires_in: ttlSeconds, token_type: "Bearer" };
   }
 
   /** Spends `token`; answers what takes its place. */

@@ -4,10 +4,10 @@
 
 import { needsClusterRight } from "../auth/issuer_administration.ts";
 import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../auth/rbac_administration.ts";
-import { parseObject, parseObjectOf } from "../auth/rbac_object.ts";
+import { namesPrefix, parseObject, parseObjectOf } from "../auth/rbac_object.ts";
 import type { RbacObject } from "../auth/rbac_object.ts";
 import type { Grouping, Policy } from "../model/records.ts";
-import type { AuthCommand } from "./command.ts";
+import type { AuthCommand, Moment } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { Metadata, TenantAuth } from "./metadata.ts";
 import { keyOf } from "./table.ts";
@@ -25,7 +25,7 @@ export function groupingKey(tenant: string, { user, role }: Grouping): string {
 }
 
 /** Carries out a command. @throws {CommandRefused} and has changed nothing */
-export function applyAuth(state: Metadata, command: AuthCommand): unknown {
+export function applyAuth(state: Metadata, command: AuthCommand, { level }: Moment): unknown {
   const { tenant_id: tenant } = command;
   switch (command.op) {
     case "stage_signing_key": {
@@ -55,7 +55,7 @@ export function applyAuth(state: Metadata, command: AuthCommand): unknown {
       return null;
     case "add_rbac_policy":
     case "remove_rbac_policy":
-      return writePolicy(state, command);
+      return writePolicy(state, command, level);
     case "add_rbac_grouping":
     case "remove_rbac_grouping":
       return writeGrouping(state, command);
@@ -113,11 +113,13 @@ function putIssuer(
 function writePolicy(
   state: Metadata,
   command: Extract<AuthCommand, { op: "add_rbac_policy" | "remove_rbac_policy" }>,
+  level: number,
 ): null {
   const { tenant_id: tenant, policy } = command;
   keysOf(state, tenant);
   const object = parseObjectOf(tenant, policy.object);
-  if (object === null) {
+  // Entries from before level 6 were refused, and have to be again when they are replayed.
+  if (object === null || level < 6 && namesPrefix(object)) {
     throw new CommandRefused("invalid", `${policy.object} is not a valid object`);
   }
   if (!mayWritePolicy(objectsOf(command.scopes), object)) {

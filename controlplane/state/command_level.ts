@@ -1,18 +1,28 @@
 // Which level a group must have for a command (spec/raft.md §9.5). Rule: what an older member would
 // decide otherwise than this one is not proposed while there is one.
 
-import { namesKeys, parseObject } from "../auth/rbac_object.ts";
+import { splitPermission } from "@felix/service";
+import { namesKeys, namesPrefix, parseObject } from "../auth/rbac_object.ts";
 import type { Command } from "./command.ts";
 
 /** The lowest level at which every member reads `command` alike. */
 export function levelOf(command: Command): number {
-  if (command.op.includes("restore")) return 6;
+  const policies = [
+    ...("policy" in command ? [command.policy] : []),
+    ...("policies" in command ? command.policies : []),
+  ];
+  const texts = [
+    ...policies.map(({ object }) => object),
+    ...("scopes" in command ? command.scopes : []),
+  ];
+  const granted = ("permissions" in command ? command.permissions : []).map(splitPermission);
+  const objects = [...texts, ...granted.map(([, object]) => object)]
+    .flatMap((text) => parseObject(text) ?? []);
+  const actions = [...policies.map(({ action }) => action), ...granted.map(([action]) => action)];
+  const isNarrow = objects.some(namesPrefix) ||
+    actions.some((action) => action === "stream.read" || action === "stream.append");
+  if (isNarrow || command.op.includes("restore")) return 6;
   if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   if (command.op === "set_cluster_setting" || command.op === "set_region_bridge") return 5;
-  const objects = [
-    ...("policy" in command ? [command.policy.object] : []),
-    ...("policies" in command ? command.policies.map(({ object }) => object) : []),
-    ...("scopes" in command ? command.scopes : []),
-  ].map(parseObject);
-  return objects.some((object) => object !== null && namesKeys(object)) ? 4 : 1;
+  return objects.some(namesKeys) ? 4 : 1;
 }

@@ -19,3 +19,19 @@ Deno.test("credentials wait for members that can store them", () => {
   assertEquals(levelOf({ op: "rotate_credential", ...target, grace_secs: 0 }), 5);
   assertEquals(levelOf({ op: "delete_credential", ...target }), 5);
 });
+
+Deno.test("name prefixes and the narrow actions wait for members that can read them", () => {
+  const level = (action: string, object: string) => {
+    const policy = { subject: "role:app", action, object };
+    const shared = { tenant_id: "t1", scopes: ["tenant:t1"] };
+    const credential = { name: "a", secret_hash: "", created_by: "" };
+    const permissions = [`${action}:${object}`];
+    return [
+      levelOf({ op: "add_rbac_policy", ...shared, policy }),
+      levelOf({ op: "create_credential", ...shared, ...credential, permissions }),
+    ];
+  };
+  assertEquals(level("stream.publish", "stream:t1/ns/*"), [1, 5]);
+  assertEquals(level("stream.publish", "stream:t1/ns/room-*"), [6, 6]);
+  assertEquals(level("stream.read", "stream:t1/ns/a"), [6, 6]);
+});

@@ -19,6 +19,18 @@ export const BROKER_ACTIONS = [
   "group.manage",
 ] as const;
 
+/** `BROKER_ACTIONS`, whose type is public, and those that only read or only append. */
+export const ALL_BROKER_ACTIONS = [...BROKER_ACTIONS, "stream.read", "stream.append"] as const;
+
+/** For an action that another one includes, that one. */
+export const IMPLIED_ACTIONS = {
+  "group.consume": "stream.subscribe",
+  "group.manage": "stream.manage",
+  "stream.trim": "stream.manage",
+  "stream.read": "stream.subscribe",
+  "stream.append": "stream.publish",
+} as const;
+
 /** Lets its bearer inspect every tenant's shards. Brokers know it in this spelling only. */
 export const VIEW_CLUSTER = "node.view:cluster:*";
 

@@ -64,6 +64,12 @@ Deno.test("a broker and its clients need only credentials files", async () => {
   await using client = await connect({ credentials });
   await poll(() => client.stream("orders").publish("a").then(() => true), { what: "a publish" });
   await assertRejects(() => client.stream("orders").subscribe(), AuthError);
+  const token = await client.createToken({ subject: "ada", allow: ["stream.append:orders"] });
+  const reach = { addresses: `127.0.0.1:${quic}`, tenant: client.tenant, tls: { caFile } };
+  await using user = await connect({ ...reach, token });
+  await user.stream("orders").publish("from a user");
+  const more = { subject: "ada", allow: ["stream.read:orders"] };
+  await assertRejects(() => client.createToken(more), Error, "does not have stream.read");
   await done(felix, `pub orders b --credentials ${credentials}`);
   await fails(felix, 4, `node list --credentials ${credentials}`);
 

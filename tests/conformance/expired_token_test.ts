@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connect } from "@felix/client";
-import type { FelixClient } from "@felix/client";
+import type { ConnectOptions, FelixClient } from "@felix/client";
 import { routeTo } from "../support/dev_client.ts";
 import { poll, sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -21,7 +21,7 @@ const RIGHTS = [
   "group.consume:group:t1/*/*/*",
 ];
 
-function connectWith(broker: DevBroker, token: () => Promise<string>): Promise<FelixClient> {
+function connectWith(broker: DevBroker, token: ConnectOptions["token"]): Promise<FelixClient> {
   const { broker: addresses, tenant, namespace } = broker;
   return connect({
     addresses,
@@ -36,7 +36,7 @@ function connectWith(broker: DevBroker, token: () => Promise<string>): Promise<F
 Deno.test("a token whose time is over ends publishes, reads, polls and watches", async () => {
   await using broker = await DevBroker.start({ durable: true });
   const token = await broker.mintToken(RIGHTS, "p", ALMOST_OVER_SECONDS);
-  await using felix = await connectWith(broker, () => Promise.resolve(token));
+  await using felix = await connectWith(broker, token);
   await felix.stream("events").publish("a");
   await felix.cache("sessions").put("a", "1");
   await using events = await felix.stream("events").subscribe({ start: "earliest" });

@@ -95,7 +95,8 @@ export class BrowserConnection implements Connection {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    queueMicrotask(() => {
+    // Not `queueMicrotask`, which the fake timers of test runners replace.
+    void Promise.resolve().then(() => {
       this.#isScheduled = false;
       clearTimeout(this.#drainPoll);
       if (this.#hasEnded) return;

@@ -58,7 +58,7 @@ async function servePublish(
   { isAcked: acked, count, bodies, blocks }: PublishForward,
 ): Promise<Served> {
   const object = `stream:${objectPath(tenant, namespace, name)}`;
-  if (!grants.allows("stream.publish", object)) return refused("unauthorized", "stream.publish");
+  if (!grants.allows("stream.append", object)) return refused("unauthorized", "stream.publish");
   const shard = context.catalog.streams.find(tenant, namespace, name)?.shards[index];
   if (shard === undefined) return MOVED;
   const body = bodies[0] ?? new Uint8Array(0);

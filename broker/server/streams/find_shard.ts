@@ -24,7 +24,7 @@ export interface ShardNames {
 export function findShard(
   context: BrokerContext,
   peer: Peer,
-  action: "stream.subscribe" | "stream.publish" | "stream.trim",
+  action: "stream.read" | "stream.append" | "stream.publish" | "stream.trim",
   { tenant_id, namespace, stream, key, shard: index }: ShardNames,
 ): StreamShard | Refusal {
   if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;

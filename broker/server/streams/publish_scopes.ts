@@ -75,7 +75,7 @@ export class PublishScopes {
   #refusal(tenant: string, namespace: string, name: string): Refusal | null {
     if (tenant !== this.#peer.tenant) return REFUSAL.tenantMismatch;
     const object = `stream:${objectPath(tenant, namespace, name)}`;
-    return this.#peer.grants.allows("stream.publish", object) ? null : REFUSAL.forbidden;
+    return this.#peer.grants.allows("stream.append", object) ? null : REFUSAL.forbidden;
   }
 }
 

@@ -122,7 +122,7 @@ function shardFor(
   peer: Peer,
   request: SubscribeMessage,
 ): StreamShard | Refusal {
-  const shard = findShard(context, peer, "stream.subscribe", request);
+  const shard = findShard(context, peer, "stream.read", request);
   if ("code" in shard || request.end === undefined) return shard;
   return contentFor(peer, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
 }

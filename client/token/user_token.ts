@@ -1,0 +1,54 @@
+// Tokens that a backend creates for its own users (spec/auth.md §16).
+
+import type { Rest } from "../admin/rest.ts";
+import { InvalidArgumentError } from "../failure/classes.ts";
+import type { CallOptions } from "../types.ts";
+
+/** Whom a token is for, and what it allows. */
+export interface CreateTokenOptions extends CallOptions {
+  /** The user's id. Brokers know the bearer as `user:SUBJECT`. */
+  readonly subject: string;
+  /**
+   * Permissions, each of which the client must have itself: `ACTION:NAME` for a stream or cache of
+   * the client's namespace, `ACTION:CACHE/KEY` for a key, or `ACTION:KIND:TENANT/NAMESPACE/NAME`.
+   * A name or key that ends with `*` is a prefix.
+   */
+  readonly allow: readonly string[];
+  /** Its lifetime: 15 minutes by default, and at most an hour. */
+  readonly ttlMs?: number;
+}
+
+const operation = "createToken";
+
+/** Spells one entry of `allow` in full. @throws {InvalidArgumentError} */
+export function fullPermission(allow: string, tenant: string, namespace: string): string {
+  const [, action, object] = /^([^:]+):(.+)$/s.exec(allow) ?? [];
+  if (action === undefined || object === undefined) {
+    const message = `allow takes ACTION:NAME, as "stream.read:room-7", not ${
+      JSON.stringify(allow)
+    }`;
+    throw new InvalidArgumentError({ message, operation });
+  }
+  if (/^(stream|cache|group):/.test(object)) return allow;
+  return `${action}:${
+    action.startsWith("cache.") ? "cache" : "stream"
+  }:${tenant}/${namespace}/${object}`;
+}
+
+/** Asks the control plane for the token. */
+export async function createUserToken(
+  rest: Rest,
+  { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
+  { subject, allow, ttlMs, signal }: CreateTokenOptions,
+): Promise<string> {
+  if (!Array.isArray(allow)) {
+    throw new InvalidArgumentError({ message: "allow is a list of permissions", operation });
+  }
+  const body = {
+    subject,
+    permissions: allow.map((each) => fullPermission(each, tenant, namespace)),
+    ...ttlMs !== undefined && { ttlSeconds: Math.ceil(ttlMs / 1000) },
+  };
+  const path = "/v1/tenants/{tenant}/token/user";
+  return (await rest.repeatable<{ felixToken: string }>("POST", path, { body, signal })).felixToken;
+}

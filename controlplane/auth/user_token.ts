@@ -1,0 +1,75 @@
+// Which permissions a caller may pass on to a user of its own (spec/auth.md §16). Pure. Rule: at a
+// broker, the result allows nothing that the caller's permissions do not.
+
+import { IMPLIED_ACTIONS } from "@felix/service";
+import { allows, formatPermission, parsePermission } from "./permissions.ts";
+import type { Action, Permission } from "./permissions.ts";
+import { within } from "./rbac_object.ts";
+import type { RbacObject } from "./rbac_object.ts";
+import { Refused } from "./refusal.ts";
+
+const OBJECT_KINDS: readonly string[] = ["stream", "cache", "group"];
+
+/**
+ * The permissions of a user's token, if `held` has every one of `wanted`.
+ * @throws {Refused} `bad_request`, `forbidden`
+ */
+export function userPermissions(
+  tenant: string,
+  held: readonly Permission[],
+  wanted: readonly string[],
+): Permission[] {
+  const granted = wanted.map((text) => {
+    const permission = parsePermission(tenant, text);
+    const isForData = permission !== null && OBJECT_KINDS.includes(permission.object.kind) &&
+      OBJECT_KINDS.includes(permission.action.split(".")[0]!);
+    if (!isForData) {
+      const example = `stream.read:stream:${tenant}/default/room-7`;
+      throw new Refused("bad_request", `${text} is no permission on data, such as ${example}`);
+    }
+    if (mayGrant(held, permission)) return permission;
+    throw new Refused("forbidden", `the caller does not have ${text} itself`);
+  });
+  return withGroupLimits(held, granted);
+}
+
+/**
+ * Adds the permissions on single groups that limit `held` on the streams of `granted`. Without
+ * them, a permission on the stream would cover all of its groups.
+ */
+export function withGroupLimits(
+  held: readonly Permission[],
+  granted: readonly Permission[],
+): Permission[] {
+  const limits = granted.filter(({ object }) => object.kind === "stream")
+    .flatMap((permission) => groupLimitsOf(held, permission));
+  return [
+    ...new Map([...granted, ...limits].map((each) => [formatPermission(each), each])).values(),
+  ];
+}
+
+function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
+  const limits = wanted.object.kind === "group" ? groupLimitsOf(held, wanted) : [];
+  // As at a broker, which reads no other kind of object.
+  const counted = limits.length > 0
+    ? limits
+    : held.filter(({ object }) => OBJECT_KINDS.includes(object.kind));
+  const broader = (IMPLIED_ACTIONS as Partial<Record<Action, Action>>)[wanted.action];
+  return allows(counted, wanted.action, wanted.object) ||
+    broader !== undefined && allows(counted, broader, wanted.object);
+}
+
+/** Those of `held` that name groups of the permission's streams, for what it allows on groups. */
+function groupLimitsOf(held: readonly Permission[], { action, object }: Permission): Permission[] {
+  const family = (["group.consume", "group.manage"] as const)
+    .map((own): Action[] => [own, IMPLIED_ACTIONS[own]]).find((each) => each.includes(action));
+  const stream = streamOf(object);
+  return held.filter((each) =>
+    each.object.kind === "group" && family?.includes(each.action) &&
+    (within(streamOf(each.object), stream) || within(stream, streamOf(each.object)))
+  );
+}
+
+function streamOf({ tenant, path }: RbacObject): RbacObject {
+  return { kind: "stream", tenant, path: path.slice(0, 2) };
+}

@@ -1,0 +1,50 @@
+// What a caller may pass on to its users.
+
+import { assert, assertEquals, assertThrows } from "@std/assert";
+import { formatPermission, parsePermission } from "./permissions.ts";
+import { Refused } from "./refusal.ts";
+import { userPermissions } from "./user_token.ts";
+
+function pass(held: string[], wanted: string[]): string[] {
+  const parsed = held.map((text) => parsePermission("t", text)!);
+  assert(!parsed.includes(null!));
+  return userPermissions("t", parsed, wanted).map(formatPermission);
+}
+
+Deno.test("a user gets what was asked for, if the caller has it or what includes it", () => {
+  for (
+    const [held, wanted] of [
+      ["stream.subscribe:stream:t/ns/*", "stream.read:stream:t/ns/room-7"],
+      ["stream.publish:stream:t/ns/room-*", "stream.append:stream:t/ns/room-7*"],
+      ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/g"],
+      ["cache.read:cache:t/ns/c", "cache.read:cache:t/ns/c/room-7:*"],
+    ] as const
+  ) assertEquals(pass([held], [wanted]), [wanted]);
+});
+
+Deno.test("more than the caller has is forbidden, and named", () => {
+  for (
+    const [held, wanted] of [
+      ["stream.read:stream:t/ns/a", "stream.subscribe:stream:t/ns/a"],
+      ["stream.read:stream:t/ns/a", "group.consume:group:t/ns/a/g"],
+      ["stream.read:stream:t/ns/room-*", "stream.read:stream:t/ns/*"],
+      ["stream.read:stream:t/ns/room-*", "stream.read:stream:t/ns/room*"],
+      ["cache.read:cache:t/ns/c/a*", "cache.read:cache:t/ns/c"],
+      // Brokers read no tenant objects, so the caller could not do this itself.
+      ["stream.read:tenant:t", "stream.read:stream:t/ns/a"],
+    ] as const
+  ) assertThrows(() => pass([held], [wanted]), Refused, `does not have ${wanted}`);
+});
+
+Deno.test("only permissions on the tenant's data are passed on", () => {
+  const held = ["tenant.manage:tenant:t", "rbac.view:tenant:t", "node.view:cluster:*"];
+  for (const wanted of [...held, "rbac.view:stream:t/ns/a", "stream.read:stream:u/ns/a", "x"]) {
+    assertThrows(() => pass(held, [wanted]), Refused, "no permission on data");
+  }
+});
+
+Deno.test("a caller that is limited to one group cannot shed the limit", () => {
+  const held = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
+  assertEquals(pass(held, [held[0]!]), held);
+  assertThrows(() => pass(held, ["group.consume:group:t/ns/a/other"]), Refused);
+});

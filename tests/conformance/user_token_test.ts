@@ -1,0 +1,47 @@
+// A backend creates a token for one user, who can read and append, and nothing else
+// (spec/auth.md §9.2, §16).
+
+import { connect } from "@felix/client";
+import { assertEquals } from "@std/assert";
+import { startFelix } from "../../testing.ts";
+import { testWithPermissions } from "../support/permissions.ts";
+
+const codeOf = (call: Promise<unknown>) => call.then(() => "accepted", (error) => error.code);
+
+testWithPermissions("a user's token reaches its own rooms and keys only", async () => {
+  await using felix = await startFelix();
+  const backend = felix.client;
+  for (const name of ["room-7", "lobby"]) await backend.stream(name, { create: true }).publish("a");
+  await backend.cache("presence", { create: true }).put("room-7:ada", "here");
+  const allow = ["stream.read:room-*", "stream.append:room-7", "cache.read:presence/room-7:*"];
+  const token = () => backend.createToken({ subject: "ada", allow, ttlMs: 600_000 });
+  const { controlPlane: _, ...options } = felix.options;
+  await using user = await connect({ ...options, token });
+
+  const room = user.stream("room-7");
+  await using events = await room.subscribe();
+  await room.publish("b");
+  assertEquals((await events.readBatch(1))[0]!.text(), "b");
+  assertEquals((await room.read()).records.length, 2);
+  assertEquals(await codeOf(user.cache("presence").get("room-7:ada")), "accepted");
+
+  const forbidden = {
+    otherRoom: () => user.stream("lobby").subscribe({ shard: 0 }),
+    otherKey: () => user.cache("presence").get("lobby:bob"),
+    group: () => room.group("g").poll(),
+    job: () => user.queue("room-7").add(1),
+  };
+  for (const [name, call] of Object.entries(forbidden)) {
+    assertEquals([name, await codeOf(call())], [name, "forbidden"]);
+  }
+  const mistakes = [
+    user.createToken({ subject: "bob", allow }),
+    backend.createToken({ subject: "bob", allow: ["room-7"] }),
+    backend.createToken({ subject: "bob", allow: ["stream.reed:room-7"] }),
+  ];
+  assertEquals(await Promise.all(mistakes.map(codeOf)), [
+    "invalid_argument",
+    "invalid_argument",
+    "validation_error",
+  ]);
+});
