@@ -1,6 +1,7 @@
 // Which exit code a failure has (spec/operations.md §15). Rule: scripts go by the code, so it
 // follows from an error's own code and never from its text.
 
+import { TransportError } from "@felix/transport";
 import { FelixError } from "../failure/felix_error.ts";
 import { OutputClosedError } from "./host.ts";
 
@@ -32,6 +33,7 @@ const CODES: Readonly<Record<string, number>> = {
 /** The exit code for a failure. */
 export function exitCodeOf(error: unknown): number {
   if (error instanceof OutputClosedError) return 0;
+  if (error instanceof TransportError && error.code === "bad_certificate") return 2;
   if (!(error instanceof FelixError)) return isMissingFile(error) ? 2 : 1;
   const code = CODES[error.code];
   if (code !== undefined) return code;

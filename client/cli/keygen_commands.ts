@@ -2,6 +2,7 @@
 // their own for them. Rule: a key that is there is used, never replaced, since what it signed would
 // hold no longer.
 
+import { X509Certificate } from "node:crypto";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { misused } from "./flags.ts";
@@ -33,7 +34,7 @@ async function makeCertificate(call: Call): Promise<void> {
     misused(`the first name is also used as the file name, so it cannot be ${file}`);
   }
   if (file === "ca") misused("`ca` is reserved for the CA: choose another name");
-  const validUntil = endOf(call);
+  const wantedEnd = endOf(call);
   // Loaded here: no other command needs the packages behind it.
   const certificates = await import("@felix/transport/certificates");
   const [cert, key] = await Promise.all([call.textOf(AUTHORITY.cert), call.textOf(AUTHORITY.key)]);
@@ -49,7 +50,9 @@ async function makeCertificate(call: Call): Promise<void> {
     await host.writePrivateFile(AUTHORITY.key, authority.key);
     await host.writePrivateFile(AUTHORITY.cert, authority.cert);
   }
-  const made = await certificates.issueCertificate(authority, { names, validUntil });
+  const made = await certificates.issueCertificate(authority, { names, validUntil: wantedEnd });
+  // Earlier than was asked for, if the CA expires first.
+  const validUntil = new Date(new X509Certificate(made.cert).validTo);
   const files = { certificate: `${file}.pem`, key: `${file}_key.pem`, authority: AUTHORITY.cert };
   await host.writePrivateFile(files.key, made.key);
   await host.writePrivateFile(files.certificate, made.cert);

@@ -1,7 +1,8 @@
 // What `felix keygen` makes belongs together, and a second call breaks nothing that the first made.
 
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { X509Certificate } from "node:crypto";
+import { testWith } from "../../tests/deploy/program.ts";
 import { done, fails, felixIn } from "../../tests/support/felix_command.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 
@@ -24,6 +25,51 @@ Deno.test("certificates of one folder have one authority", async () => {
   }
   await Deno.remove(`${folder.path}/ca_key.pem`);
   assertStringIncludes(await fails(felix, 2, "keygen certificate broker-3"), "only one of ca.pem");
+});
+
+/** Arguments of `openssl` that write a key, by its form. */
+const OPENSSL_KEYS: Readonly<Record<string, string>> = {
+  "PKCS #8": "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ca_key.pem",
+  "SEC1 after its parameters": "ecparam -genkey -name prime256v1 -out ca_key.pem",
+  "P-384": "ecparam -genkey -noout -name secp384r1 -out ca_key.pem",
+  "RSA in PKCS #1": "genrsa -traditional -out ca_key.pem 2048",
+};
+
+testWith("openssl", "a CA from OpenSSL signs certificates that verify, or is refused", async () => {
+  await using folder = await temporaryFolder();
+  const felix = felixIn(folder.path);
+  const openssl = async (line: string): Promise<void> => {
+    const command = new Deno.Command("openssl", { args: line.split(" "), cwd: folder.path });
+    const { success, stderr } = await command.output();
+    assert(success, `${line}: ${new TextDecoder().decode(stderr)}`);
+  };
+  const request = "req -x509 -key ca_key.pem -out ca.pem -subj /C=DE/O=Acme/CN=Acme -days 40";
+  for (const line of Object.values(OPENSSL_KEYS)) {
+    await openssl(line);
+    await openssl(
+      `${request} -addext subjectKeyIdentifier=0102 -addext authorityKeyIdentifier=none`,
+    );
+    const printed = await done(felix, "keygen certificate localhost --json");
+    await openssl("verify -CAfile ca.pem localhost.pem");
+    const [ca, leaf] = ["ca", "localhost"].map((name) =>
+      new X509Certificate(Deno.readTextFileSync(`${folder.path}/${name}.pem`))
+    );
+    assertEquals(leaf!.validTo, ca!.validTo);
+    assertEquals(Date.parse(JSON.parse(printed).valid_until), Date.parse(ca!.validTo));
+    // OpenSSL compares names leniently; other verifiers compare these UTF8Strings byte by byte.
+    assertEquals(leaf!.raw.toString("latin1").split("\x0c\x04Acme").length, 3);
+  }
+  for (
+    const [line, reason] of [
+      [`${request} -addext basicConstraints=CA:FALSE`, "CA:TRUE"],
+      ["genrsa -out ca_key.pem 2048", "does not belong"],
+      ["genrsa -aes256 -passout pass:secret -out ca_key.pem 2048", "passphrase"],
+      ["genpkey -algorithm ed25519 -out ca_key.pem", "use RSA, P-256 or P-384"],
+    ] as const
+  ) {
+    await openssl(line);
+    assertStringIncludes(await fails(felix, 2, "keygen certificate localhost"), reason);
+  }
 });
 
 Deno.test("tokens of one folder are verified with one key", async () => {

@@ -3,6 +3,7 @@
 // that does not (`spec/wire.md §1.1`).
 
 import { isIpLiteral } from "../address.ts";
+import { signerOf } from "./signer.ts";
 import type { AlternativeNames, Certificate, X509 } from "./x509.ts";
 
 /** A certificate with its private key. */
@@ -19,7 +20,7 @@ export interface CertificateRequest {
   readonly names: readonly string[];
   /** Start of validity; default one hour ago, so that a clock running late does not refuse it. */
   readonly validFrom?: Date;
-  /** End of validity; default 90 days from now. */
+  /** End of validity; default 90 days from now. Never later than that of the CA. */
   readonly validUntil?: Date;
 }
 
@@ -53,7 +54,11 @@ export async function createAuthority(x509: X509, commonName: string): Promise<K
   return { cert: toPem(certificate), key: await exportKey(keys.privateKey) };
 }
 
-/** Makes a certificate signed by `authority`. @throws {TypeError} `names` is empty */
+/**
+ * Makes a certificate signed by `authority`.
+ * @throws {TypeError} `names` is empty
+ * @throws {TransportError} `bad_certificate`: the authority cannot sign
+ */
 export async function issue(
   x509: X509,
   authority: KeyedCertificate,
@@ -61,18 +66,22 @@ export async function issue(
 ): Promise<KeyedCertificate> {
   const commonName = request.names[0];
   if (commonName === undefined) throw new TypeError("a certificate needs at least one name");
-  const issuer = new x509.X509Certificate(authority.cert);
+  const signer = await signerOf(authority.cert, authority.key);
+  const issuer = new x509.X509Certificate(signer.cert);
+  const issuerKeyId = issuer.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const keys = await generateKeys();
   const now = Date.now();
+  const endMs = request.validUntil?.getTime() ?? now + LEAF_DAYS * DAY_MS;
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: new x509.Name([{ CN: [commonName] }]).toJSON(),
-    issuer: issuer.subjectName.toJSON(),
+    // Not as text: verifiers compare the encoded names, including their string types.
+    issuer: issuer.subjectName,
     notBefore: request.validFrom ?? new Date(now - CLOCK_LATE_MS),
-    notAfter: request.validUntil ?? new Date(now + LEAF_DAYS * DAY_MS),
+    notAfter: new Date(Math.min(endMs, issuer.notAfter.getTime())),
     publicKey: keys.publicKey,
-    signingKey: await importKey(authority.key),
-    signingAlgorithm: SIGNING_ALGORITHM,
+    signingKey: signer.key,
+    signingAlgorithm: signer.algorithm,
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
@@ -82,7 +91,7 @@ export async function issue(
       ]),
       alternativeNames(x509, request.names),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, crypto),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer, false, crypto),
+      ...issuerKeyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerKeyId)],
     ],
   }, crypto);
   return { cert: toPem(certificate), key: await exportKey(keys.privateKey) };

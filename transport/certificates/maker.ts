@@ -14,8 +14,10 @@ export interface CertificateMaker {
   createCertificateAuthority(commonName: string): Promise<KeyedCertificate>;
   /**
    * Makes a certificate signed by `authority`, good for a server and for a client.
+   * It never outlives the authority, whose key is RSA, P-256 or P-384.
    *
    * @throws {TypeError} `names` is empty
+   * @throws {TransportError} `bad_certificate`: the authority cannot sign
    */
   issueCertificate(
     authority: KeyedCertificate,

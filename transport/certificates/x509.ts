@@ -17,6 +17,17 @@ export interface AlternativeNamesClass {
   new (names: { type: "dns" | "ip"; value: string }[]): AlternativeNames;
 }
 
+/** The extension that identifies a certificate's key. */
+export interface KeyIdentifier extends Extension {
+  readonly keyId: string;
+}
+
+/** Reads that extension, and makes it. */
+export interface KeyIdentifierClass {
+  new (raw: BufferSource): KeyIdentifier;
+  create(key: CryptoKey, critical: boolean, crypto: Crypto): Promise<Extension>;
+}
+
 /** Attributes of a subject or issuer, as the library writes them. */
 export type JsonName = Record<string, string[]>[];
 
@@ -32,6 +43,7 @@ export interface Certificate {
   readonly rawData: ArrayBuffer;
   readonly subjectName: { toJSON(): JsonName };
   getExtension(type: AlternativeNamesClass): AlternativeNames | null;
+  getExtension(type: KeyIdentifierClass): KeyIdentifier | null;
   verify(
     how: { readonly publicKey: PublicKey; readonly signatureOnly: boolean },
     crypto: Crypto,
@@ -58,7 +70,7 @@ export interface X509 {
     create(
       content: CertificateContent & {
         readonly subject: JsonName;
-        readonly issuer: JsonName;
+        readonly issuer: Certificate["subjectName"];
         readonly publicKey: CryptoKey;
         readonly signingKey: CryptoKey;
       },
@@ -80,10 +92,6 @@ export interface X509 {
   readonly ExtendedKeyUsageExtension: new (usages: string[]) => Extension;
   readonly ExtendedKeyUsage: { readonly serverAuth: string; readonly clientAuth: string };
   readonly SubjectAlternativeNameExtension: AlternativeNamesClass;
-  readonly SubjectKeyIdentifierExtension: {
-    create(key: CryptoKey, critical: boolean, crypto: Crypto): Promise<Extension>;
-  };
-  readonly AuthorityKeyIdentifierExtension: {
-    create(issuer: Certificate, critical: boolean, crypto: Crypto): Promise<Extension>;
-  };
+  readonly SubjectKeyIdentifierExtension: KeyIdentifierClass;
+  readonly AuthorityKeyIdentifierExtension: new (keyId: string) => Extension;
 }
