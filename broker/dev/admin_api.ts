@@ -151,9 +151,14 @@ class ResourceList {
 
   async update(name: string, body: unknown): Promise<Response> {
     const existing = this.#findCreated(name);
-    const { retention, durable = existing.durable } = this.#settings(body);
-    if (durable !== existing.durable) {
-      throw new Refused(409, "conflict", "durable is fixed at creation: create a new stream");
+    const { retention } = this.#settings(body);
+    const asked: Record<string, unknown> = { ...body as object };
+    const current: Record<string, unknown> = { routing: "modulo", ...this.#body(existing) };
+    const fixed = (this.kind === "streams" ? ["shards", "routing", "durable"] : ["shards"])
+      .find((field) => (asked[field] ?? current[field]) !== current[field]);
+    if (fixed !== undefined) {
+      const message = `${fixed} is fixed at creation: create a new ${this.#noun}`;
+      throw new Refused(409, "conflict", message);
     }
     const entry = { ...existing, ...this.kind === "streams" && retention && { retention } };
     await this.#replace(name, entry);

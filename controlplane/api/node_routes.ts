@@ -6,7 +6,7 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { HeardNode } from "../leader/fleet_view.ts";
 import type { Node } from "../model/records.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { found } from "./errors.ts";
+import { ApiError, found } from "./errors.ts";
 import { overCluster, overNode } from "./guards.ts";
 import { LifecycleName, NodeBody, NodePatchBody, NodeViewBody } from "../model/node_schemas.ts";
 import { standingOf } from "./node_view.ts";
@@ -15,6 +15,7 @@ import { json, routesOf } from "./route.ts";
 import type { Read } from "./route.ts";
 
 const ONE = "/v1/nodes/{node}";
+const REGISTERED = ["zone", "advertise_addr", "client_addr", "kafka_addr"] as const;
 
 const Label = z.string().regex(/^[^=]+=/, "a label filter must be `name=value`");
 
@@ -46,6 +47,22 @@ function viewOf({ nowMs, heartbeats }: ApiContext, node: Node, heard: HeardNode 
   return { node: shown, placement: standingOf(node, clock, heard?.health), ...health };
 }
 
+/** Refuses a PATCH body that would change what only the broker's own registration sets. */
+async function checkRegistered(
+  { store }: ApiContext,
+  nodeId: string,
+  body: Readonly<Record<string, unknown>>,
+): Promise<void> {
+  const named = REGISTERED.filter((name) => (body[name] ?? null) !== null);
+  if (named.length === 0) return;
+  await store.barrier();
+  const { spec } = found(store.state.nodes.get(nodeId), `node ${nodeId}`);
+  const changed = named.find((name) => body[name] !== spec[name]);
+  if (changed === undefined) return;
+  const message = `${changed} is set by the broker: change its settings and restart it`;
+  throw new ApiError(409, "conflict", message);
+}
+
 /** Adds the routes. */
 export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
   const { store, heartbeats } = context;
@@ -75,7 +92,8 @@ export function addNodeRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     audit: "node.patch",
     body: NodePatchBody,
     answers: { 200: json(NodeBody, "The node") },
-  }, async ({ path: { node: node_id }, body: { lifecycle, ...patch } }) => {
+  }, async ({ path: { node: node_id }, body: { lifecycle, ...patch }, request }) => {
+    await checkRegistered(context, node_id, { ...await request.req.json().catch(() => ({})) });
     const life = lifecycle === undefined ? {} : { lifecycle };
     return await store.write({ op: "patch_node", node_id, patch, ...life }) as Node;
   });

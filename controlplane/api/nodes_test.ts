@@ -42,6 +42,15 @@ Deno.test("a listing says who takes shards, who can be reached, and why not", as
   });
 });
 
+Deno.test("a patch cannot change what the broker registers", async () => {
+  const { api, manager } = await open();
+  const statusOf = async (patch: object): Promise<number> =>
+    (await api.ask("PATCH /v1/nodes/n1", manager, patch)).status;
+  assertEquals(await statusOf({ zone: "a" }), 409);
+  assertEquals(await statusOf({ advertise_addr: "10.0.0.9:5001" }), 409);
+  assertEquals(await statusOf({ advertise_addr: "10.0.0.1:5001", zone: null }), 200);
+});
+
 Deno.test("filters hold together, also over pages", async () => {
   const { api, viewer } = await open();
   const listed = async (query: string) => {

@@ -16,7 +16,7 @@ import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError, found } from "./errors.ts";
 import { demand, overPath, withinNamespace } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
-import { defaultConsistency, patchWarnings, settingWarnings } from "./resource_settings.ts";
+import { defaultConsistency, fixedFieldsIn, settingWarnings } from "./resource_settings.ts";
 import { json, routesOf } from "./route.ts";
 import { StateWaiters } from "./state_waiters.ts";
 import {
@@ -177,18 +177,19 @@ function addKind(
     body: patch,
     answers: { 200: json(kept, `The ${kind}`) },
   }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
-    const { durable, ...patch } = body as { readonly durable?: boolean };
-    if (durable !== undefined) {
-      await checkDurable(context, keyOf(tenant_id, names.namespace, names[kind]), durable);
+    const { durable: _, ...patch } = body as { readonly durable?: boolean };
+    // Checked here: the state machine must replay the patches of earlier releases unchanged.
+    await store.barrier();
+    const current = keptOf().get(keyOf(tenant_id, names.namespace, names[kind]));
+    const asked = await request.req.json().catch(() => ({}));
+    const [fixed] = current === undefined ? [] : fixedFieldsIn(current, { ...asked });
+    if (fixed !== undefined) {
+      const advice = `create a new ${kind}, or delete this one first`;
+      throw new ApiError(409, "conflict", `${fixed} is fixed at creation: ${advice}`);
     }
     const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
     const resource = await store.write(command as CatalogCommand) as Stream | Cache;
-    const asked = await request.req.json().catch(() => ({}));
-    warn(
-      request,
-      [resource],
-      () => [...patchWarnings(resource, { ...asked }), ...settingWarnings(store.state, resource)],
-    );
+    warn(request, [resource], () => settingWarnings(store.state, resource));
     return resource;
   });
   route(`DELETE ${one}`, {
@@ -254,17 +255,6 @@ async function create(
   const resources = [...made.streams, ...made.caches].map(({ resource }) => resource);
   warn(request, resources, (resource) => settingWarnings(store.state, resource));
   return made;
-}
-
-/**
- * Brokers cannot change a stream's durability. Checked here and not in the state machine, which
- * must replay the patches of earlier releases unchanged.
- */
-async function checkDurable({ store }: ApiContext, key: string, durable: boolean): Promise<void> {
-  await store.barrier();
-  if (store.state.streams.get(key)?.durable !== !durable) return;
-  const message = "durable is fixed at creation: create a new stream, or delete this one first";
-  throw new ApiError(409, "conflict", message);
 }
 
 /** Sends warnings in a header, which clients that do not know it ignore. */

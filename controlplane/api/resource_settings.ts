@@ -6,7 +6,7 @@ import type { Metadata } from "../state/metadata.ts";
 import { supportedFeatures } from "../state/node_commands.ts";
 
 /** Fields that only a create request sets. */
-const FIXED = ["kind", "shards", "region", "routing"] as const;
+const FIXED = ["kind", "shards", "region", "routing", "durable"] as const;
 
 /** `Quorum` for three or more durable replicas in a cluster that replicates; else `Leader`. */
 export function defaultConsistency(
@@ -48,14 +48,14 @@ export function settingWarnings(state: Metadata, resource: Stream | Cache): stri
   return warnings;
 }
 
-/** One sentence for each field that a PATCH body tried to change and cannot. */
-export function patchWarnings(
+/** The fields that a PATCH body tries to change and cannot. */
+export function fixedFieldsIn(
   resource: Stream | Cache,
   body: Readonly<Record<string, unknown>>,
 ): string[] {
   const current: Record<string, unknown> = { routing: "modulo", ...resource };
-  return FIXED.filter((name) => name in body && body[name] !== current[name])
-    .map((name) => `${name} is fixed at creation and was not changed`);
+  const fixed = "stream" in resource ? FIXED : ["shards"];
+  return fixed.filter((name) => (body[name] ?? current[name]) !== current[name]);
 }
 
 function isInMemory(resource: Stream | Cache): boolean {

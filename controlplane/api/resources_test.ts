@@ -37,7 +37,15 @@ Deno.test("a stream is created once, and found by whoever asks for the same", as
   assertStringIncludes(other.body.message, "shards");
   const jump = await api.ask(`POST ${PATH}/streams`, all, { ...STREAM, routing: "jump_hash" });
   assertEquals(jump.body.code, "not_finalized");
-  const patch = { retention: { max_age_seconds: 60 }, shards: 9 };
+  for (
+    const fixed of [{ shards: 9 }, { routing: "jump_hash" }, { region: "eu" }, { kind: "Queue" }]
+  ) {
+    const asked = { consistency: "Quorum", ...fixed };
+    const refused = await api.ask(`PATCH ${PATH}/streams/orders`, all, asked);
+    assertEquals([refused.status, refused.body.code], [409, "conflict"]);
+  }
+  const unchanged = { shards: STREAM.shards, routing: "modulo", region: null };
+  const patch = { retention: { max_age_seconds: 60 }, ...unchanged };
   const patched = await api.ask(`PATCH ${PATH}/streams/orders`, all, patch);
   const changed = { ...stream, retention: { ...retention, max_age_seconds: 60 } };
   assertEquals(patched, { status: 200, body: changed });

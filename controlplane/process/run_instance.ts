@@ -19,13 +19,14 @@ import {
 } from "@felix/service";
 import type { Logger } from "@felix/service";
 import { RealDisk } from "@felix/storage";
+import { existsSync } from "node:fs";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { RaftStore } from "../store/raft_store.ts";
 import { AuditFile } from "./audit_file.ts";
 import { Instance } from "./instance.ts";
 import { parseSeed } from "./seed_file.ts";
-import { ineffectiveVariables, readSettings } from "./settings.ts";
+import { checkBackend, ineffectiveVariables, readSettings } from "./settings.ts";
 import type { ControlPlaneSettings } from "./settings.ts";
 
 /** What a process is told besides its variables. */
@@ -89,6 +90,8 @@ async function openStore(
   if (isInMemory && seedFile !== null) {
     throw new ConfigError("conflict", "FELIX_CONTROLPLANE_SEED_FILE does not work with --memory");
   }
+  const directory = read("FELIX_RAFT_DATA_DIR");
+  checkBackend(read, !isInMemory && directory !== undefined && existsSync(`${directory}/log`));
   if (isInMemory) return new MemoryStore(() => Date.now());
   const paths = readTls(read, (path) => path);
   const readPeers = paths === null ? null : () => readPeerTls(paths);

@@ -46,6 +46,21 @@ export function ineffectiveVariables(env: Readonly<Record<string, string>>): str
   return Object.keys(env).filter((name) => env[name] !== "" && INEFFECTIVE.test(name)).sort();
 }
 
+/**
+ * Refuses to create an empty store for an operator who expects the metadata from PostgreSQL.
+ * `hasStore`: this member has run before. @throws {ConfigError} `conflict`
+ */
+export function checkBackend(read: (name: string) => string | undefined, hasStore: boolean): void {
+  const [backend, url] = ["FELIX_CONTROLPLANE_STORAGE_BACKEND", "FELIX_CONTROLPLANE_POSTGRES_URL"];
+  const chosen = read(backend)?.trim() || (read(url) ? "postgres" : "");
+  if (hasStore || !/^postgres/i.test(chosen)) return;
+  throw new ConfigError(
+    "conflict",
+    "this control plane cannot use PostgreSQL, and would start without the metadata stored " +
+      `there: unset ${backend} and ${url} to use the built-in store`,
+  );
+}
+
 function secretIn(path: string, readFile: (path: string) => string | null): string {
   let secret: string | null;
   try {

@@ -40,8 +40,9 @@ Deno.test("settings of streams and caches", async (test) => {
       await admin.streams.create({ name: `s${index}`, ...spec });
       assertMatch(warned(), warning);
     }
-    await admin.streams.update("true", { shards: 2 } as object);
-    assertMatch(warned(), /shards is fixed at creation/);
+    const widen = (): Promise<unknown> => admin.streams.update("true", { shards: 2 } as object);
+    await assertRejects(widen, Error, "shards is fixed at creation");
+    warned();
     await admin.streams.ensure({ name: "false", durable: true });
     assertMatch(warned(), /exists with durable false/);
   });

@@ -54,6 +54,8 @@ testWithPermissions(
     await test.step("a worker alone creates its queue", async () => {
       const worker = client.queue<number, number>("mail", create).work(({ data }) => data + 1);
       assertEquals((await poll(() => admin.streams.get("mail"))).durable, true);
+      const widen = (): Promise<unknown> => admin.streams.update("mail", { shards: 9 } as object);
+      await assertRejects(widen, Error, "shards is fixed at creation");
       assertEquals(await (await client.queue("mail").add(1)).result(), 2);
       await worker.stop();
     });
