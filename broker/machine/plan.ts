@@ -26,7 +26,10 @@ const ClusterFile = z.object({
       zone: z.string().min(1).optional(),
     }),
   ),
-}).refine(({ id, machines }) => machines.some((machine) => machine.id === id));
+}).refine(({ id, machines }) => machines.some((machine) => machine.id === id), {
+  path: ["id"],
+  message: "is not among the machines",
+});
 
 /** `cluster.json` of a machine. */
 export type ClusterFile = z.infer<typeof ClusterFile>;
@@ -53,13 +56,20 @@ export const FOUNDING_FILE = "founding.json";
 
 /** Parses `cluster.json`; `text` is `null` if there is none. @throws {ConfigError} `bad_file` */
 export function parseClusterFile(directory: string, text: string | null): ClusterFile {
-  try {
-    return ClusterFile.parse(JSON.parse(text ?? ""));
-  } catch (cause) {
+  if (text === null) {
     const advice = "give one that `felix cluster init` or `add` wrote, such as prod/node-1";
-    throw new ConfigError("bad_file", `${directory} is not a machine's directory: ${advice}`, {
-      cause,
-    });
+    throw new ConfigError("bad_file", `${directory} is not a machine's directory: ${advice}`);
+  }
+  try {
+    return ClusterFile.parse(JSON.parse(text));
+  } catch (cause) {
+    const [issue] = cause instanceof z.ZodError ? cause.issues : [];
+    const reason = issue ? `${issue.path.join(".")}: ${issue.message}` : (cause as Error).message;
+    const advice = issue?.path[0] === "id"
+      ? "use the file of a machine's directory, such as prod/node-1"
+      : "correct the file, or copy it here again";
+    const message = `${join(directory, "cluster.json")}: ${reason}; ${advice}`;
+    throw new ConfigError("bad_file", message, { cause });
   }
 }
 

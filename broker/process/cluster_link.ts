@@ -1,7 +1,7 @@
 // A broker's link to its cluster: made before its catalog, started before it serves, ended before
 // it drains. Without `FELIX_NODE_ID` there is none.
 
-import { formatAddress, readFileOrNull } from "@felix/service";
+import { formatAddress, readFileOrNull, readText } from "@felix/service";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import { join } from "node:path";
@@ -384,7 +384,7 @@ function credentialOf(
 ): NodeCredential | ExchangedCredential {
   const path = settings.nodeCredentialsFile;
   if (path !== null) {
-    const read = () => parseCredentialSecret(path, Deno.readTextFileSync(path));
+    const read = () => parseCredentialSecret(path, readText(path));
     return new ExchangedCredential({ ...common, read });
   }
   const [given, refreshFile] = [tokenOf(settings), refreshFileOf(settings)];
@@ -394,7 +394,7 @@ function credentialOf(
 function refreshFileOf({ nodeRefreshTokenFile: path }: BrokerSettings): RefreshTokenFile | null {
   if (path === null) return null;
   return {
-    read: () => Deno.readTextFileSync(path),
+    read: () => readText(path),
     write: (text) => replaceSecret(path, text),
   };
 }

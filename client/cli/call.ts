@@ -14,6 +14,7 @@ import { FlagValues, misused } from "./flags.ts";
 import type { CommandHost } from "./host.ts";
 import { bytesMember, joinBytes, jsonLine, printable } from "./text.ts";
 import { visible } from "./visible_text.ts";
+import { decodeFile } from "../runtime/decode_file.ts";
 
 /** Quick enough for a person who waits, patient enough for a slow network. */
 const DIAL = { dialTimeoutMs: 3000, reconnect: { attempts: 2 } };
@@ -84,7 +85,7 @@ export class Call {
   /** A text file; `null` when there is none. */
   async textOf(path: string): Promise<string | null> {
     try {
-      return new TextDecoder().decode(await this.host.readFile(path));
+      return decodeFile(await this.host.readFile(path));
     } catch (error) {
       if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
       throw error;

@@ -2,6 +2,7 @@
 // a program that needs no QUIC loads none. Browser bundles have `browser_fetch.ts` instead.
 
 import { UnsupportedError } from "../failure/classes.ts";
+import { decodeFile } from "./decode_file.ts";
 
 /** A `fetch` with connections of its own. */
 export interface TrustingFetch {
@@ -26,8 +27,8 @@ function builtin<Name extends keyof Builtins>(name: Name, advice: string): Built
 
 /** Reads a text file. @throws {UnsupportedError} `runtime_unsupported` in browsers */
 export function readLocalFile(path: string | URL): string {
-  if ("Deno" in globalThis) return Deno.readTextFileSync(path);
-  return builtin("node:fs", "pass a token instead of a file").readFileSync(path, "utf8");
+  if ("Deno" in globalThis) return decodeFile(Deno.readFileSync(path));
+  return decodeFile(builtin("node:fs", "pass a token instead of a file").readFileSync(path));
 }
 
 /**

@@ -16,6 +16,7 @@ import type { Transport } from "@felix/transport";
 import { UnsupportedError } from "../failure/classes.ts";
 import { startTimeout } from "../timeout.ts";
 import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
+import { decodeFile } from "./decode_file.ts";
 
 /** How a client reaches brokers: over QUIC, TLS and TCP, WebSocket, or whichever works. */
 export type TransportName = "auto" | "quic" | "tcp" | "websocket";
@@ -56,13 +57,13 @@ export function dialerFor(name: TransportName): Dialer {
 }
 
 /** Reads a text file; needs `--allow-read` for it. */
-export function readTextFile(path: string | URL): Promise<string> {
-  return isDeno ? Deno.readTextFile(path) : readFile(path, "utf8");
+export async function readTextFile(path: string | URL): Promise<string> {
+  return decodeFile(await (isDeno ? Deno.readFile(path) : readFile(path)));
 }
 
 /** Reads a text file at once; needs `--allow-read` for it. */
 export function readTextFileSync(path: string | URL): string {
-  return isDeno ? Deno.readTextFileSync(path) : readFileSync(path, "utf8");
+  return decodeFile(isDeno ? Deno.readFileSync(path) : readFileSync(path));
 }
 
 /** One variable of the environment; needs `--allow-env` for it. */

@@ -6,6 +6,7 @@
 import { adminOptionsOf } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import type { BootstrapAccess } from "../../admin/bootstrap.ts";
+import { decodeFile } from "../../runtime/decode_file.ts";
 import { tokenFile } from "../../token/token_file.ts";
 import type { Call } from "../call.ts";
 import { isLocalUrl, parseDevelopment } from "../../development_file.ts";
@@ -64,7 +65,7 @@ export async function bootstrapAccess(call: Call): Promise<BootstrapAccess> {
   const tenant = flags.text("tenant") ?? environment.text("tenant") ?? local?.bootstrap?.tenant;
   return {
     url,
-    token: new TextDecoder().decode(await host.readFile(file)).trim(),
+    token: decodeFile(await host.readFile(file)).trim(),
     tenant: tenant ?? misused("name the token's tenant with --tenant"),
   };
 }
@@ -108,9 +109,7 @@ async function credentialAccess(call: Call, credentials: string): Promise<AdminO
     tenant: said("tenant"),
     namespace: said("namespace"),
     token: sources.map(tokenOf).find((token) => token !== undefined),
-    caCerts: caFile === undefined
-      ? undefined
-      : [new TextDecoder().decode(await host.readFile(caFile))],
+    caCerts: caFile === undefined ? undefined : [decodeFile(await host.readFile(caFile))],
   });
   return adminOptionsOf({ ...given, credentials });
 }
@@ -144,7 +143,7 @@ export async function adminOptions(call: Call, isOpen: boolean): Promise<AdminOp
     ...(tenant === undefined ? {} : { tenant }),
     ...(namespace === undefined ? {} : { namespace }),
     ...(isSecure && caFile !== undefined
-      ? { caCerts: [new TextDecoder().decode(await host.readFile(caFile))] }
+      ? { caCerts: [decodeFile(await host.readFile(caFile))] }
       : {}),
   };
 }
@@ -174,7 +173,7 @@ async function placeIn(
   const { flags, host } = call;
   const file = flags.text("controlplane-file");
   if (file !== undefined) {
-    return readPlace(new TextDecoder().decode(await host.readFile(file)), file);
+    return readPlace(decodeFile(await host.readFile(file)), file);
   }
   if (isNamed || flags.has("controlplane") || environment.has("controlplane")) return null;
   const found = await call.textOf(CONTROL_PLANE_FILE);
