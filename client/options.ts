@@ -115,7 +115,10 @@ export interface ConnectOptions {
    * everywhere else, and falls back to the other one. In browsers, and with a URL among the
    * addresses, it is WebSocket.
    */
-  readonly transport?: "auto" | "quic" | "tcp" | "websocket" | Transport;
+  readonly transport?:
+    // With `name`, so that programs that read `transport?.name` still compile.
+    | ("auto" | "quic" | "tcp" | "websocket") & { readonly name?: undefined }
+    | Transport;
   /**
    * The WebSocket URL for a broker that is known as `host:port`, such as one that a cluster
    * advertises; for brokers behind a proxy. Selects WebSocket. Default: that host and port, with

@@ -1,6 +1,8 @@
 // Behaviour that programs of earlier releases rely on and that their types do not express.
 
+import type { ConnectOptions } from "@felix/client";
 import { AdminClient, AdminError } from "@felix/client/admin";
+import { SIZE_BOUNDS } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
 import { LocalControlPlane } from "../cluster/local_control_plane.ts";
 
@@ -29,4 +31,10 @@ Deno.test("admin results serialize as JSON, and ensure rejects too few replicas"
     });
     assertEquals(typeof (await response.json()).items[0].incarnation, "number");
   }
+});
+
+Deno.test("what the records of the releases do not cover still compiles", () => {
+  const engineOf = ({ transport }: Partial<ConnectOptions>): string | undefined => transport?.name;
+  assertEquals(engineOf({ transport: "tcp" }), undefined);
+  assertEquals([SIZE_BOUNDS[0], SIZE_BOUNDS.at(-1)], [64, 16 * 1024 * 1024]);
 });
