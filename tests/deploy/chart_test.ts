@@ -1,6 +1,6 @@
 // The chart as Helm renders it: three of each server, and what they are told is what they know.
 
-import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertMatch, assertRejects, assertStringIncludes } from "@std/assert";
 import { parseAllDocuments } from "yaml";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -94,4 +94,22 @@ testWith("helm", "large numbers, false and 0 in a values file arrive as written"
 
 testWith("helm", "values reused from a release without `server` render the same pods", async () => {
   assertEquals(await render("--set", "server=null"), await render());
+});
+
+testWith("helm", "an upgrade that would leave a Service without its TCP ports stops", async () => {
+  await using folder = await temporaryFolder();
+  const chart = `${folder.path}/chart`;
+  await succeed("cp", ["-r", CHART, chart]);
+  const file = `${chart}/templates/_ports.tpl`;
+  const template = await Deno.readTextFile(file);
+  // Without an API server, a value stands for the Service that is running.
+  await Deno.writeTextFile(file, template.replace(/\(lookup .*?\)/, "$$.root.Values.running"));
+  const upgrade = (...protocols: string[]): Promise<string> => {
+    const ports = [5000, 5001].flatMap((port) => protocols.map((protocol) => ({ port, protocol })));
+    const running = `running=${JSON.stringify({ spec: { ports } })}`;
+    return succeed("helm", ["template", "felix", chart, "--set-json", running]);
+  };
+  await upgrade("UDP", "TCP");
+  const { message } = await assertRejects(() => upgrade("UDP"), Error);
+  assertMatch(message, /kubectl patch .* felix-broker-2 .*"port":5001,"protocol":"TCP"/);
 });

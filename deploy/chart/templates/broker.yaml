@@ -23,6 +23,11 @@
   (dict "name" "brokers-tcp" "port" 5001 "protocol" "TCP")
   (dict "name" "probes" "port" 8080) }}
 {{- $server := dict "root" . "kind" "broker" "env" $env "ports" $ports }}
+{{- $services := list $name }}
+{{- range $at := until (int .Values.broker.replicas) }}
+{{- $services = append $services (printf "%s-%d" $name $at) }}
+{{- end }}
+{{- include "felix.checkPorts" (dict "root" . "services" $services "ports" $ports) }}
 {{ include "felix.surroundings" $server }}
 {{- range $at := until (int .Values.broker.replicas) }}
 ---
