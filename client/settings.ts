@@ -13,6 +13,8 @@ import { resolvePolicy } from "./retry_policy.ts";
 import type { ResolvedPolicy } from "./retry_policy.ts";
 import type { Dialer } from "./runtime/fallback.ts";
 import { dialerFor, readTextFile } from "./runtime/runtime.ts";
+import { currentRoots } from "./token/current_roots.ts";
+import type { CurrentRoots } from "./token/current_roots.ts";
 import type { AckMode } from "./types.ts";
 
 /** Pool sizes with their defaults. */
@@ -36,7 +38,7 @@ export interface Settings {
   readonly tenant: string;
   readonly namespace: string;
   readonly serverName: string | undefined;
-  readonly caCerts: readonly string[];
+  readonly caCerts: CurrentRoots;
   readonly clientCert: { readonly cert: string; readonly key: string } | undefined;
   readonly alpn: readonly string[];
   readonly discovery: boolean;
@@ -175,7 +177,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     tenant,
     namespace,
     serverName: options.serverName,
-    caCerts: await resolveRoots(options),
+    caCerts: currentRoots(await resolveRoots(options), options.token),
     clientCert: options.tls?.clientCert,
     alpn: options.tls?.offerAlpn === true ? ["felix/1"] : [],
     discovery: options.discovery ?? true,

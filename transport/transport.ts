@@ -97,9 +97,10 @@ export interface Listener {
   /**
    * Presents another certificate from the next handshake on; open connections go on as they are.
    * Optional for custom transports; see {@link RenewableListener}.
+   * A TCP listener that requires client certificates checks them with `clientCa` from then on.
    * @throws {TransportError} `bad_certificate`: the one before stays
    */
-  renewCertificate?(cert: string, key: string): void;
+  renewCertificate?(cert: string, key: string, clientCa?: string): void;
   /** Stops accepting; connections already accepted go on. Idempotent. */
   stopAccepting(): void;
   /** Closes the socket; connections still open end with `applicationCode` and `reason`. */

@@ -133,19 +133,21 @@ export class Peers {
 
   /**
    * Presents another certificate from the next connection on; open ones go on.
+   * `ca` replaces the CAs that other brokers are checked with.
    * @throws {TransportError} `bad_certificate`: the one before stays
    */
-  renewCertificate(cert: string, key: string): void {
-    const present = ({ cert, key }: PeerCertificate): void => {
-      for (const listener of this.#listeners) listener.renewCertificate!(cert, key);
+  renewCertificate(cert: string, key: string, ca: string = this.#setup.ca): void {
+    const present = ({ cert, key }: PeerCertificate, ca: string): void => {
+      for (const listener of this.#listeners) listener.renewCertificate!(cert, key, ca);
     };
     try {
-      present({ cert, key });
+      present({ cert, key }, ca);
     } catch (error) {
       // One listener may have accepted what the other refused.
-      present(this.#certificate);
+      present(this.#certificate, this.#setup.ca);
       throw error;
     }
+    this.#setup.ca = ca;
     this.#certificate = { cert, key };
   }
 

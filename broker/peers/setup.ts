@@ -62,8 +62,8 @@ export interface TcpSetup {
 export interface PeerSetup {
   /** Id of this broker; its certificate is for this name. */
   readonly node: string;
-  /** Who signs the brokers' certificates, as PEM. */
-  readonly ca: string;
+  /** Who signs the brokers' certificates, as PEM; replaced when its file changes. */
+  ca: string;
   /** `host:port` of another broker's listener for brokers; `null`: there is no such broker. */
   readonly addressOf: (node: string) => string | null;
   /** Address to dial from; absent: any. */

@@ -9,6 +9,7 @@ import { nativeTransport, tcpTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { quicheTransport } from "@felix/transport/quiche";
 import type { BrokerSettings } from "../config/settings.ts";
+import { followCaFile } from "./ca_file.ts";
 import { replaceFile } from "./files.ts";
 import { faultyDisk } from "./storage_faults.ts";
 
@@ -42,23 +43,17 @@ export interface BrokerHost {
 
 /** The real machine. `keyServerCa`: additional CAs that `fetch` trusts, in PEM. */
 export function realHost(settings: BrokerSettings, keyServerCa: string | null): BrokerHost {
-  const { storageFaultFile, quicEngine, stopWithStdin, metricsBind } = settings;
+  const { storageFaultFile, quicEngine, stopWithStdin, metricsBind, controlplaneCa } = settings;
   const disk = new RealDisk();
   return {
     disk: storageFaultFile === null ? disk : faultyDisk(disk, storageFaultFile),
     clientTransport: quicEngine === "quiche" ? quicheTransport : nativeTransport,
     tcpTransport,
     peerTransport: nativeTransport,
-    fetch: fetchTrusting(keyServerCa),
+    fetch: keyServerCa === null ? fetch : followCaFile(keyServerCa, controlplaneCa!).fetch,
     readText: readFileOrNull,
     replaceText: (path, text) => replaceFile(path, text, 0o600),
     listenToRequests: () => new ProcessRequests(stopWithStdin),
     listenToProbes: (routes) => listenToProbes(metricsBind, routes),
   };
-}
-
-function fetchTrusting(ca: string | null): typeof fetch {
-  if (ca === null) return fetch;
-  const client = Deno.createHttpClient({ caCerts: [ca] });
-  return (input, init) => fetch(input, { ...init, client });
 }

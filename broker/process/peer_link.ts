@@ -100,13 +100,13 @@ export class PeerLink {
   }
 
   /** What the others are shown. */
-  get certified(): CertifiedListener {
+  get certified(): CertifiedListener<PeerIdentity> {
     const { settings: { internal: { tls } }, identity, map } = this.#options;
     return {
       name: "brokers",
       shown: identity,
       read: () => readPeerFiles(map.self.node_id, tls!),
-      show: ({ cert, key }) => this.#peers!.renewCertificate(cert, key),
+      show: ({ cert, key, ca }) => this.#peers!.renewCertificate(cert, key, ca),
     };
   }
 

@@ -1,7 +1,7 @@
 // The control plane's REST API as an object, by subject. It opens nothing by itself and uses
 // nothing but `fetch`, so it works wherever that does.
 
-import { fetchTrusting } from "../runtime/fetch.ts";
+import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import type { TrustingFetch } from "../runtime/fetch.ts";
 import { printWarning } from "../option_names.ts";
 import type { Known } from "../option_names.ts";
@@ -164,8 +164,8 @@ export class AdminClient implements Disposable {
    */
   constructor(options: AdminOptions | CredentialAdminOptions = ambientAdminOptions()) {
     if ("credentials" in options) options = adminOptionsOf(options);
-    const { namespace = "default", caCerts } = options;
-    this.#trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
+    const { namespace = "default", caCerts, token } = options;
+    this.#trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));
     const rest = restOf(options, this.#trusting);
     rest.optionNames.check("AdminClient", options, OPTIONS);
     this.#rest = rest;

@@ -13,7 +13,7 @@ import { withRetries } from "../link/retrier.ts";
 import type { ControlPlaneAccess } from "../options.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Creation, Route } from "../routing/route.ts";
-import { fetchTrusting } from "../runtime/fetch.ts";
+import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import { staticToken } from "../token/token_provider.ts";
 
 const operation = "create";
@@ -121,7 +121,7 @@ export class Creator {
       throw new InvalidArgumentError({ message, operation, resource });
     }
     const { url, token, caCerts } = this.#access;
-    const trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
+    const trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));
     try {
       const rest = new Rest({
         urls: typeof url === "string" ? [url] : url,

@@ -281,7 +281,7 @@ async function connectTransport(
     maxUnidirectionalStreams: MAX_EVENT_STREAMS,
     // The whole attempt is limited by `dial`; this is what a timer of the engine can take.
     handshakeTimeoutMs: Math.min(settings.dialTimeoutMs, LONGEST_TIMER_MS),
-    caCerts: settings.caCerts,
+    caCerts: settings.caCerts(),
     ...(settings.clientCert === undefined ? {} : { clientCertificate: settings.clientCert }),
     signal,
   });

@@ -106,7 +106,7 @@ export function credentialTokens(
   /** Index of the member that answered last. */
   const member = { at: 0 };
   let pauses = FIRST_PAUSES_MS;
-  return refreshingToken({
+  const provider = refreshingToken({
     async fetch({ signal }) {
       for (let round = 0;; round++) {
         try {
@@ -120,6 +120,15 @@ export function credentialTokens(
       }
     },
   });
+  const currentCa = (): string | undefined => {
+    try {
+      return readCredentials(source).ca;
+    } catch {
+      // The next token exchange reports what is wrong with the file.
+      return undefined;
+    }
+  };
+  return Object.assign(provider, { currentCa });
 }
 
 interface Exchange {

@@ -7,6 +7,8 @@ export interface TokenProvider {
   token(options?: { signal?: AbortSignal }): Promise<string>;
   /** Tells the provider that the broker refused `rejected`. */
   invalidate?(rejected: string): void;
+  /** A CA to trust for a new connection, in PEM, such as that of a credentials file. */
+  currentCa?(): string | undefined;
 }
 
 /**

@@ -53,6 +53,11 @@ export class Machines implements AsyncDisposable {
     return Deno.readTextFileSync(this.#logFile(id));
   }
 
+  /** Sends a signal to a machine's server. */
+  signal(id: number, signal: Deno.Signal): void {
+    this.#running.get(id)!.kill(signal);
+  }
+
   /** Sends SIGTERM; resolves to the exit code. */
   async stop(id: number): Promise<number> {
     this.#running.get(id)!.kill("SIGTERM");

@@ -40,7 +40,7 @@ interface Arrival {
 export class TcpListener implements RenewableListener {
   address = "";
   port = 0;
-  readonly #options: ListenOptions;
+  #options: ListenOptions;
   readonly #server: Server = createServer({ pauseOnConnect: true, noDelay: true });
   /** Does not listen: it is handed the sockets that the application accepts. */
   #tls!: TlsServer;
@@ -85,8 +85,12 @@ export class TcpListener implements RenewableListener {
     return Promise.resolve(this.#incoming(arrival));
   }
 
-  renewCertificate(cert: string, key: string): void {
+  renewCertificate(cert: string, key: string, clientCa?: string): void {
     checkCertificate(cert, key);
+    if (clientCa !== undefined && this.#options.clientCa !== undefined) {
+      checkCertificate(clientCa);
+      this.#options = { ...this.#options, clientCa };
+    }
     const { clientCa: ca, webSocket } = this.#options;
     this.#tls = createTlsServer({
       cert,

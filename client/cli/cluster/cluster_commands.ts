@@ -13,9 +13,18 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
-import { credentialsOf, nodeName, toleranceNote, writeAdmin, writeMachine } from "./directories.ts";
+import {
+  certificateEnd,
+  credentialsOf,
+  DAYS,
+  nodeName,
+  toleranceNote,
+  writeAdmin,
+  writeMachine,
+} from "./directories.ts";
 import type { Cluster, Machine, Ports } from "./directories.ts";
 import { removeMachine } from "./remove.ts";
+import { renewCertificates } from "./renew.ts";
 import { createAdministrator, recoverMachine } from "./repair.ts";
 import { showStatus } from "./status.ts";
 
@@ -94,6 +103,8 @@ async function init(call: Call): Promise<void> {
     misused(`--tenant takes letters, digits, "-", "_" and ".", not "${tenant}"`);
   }
   const ports = portsOf(call);
+  // Refuses a bad --days before anything is written.
+  certificateEnd(call);
   for (const name of ["admin", ...machines.map(nodeName)]) {
     if (await call.textOf(join(out, name, "cluster.json")) === null) continue;
     misused(`${out} holds a cluster already: give another --out, or use felix cluster add`);
@@ -152,6 +163,8 @@ async function brokerSecret(admin: AdminClient, name: string): Promise<string> {
 
 async function add(call: Call): Promise<void> {
   const places = placesOf(call);
+  // Refuses a bad --days before a secret is rotated.
+  certificateEnd(call);
   const directory = await openAdminDirectory(call);
   const { parent } = directory;
   using admin = await adminClient(call);
@@ -195,6 +208,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     flags: {
       hosts: HOSTS,
       zones: ZONES,
+      ...DAYS,
       out: { takes: "PATH", summary: "directory to write them to" },
       "base-port": {
         takes: "N",
@@ -211,6 +225,7 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     flags: {
       hosts: HOSTS,
       zones: ZONES,
+      ...DAYS,
       replace: { summary: "for a host of the cluster: a new certificate and secret" },
     },
     examples: ["cluster add --hosts 10.0.0.2,10.0.0.3 --context prod/admin"],
@@ -227,6 +242,26 @@ export const CLUSTER_COMMANDS: readonly Command[] = [
     },
     examples: ["cluster remove node-3 --yes --context prod/admin"],
     run: removeMachine,
+  },
+  {
+    name: "cluster renew",
+    takes: "[FILE...]",
+    summary: "issue new certificates, replace the CA, or update the CA in credentials files",
+    flags: {
+      ...DAYS,
+      ca: { takes: "STEP", summary: "replace the CA in three steps: add, switch, drop" },
+      yes: { summary: "for --ca switch: every client has the new CA" },
+      "wait-seconds": {
+        takes: "N",
+        summary: "how long to wait for machines to load the previous step's files; default 60",
+      },
+      force: { summary: "take the step without checking the machines" },
+    },
+    examples: [
+      "cluster renew --context prod/admin",
+      "cluster renew --ca add shop.credentials.json --context prod/admin",
+    ],
+    run: renewCertificates,
   },
   {
     name: "cluster recover",

@@ -8,6 +8,7 @@ import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
 import { CONTEXT_CREDENTIALS } from "../contexts.ts";
 import { misused } from "../flags.ts";
+import type { FlagTable } from "../flags.ts";
 
 /** The ports of every machine. */
 export interface Ports {
@@ -37,13 +38,30 @@ export interface ClusterFile {
 
 /** A cluster with the secrets that a machine's directory is made from. */
 export interface Cluster extends ClusterFile {
+  /** The texts of `ca.pem` and `ca_key.pem`, which hold two CAs while one is being replaced. */
   readonly ca: { readonly cert: string; readonly key: string };
   readonly peerToken: string;
 }
 
 /** The name on every broker's certificate that clients check. It needs no DNS entry. */
-const SERVER_NAME = "brokers.felix.internal";
-const CERTIFICATE_MS = 5 * 365 * 24 * 3600 * 1000;
+export const SERVER_NAME = "brokers.felix.internal";
+/** On every certificate as well, so that a forwarded port works. */
+const LOOPBACK_NAMES = ["localhost", "127.0.0.1", "::1"];
+/** Safari refuses a certificate that lasts more than 825 days. */
+const CERTIFICATE_DAYS = 730;
+const MAX_CERTIFICATE_DAYS = 36_500;
+
+/** The flag that sets how long certificates last. */
+export const DAYS: FlagTable = {
+  days: { takes: "N", summary: `validity of the certificates; default ${CERTIFICATE_DAYS}` },
+};
+
+/** When a certificate that is issued now should expire. @throws {InvalidArgumentError} */
+export function certificateEnd({ flags }: Call): Date {
+  const days = flags.count("days") ?? CERTIFICATE_DAYS;
+  if (days < 1 || days > MAX_CERTIFICATE_DAYS) misused(`--days is 1 to ${MAX_CERTIFICATE_DAYS}`);
+  return new Date(Date.now() + days * 86_400_000);
+}
 
 /** The name of a machine's broker, directory and credential. */
 export function nodeName({ id }: Pick<Machine, "id">): string {
@@ -84,6 +102,21 @@ export async function writeClusterFile(
   await call.host.writePrivateFile(join(directory, "cluster.json"), `${text}\n`);
 }
 
+/** Writes a new certificate for a machine, and the CAs that it trusts. */
+export async function writeCertificate(
+  call: Call,
+  directory: string,
+  ca: Cluster["ca"],
+  machine: Machine,
+): Promise<void> {
+  const { issueCertificate } = await import("@felix/transport/certificates");
+  const { cert, key } = await issueCertificate(ca, {
+    names: [...new Set([nodeName(machine), machine.host, SERVER_NAME, ...LOOPBACK_NAMES])],
+    validUntil: certificateEnd(call),
+  });
+  await writeFiles(call, directory, { "ca.pem": ca.cert, "cert.pem": cert, "key.pem": key });
+}
+
 /** Writes a machine's directory below `parent`, with a new certificate. */
 export async function writeMachine(
   call: Call,
@@ -93,15 +126,8 @@ export async function writeMachine(
   secret: string,
 ): Promise<void> {
   const name = nodeName(machine);
-  const { issueCertificate } = await import("@felix/transport/certificates");
-  const { cert, key } = await issueCertificate(cluster.ca, {
-    names: [name, machine.host, SERVER_NAME],
-    validUntil: new Date(Date.now() + CERTIFICATE_MS),
-  });
+  await writeCertificate(call, join(parent, name), cluster.ca, machine);
   await writeFiles(call, join(parent, name), {
-    "ca.pem": cluster.ca.cert,
-    "cert.pem": cert,
-    "key.pem": key,
     "peer.token": `${cluster.peerToken}\n`,
     // Not `credentials.json`, which would make the directory a context.
     "broker.credentials.json": credentialsText(credentialsOf(cluster, name, secret)),

@@ -1,0 +1,58 @@
+// The CAs in the administrator's directory, and the steps that replace one (spec/operations.md
+// §16.4). Rule: the first key signs, a second key is the next CA's, and a certificate without a key
+// is a previous CA's; so the two files alone say how far a replacement has come.
+
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import type { KeyedCertificate } from "@felix/transport";
+import { misused } from "../flags.ts";
+
+/** The CAs that a cluster trusts. */
+export interface Authorities {
+  /** Signs the machines' certificates. */
+  readonly signing: KeyedCertificate;
+  /** Trusted already, and not signing yet. */
+  readonly next: KeyedCertificate | null;
+  /** Still trusted, and no longer signing. */
+  readonly previous: readonly string[];
+}
+
+/** The PEM blocks of a text. */
+export function pemBlocks(text: string): string[] {
+  const blocks = text.replaceAll("\r", "").match(/-----BEGIN ([A-Z ]+)-----[^]*?-----END \1-----/g);
+  return (blocks ?? []).map((block) => `${block}\n`);
+}
+
+/** Parses `ca.pem` and `ca_key.pem`. @throws {InvalidArgumentError} they do not belong together */
+export function parseAuthorities(files: KeyedCertificate): Authorities {
+  const certs = pemBlocks(files.cert);
+  const keys = pemBlocks(files.key).filter((block) => block.includes("PRIVATE KEY"));
+  const [signing, next = null] = keys.map((key): KeyedCertificate | null => {
+    const cert = certs.find((one) => belongTogether(one, key));
+    return cert === undefined ? null : { cert, key };
+  });
+  if (!signing) misused("ca_key.pem does not belong to ca.pem: restore both from a backup");
+  const previous = certs.filter((cert) => cert !== signing.cert && cert !== next?.cert);
+  return { signing, next, previous };
+}
+
+/** The texts of `ca.pem` and `ca_key.pem`. */
+export function authorityFiles({ signing, next, previous }: Authorities): KeyedCertificate {
+  return {
+    cert: [signing.cert, next?.cert ?? "", ...previous].join(""),
+    key: signing.key + (next?.key ?? ""),
+  };
+}
+
+/** When a certificate becomes valid and when it expires, in milliseconds since the epoch. */
+export function validityOf(cert: string): { readonly startMs: number; readonly endMs: number } {
+  const { validFrom, validTo } = new X509Certificate(cert);
+  return { startMs: Date.parse(validFrom), endMs: Date.parse(validTo) };
+}
+
+function belongTogether(cert: string, key: string): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
+}

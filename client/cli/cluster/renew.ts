@@ -1,0 +1,170 @@
+// `felix cluster renew`: new certificates from the administrator's directory alone, and the steps
+// that replace the CA (spec/operations.md §16.4). Rules: every step can be repeated, and none is
+// taken before the machines serve the files of the step before it.
+
+import { dirname, join } from "node:path";
+import { credentialsText, readCredentials } from "../../token/credentials.ts";
+import type { Credentials } from "../../token/credentials.ts";
+import type { Call } from "../call.ts";
+import { misused } from "../flags.ts";
+import { openAdminDirectory } from "./admin_directory.ts";
+import { authorityFiles, parseAuthorities, pemBlocks, validityOf } from "./authorities.ts";
+import type { Authorities } from "./authorities.ts";
+import { certificateEnd, nodeName, writeCertificate } from "./directories.ts";
+import type { Cluster } from "./directories.ts";
+import { laggingMachines } from "./served_certificates.ts";
+import type { Expected } from "./served_certificates.ts";
+
+const DAY_MS = 86_400_000;
+const SAFARI_MAX_DAYS = 825;
+/** Twice the interval at which servers read their certificate files. */
+const WAIT_SECONDS = 60;
+const POLL_MS = 500;
+
+type Step = (call: Call, cluster: Cluster, now: Authorities) => Promise<Authorities>;
+
+function hasExpired({ signing }: Authorities): boolean {
+  return validityOf(signing.cert).endMs <= Date.now();
+}
+
+const addCa: Step = async (_call, { clusterId }, now) => {
+  const { createCertificateAuthority } = await import("@felix/transport/certificates");
+  if (now.previous.length > 0 && !hasExpired(now)) {
+    misused("the CA has been switched already: finish with felix cluster renew --ca drop");
+  }
+  // Verifiers look a CA up by its name, so two that are trusted together need different ones.
+  const name = `${clusterId} ${new Date().toISOString()}`;
+  const next = now.next ?? await createCertificateAuthority(name);
+  // Nothing connects with an expired CA, so there is nothing to keep running.
+  return hasExpired(now) ? { signing: next, next: null, previous: [] } : { ...now, next };
+};
+
+const switchCa: Step = async (call, cluster, now) => {
+  const { signing, next, previous } = now;
+  if (next === null) {
+    return previous.length > 0 ? now : misused("begin with felix cluster renew --ca add");
+  }
+  if (!call.flags.has("yes")) {
+    misused(
+      "clients without the new CA in their credentials file will be unable to connect: update " +
+        "the files with felix cluster renew FILE..., distribute them, and repeat this with --yes",
+    );
+  }
+  // A certificate that is younger than the next CA was written together with the new ca.pem.
+  await awaitMachines(call, cluster, { ca: signing.cert, startMs: validityOf(next.cert).startMs });
+  return { signing: next, next: null, previous: [signing.cert, ...previous] };
+};
+
+const dropCa: Step = async (call, cluster, now) => {
+  if (now.next !== null) misused("the old CA still signs: run felix cluster renew --ca switch");
+  await awaitMachines(call, cluster, { ca: now.signing.cert, startMs: 0 });
+  return { ...now, previous: [] };
+};
+
+const STEPS: ReadonlyMap<string, Step> = new Map([
+  ["add", addCa],
+  ["switch", switchCa],
+  ["drop", dropCa],
+]);
+
+async function awaitMachines(call: Call, cluster: Cluster, expected: Expected): Promise<void> {
+  if (call.flags.has("force")) return;
+  const deadlineMs = Date.now() + (call.flags.count("wait-seconds") ?? WAIT_SECONDS) * 1000;
+  while (true) {
+    const lagging = await laggingMachines(cluster, expected);
+    if (lagging.length === 0) return;
+    if (Date.now() >= deadlineMs) {
+      misused(
+        `these machines do not serve the files of the previous step: ${lagging.join("; ")}. ` +
+          "Copy their *.pem files to them and repeat this; --force skips the check",
+      );
+    }
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+  }
+}
+
+/** Reads a client's credentials file, unless it is of another cluster than `own`. */
+function readClientFile(path: string, own: Credentials): Credentials {
+  const client = readCredentials(path);
+  const trusted = pemBlocks(own.ca ?? "");
+  const isOurs = pemBlocks(client.ca ?? "").some((cert) => trusted.includes(cert)) ||
+    client.controlPlanes.some((url) => own.controlPlanes.includes(url));
+  return isOurs ? client : misused(`${path} is a credentials file of another cluster`);
+}
+
+/** The flags of the step that follows; `null` if no replacement is in progress. */
+function nextStep({ next, previous }: Authorities): string | null {
+  if (next !== null) return "--ca switch --yes";
+  return previous.length > 0 ? "--ca drop" : null;
+}
+
+function dayOf(ms: number): string {
+  return new Date(ms).toISOString().slice(0, 10);
+}
+
+/** Runs `felix cluster renew`. */
+export async function renewCertificates(call: Call): Promise<void> {
+  const { flags, host, args: clientFiles } = call;
+  const stepName = flags.text("ca");
+  const step = stepName === undefined
+    ? null
+    : STEPS.get(stepName) ?? misused("--ca takes add, switch or drop");
+  const wantedEnd = certificateEnd(call);
+  const { file, parent, cluster: before } = await openAdminDirectory(call);
+  const own = readCredentials(file);
+  const clients = clientFiles.map((path) => [path, readClientFile(path, own)] as const);
+  const found = parseAuthorities(before.ca);
+  const authorities = await step?.(call, before, found) ?? found;
+  if (hasExpired(authorities)) misused("the CA has expired: run felix cluster renew --ca add");
+  const ca = authorityFiles(authorities);
+  const admin = dirname(file);
+  if (step !== null) {
+    // In this order an interruption never leaves the signing key without its certificate.
+    if (hasExpired(found)) {
+      await host.writePrivateFile(join(admin, "ca.pem"), ca.cert + found.signing.cert);
+    }
+    await host.writePrivateFile(join(admin, "ca_key.pem"), ca.key);
+    await host.writePrivateFile(join(admin, "ca.pem"), ca.cert);
+  }
+  for (const [path, credentials] of [[file, own] as const, ...clients]) {
+    await host.writePrivateFile(path, credentialsText({ ...credentials, ca: ca.cert }));
+  }
+  const updated = clientFiles.map((path) => `Updated the CA in ${path}; distribute the file.\n`);
+  if (step === null && clients.length > 0) {
+    return call.print({ credentials: clientFiles }, updated.join(""));
+  }
+
+  const machines = before.machines.map((machine) => {
+    return { ...machine, directory: join(parent, nodeName(machine)) };
+  });
+  for (const machine of machines) {
+    await writeCertificate(call, machine.directory, ca, machine);
+    const path = join(machine.directory, "broker.credentials.json");
+    if (await call.textOf(path) === null) continue;
+    await host.writePrivateFile(path, credentialsText({ ...readCredentials(path), ca: ca.cert }));
+  }
+  const caEndMs = validityOf(authorities.signing.cert).endMs;
+  const endMs = Math.min(wantedEnd.getTime(), caEndMs);
+  const next = nextStep(authorities);
+  const renew = `felix --context ${admin} cluster renew`;
+  const lines = [
+    `The new certificates are valid until ${dayOf(endMs)}. Copy these files into each machine's ` +
+    "directory; servers load them within 30 seconds:\n\n",
+    ...machines.map(({ directory, host }) => `  ${join(directory, "*.pem")}    # to ${host}\n`),
+    "\n",
+    ...updated,
+  ];
+  if (endMs - Date.now() > (SAFARI_MAX_DAYS - 1) * DAY_MS) {
+    lines.push(`Safari refuses certificates that last ${SAFARI_MAX_DAYS} days or more.\n`);
+  }
+  if (endMs === caEndMs && next === null) {
+    lines.push(`The CA expires on that day too. Replace it before then: ${renew} --ca add\n`);
+  }
+  if (stepName === "add") {
+    lines.push(`Every client needs the new CA in its credentials file: ${renew} FILE...\n`);
+  }
+  if (step !== null) lines.push(`Back up ${admin} again.\n`);
+  if (next !== null) lines.push(`Then: ${renew} ${next}\n`);
+  const result = { machines, credentials: clientFiles, next_step: next };
+  call.print({ ...result, valid_until: new Date(endMs).toISOString() }, lines.join(""));
+}

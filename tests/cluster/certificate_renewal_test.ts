@@ -1,0 +1,115 @@
+// Renewing certificates and replacing the CA with the commands of docs/certificates.md, on
+// `felix server` processes and under a load whose acks are checked.
+
+import { connect } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { issueCertificate } from "@felix/transport/certificates";
+import { assertEquals, assertMatch, assertRejects } from "@std/assert";
+import { freeBasePort, Machines } from "../support/machines.ts";
+import { poll } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix, shellBlocks } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+
+const PATIENT = { everyMs: 300, deadlineMs: 120_000 };
+const IDS = [1, 2, 3];
+/** `scp -p FILE... 10.0.0.N:PATH`, into the folder of machine N. */
+const SCP = `#!/bin/bash
+target="\${!#}"
+cp "\${@:1:$#-1}" "machines/\${target:7:1}/\${target#*:}"
+`;
+
+/** Starts three machines, and leaves the first one with a certificate that has expired. */
+async function foundAndExpire(machines: Machines): Promise<void> {
+  const { folder, shell } = machines;
+  await installFelix(folder);
+  await Deno.writeTextFile(`${folder}/scp`, SCP, { mode: 0o755 });
+  await shell.type(
+    `felix cluster init --hosts 127.0.0.1,127.0.0.2,127.0.0.3 --out prod \\
+       --base-port ${await freeBasePort()}`,
+  );
+  const read = (name: string): string => Deno.readTextFileSync(`${folder}/prod/admin/${name}`);
+  const expired = await issueCertificate({ cert: read("ca.pem"), key: read("ca_key.pem") }, {
+    names: ["node-1", "127.0.0.1"],
+    validUntil: new Date(Date.now() - 1000),
+  });
+  await Deno.writeTextFile(`${folder}/prod/node-1/cert.pem`, expired.cert);
+  await Deno.writeTextFile(`${folder}/prod/node-1/key.pem`, expired.key);
+  for (const id of IDS) {
+    await machines.install(id);
+    // Brokers with TCP also check the certificates of those that connect to them.
+    const transport = id === 1 ? "quic" : "tcp";
+    machines.start(id, `env FELIX_INTERNAL_TRANSPORT=${transport} felix server prod/node-${id}`);
+  }
+  await poll(() => IDS.every((id) => machines.log(id).includes('"serving"')), PATIENT);
+  assertMatch(machines.log(1), /a certificate has (ended|expired)/);
+}
+
+/** Spares the test the 30 seconds after which servers read their files by themselves. */
+function reload(machines: Machines): void {
+  for (const id of IDS) machines.signal(id, "SIGHUP");
+}
+
+Deno.test("expired certificates are renewed, and the CA is replaced under load", async () => {
+  await using folder = await temporaryFolder();
+  await using machines = new Machines(folder.path, folder.path);
+  const { shell } = machines;
+  const felix = (line: string): Promise<string> => shell.type(`felix --context prod/admin ${line}`);
+  const page = await Deno.readTextFile(new URL("docs/certificates.md", REPOSITORY_ROOT));
+  const [renew, add, change, drop, update] = shellBlocks(page).map(({ code }) => code);
+  await foundAndExpire(machines);
+  await shell.type(renew!);
+  reload(machines);
+  await poll(() => IDS.every((id) => machines.log(id).includes("serves clients")), PATIENT);
+  await poll(() => felix("stream create orders"), PATIENT);
+  await felix("credential create shop --allow stream.publish,stream.subscribe:orders");
+  await shell.type("cp {shop,late}.credentials.json");
+
+  const { deadlineMs } = PATIENT;
+  await using client = await connect({
+    credentials: `${folder.path}/shop.credentials.json`,
+    reconnect: { attempts: 1000, deadlineMs },
+    requestTimeoutMs: deadlineMs,
+  });
+  using admin = new AdminClient({ credentials: `${folder.path}/prod/admin/credentials.json` });
+  const producer = await client.stream("orders").producer();
+  const records: string[] = [];
+  const publish = async (): Promise<void> => {
+    const record = `record ${records.length}`;
+    await producer.publish(record);
+    records.push(record);
+  };
+  const replaceCa = async (): Promise<void> => {
+    await shell.type(add!);
+    reload(machines);
+    await shell.type(change!);
+    reload(machines);
+    await shell.type(drop!);
+    reload(machines);
+    // Its clients, followers and Raft peers, which have not restarted, all have to connect again.
+    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
+    const id = Number(shard!.leader!.slice(-1));
+    assertEquals(await machines.stop(id), 0);
+    machines.start(id, `env FELIX_INTERNAL_TRANSPORT=tcp felix server prod/node-${id}`);
+    await poll(() => machines.log(id).includes("serves clients"), PATIENT);
+    const end = records.length;
+    await poll(async () => {
+      const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
+      return shard!.copies!.filter(({ durableOffset = -1 }) => durableOffset > end).length === 3;
+    }, PATIENT);
+  };
+  await publish();
+  let isWorking = true;
+  const load = async (): Promise<void> => {
+    while (isWorking) await publish().then(() => new Promise((done) => setTimeout(done, 25)));
+  };
+  const outcomes = await Promise.allSettled([replaceCa().finally(() => isWorking = false), load()]);
+  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  await publish();
+  await machines.expectRecords(records);
+
+  const late = "felix --credentials late.credentials.json sub orders --from earliest --count 1";
+  await assertRejects(() => shell.type(late), Error, "no control plane gave a token");
+  await shell.type(update!);
+  assertEquals(await shell.type(late), "record 0\n");
+});
