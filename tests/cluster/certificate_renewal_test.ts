@@ -66,8 +66,9 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
   await shell.type("cp {shop,late}.credentials.json");
 
   const { deadlineMs } = PATIENT;
+  const credentials = `${folder.path}/shop.credentials.json`;
   await using client = await connect({
-    credentials: `${folder.path}/shop.credentials.json`,
+    credentials,
     reconnect: { attempts: 1000, deadlineMs },
     requestTimeoutMs: deadlineMs,
   });
@@ -80,6 +81,14 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
     records.push(record);
   };
   const replaceCa = async (): Promise<void> => {
+    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
+    const id = Number(shard!.leader!.slice(-1));
+    const { brokers } = JSON.parse(await Deno.readTextFile(credentials));
+    await using idle = await connect({
+      credentials,
+      addresses: [brokers[id - 1]],
+      discovery: false,
+    });
     await shell.type(add!);
     reload(machines);
     await shell.type(change!);
@@ -87,11 +96,10 @@ Deno.test("expired certificates are renewed, and the CA is replaced under load",
     await shell.type(drop!);
     reload(machines);
     // Its clients, followers and Raft peers, which have not restarted, all have to connect again.
-    const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
-    const id = Number(shard!.leader!.slice(-1));
     assertEquals(await machines.stop(id), 0);
     machines.start(id, `env FELIX_INTERNAL_TRANSPORT=tcp felix server prod/node-${id}`);
     await poll(() => machines.log(id).includes("serves clients"), PATIENT);
+    await poll(() => idle.stream("orders").read(), PATIENT);
     const end = records.length;
     await poll(async () => {
       const [shard] = await Array.fromAsync(admin.shards.list({ name: "orders" }));
