@@ -79,6 +79,10 @@ export class Forwarding implements ForwardLinks {
     return { node, generation: Number(generation) };
   }
 
+  mayForwardTo(node: string): boolean {
+    return this.#options.map.mayForwardTo(node);
+  }
+
   async ask(
     { node, generation }: ForwardTarget,
     shard: NamedShard,

@@ -116,6 +116,7 @@ async function startLinked(node: string, options: LinkedOptions) {
     forwarding: {
       counters: link.counters,
       leaderOf: (shard) => forwarding.leaderOf(shard),
+      mayForwardTo: (node) => forwarding.mayForwardTo(node),
       ask: (...request) => forwarding.ask(...request),
       serveWith: (serve) => {
         served.push(serve);

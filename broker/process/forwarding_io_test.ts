@@ -222,3 +222,25 @@ for (const isRequired of [false, true]) {
     assertEquals(await stream.rest(), [], "the stream ends without an answer");
   });
 }
+
+Deno.test("forwarding: a request leaves its region only along a bridge", async () => {
+  const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
+  await using _ = all;
+  await all.tell({ a: "b", b: "b" });
+  await using client = await clientOf(a!);
+  const stream = await client.stream();
+  const [own, leader] = a!.map.save().brokers;
+  const answerWith = async (toOwn: string[], toLeader: string[]): Promise<string> => {
+    a!.map.setBrokers([
+      { ...own!, region: "us", bridged_from: toOwn },
+      { ...leader!, region: "eu", bridged_from: toLeader },
+    ]);
+    await stream.send(
+      json(JSON.stringify({ type: "counter_add", delta: 1, ...KEY, request_id: 1 })),
+    );
+    return await stream.text();
+  };
+  assertStringIncludes(await answerWith([], []), "region_not_routable");
+  assertStringIncludes(await answerWith(["eu"], []), "region_not_routable");
+  assertStringIncludes(await answerWith([], ["us"]), '"value":1');
+});

@@ -52,6 +52,10 @@ export interface KnownBroker extends BrokerAddress {
   readonly store_id?: string;
   /** Where other brokers reach it. */
   readonly peer_addr?: string;
+  /** Its region; absent if the control plane does not report bridges. */
+  readonly region?: string;
+  /** The regions that have a bridge to its region. */
+  readonly bridged_from?: readonly string[];
 }
 
 /** Who leads a shard. */
@@ -167,6 +171,13 @@ export class ClusterMap implements ClusterView {
   /** Where other brokers reach `node`; `null`: there is no such broker. */
   peerAddressOf(node: string): string | null {
     return this.#brokers.get(node)?.peer_addr ?? null;
+  }
+
+  /** Whether `node` is in this broker's region, or in one that it has a bridge to. */
+  mayForwardTo(node: string): boolean {
+    const own = this.#brokers.get(this.self.node_id)?.region;
+    const { region = own, bridged_from = [] } = this.#brokers.get(node) ?? {};
+    return own === undefined || region === own || bridged_from.includes(own);
   }
 
   /** Who has the copies of a shard that is kept on disk; `null`: it is none, or nobody has it. */

@@ -43,10 +43,16 @@ interface NodePage {
   readonly items: readonly {
     readonly node: {
       readonly node_id: string;
-      readonly spec: { readonly advertise_addr: string; readonly client_addr?: string };
+      readonly spec: {
+        readonly advertise_addr: string;
+        readonly client_addr?: string;
+        readonly region: string;
+      };
       readonly status?: { readonly store_id?: string };
     };
     readonly placement: { readonly routable: boolean };
+    /** Absent in the answers of earlier releases. */
+    readonly bridged_from?: readonly string[];
   }[];
   readonly next_cursor?: string;
 }
@@ -190,11 +196,13 @@ async function listBrokers(ask: Ask): Promise<KnownBroker[]> {
   const brokers: KnownBroker[] = [];
   for (let cursor = "";;) {
     const page: NodePage = await ask(`/v1/nodes?limit=1000${cursor}`);
-    for (const { node: { node_id, spec, status }, placement: { routable } } of page.items) {
+    for (const { node: { node_id, spec, status }, placement, bridged_from } of page.items) {
       const peer_addr = spec.advertise_addr;
       const addr = spec.client_addr ?? peer_addr;
       const store = status?.store_id === undefined ? {} : { store_id: status.store_id };
-      brokers.push({ node_id, addr, peer_addr, isRoutable: routable, ...store });
+      const regions = bridged_from && { region: spec.region, bridged_from };
+      const isRoutable = placement.routable;
+      brokers.push({ node_id, addr, peer_addr, isRoutable, ...store, ...regions });
     }
     if (page.next_cursor === undefined) return brokers;
     cursor = `&cursor=${encodeURIComponent(page.next_cursor)}`;

@@ -5,6 +5,7 @@ import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { HeardNode } from "../leader/fleet_view.ts";
 import type { Node } from "../model/records.ts";
+import { bridgesOf } from "../state/setting_commands.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError, found } from "./errors.ts";
 import { overCluster, overNode } from "./guards.ts";
@@ -33,7 +34,8 @@ const LifeQuery = z.object({
   }),
 });
 
-function viewOf({ nowMs, heartbeats }: ApiContext, node: Node, heard: HeardNode | undefined) {
+function viewOf(context: ApiContext, node: Node, heard: HeardNode | undefined) {
+  const { nowMs, heartbeats, store, policy } = context;
   const expiryTimeoutMs = heartbeats.terms.expiry_timeout_ms;
   const now = nowMs();
   const lastHeardMs = heard === undefined
@@ -44,7 +46,10 @@ function viewOf({ nowMs, heartbeats }: ApiContext, node: Node, heard: HeardNode 
   const last_heartbeat_at_millis = Math.min(clock.lastHeardMs, clock.nowMs);
   const shown = { ...node, status: { ...node.status, last_heartbeat_at_millis } };
   const health = heard?.health === undefined ? {} : { health: heard.health };
-  return { node: shown, placement: standingOf(node, clock, heard?.health), ...health };
+  const bridged_from = bridgesOf(store.state, policy.bridges)
+    .filter(({ destination }) => destination === node.spec.region).map(({ source }) => source);
+  const placement = standingOf(node, clock, heard?.health);
+  return { node: shown, placement, bridged_from, ...health };
 }
 
 /** Refuses a PATCH body that would change what only the broker's own registration sets. */

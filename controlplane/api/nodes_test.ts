@@ -51,6 +51,14 @@ Deno.test("a patch cannot change what the broker registers", async () => {
   assertEquals(await statusOf({ advertise_addr: "10.0.0.1:5001", zone: null }), 200);
 });
 
+Deno.test("a node names the regions that have a bridge to it", async () => {
+  const { api, viewer, manager } = await open();
+  await api.ask("POST /v1/bridges", manager, { source: "local", destination: "west" });
+  const { items } = (await api.ask("GET /v1/nodes", viewer)).body;
+  const sources = items.map(({ bridged_from }: { bridged_from: string[] }) => bridged_from);
+  assertEquals(sources, [[], ["local"], []]);
+});
+
 Deno.test("filters hold together, also over pages", async () => {
   const { api, viewer } = await open();
   const listed = async (query: string) => {

@@ -81,6 +81,8 @@ export const NodeViewBody = z.object({
     reasons: z.array(z.string()),
     heartbeat_age_ms: Millis,
   }),
+  /** The regions that have a bridge to its region. */
+  bridged_from: z.array(z.string()),
   /** Absent until the leader has had a heartbeat that reports it. */
   health: NodeHealthBody.optional(),
 }).openapi("NodeView");

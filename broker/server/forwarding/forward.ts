@@ -112,6 +112,8 @@ export interface ForwardLinks {
   serveWith(serve: ServeForward): void;
   /** The other broker that serves a shard; `null`: there is none to ask. */
   leaderOf(shard: NamedShard): ForwardTarget | null;
+  /** Whether regions and bridges allow forwarding to `node`; absent: they do. */
+  mayForwardTo?(node: string): boolean;
   /** Asks it once. Never rejects. */
   ask(
     target: ForwardTarget,

@@ -50,6 +50,10 @@ export class Forwards {
     const asked: ForwardTarget[] = [];
     let leader = links.leaderOf(shard) ?? await this.#hold(shard);
     while (leader !== null) {
+      if (links.mayForwardTo?.(leader.node) === false) {
+        counters.forwards.refused++;
+        return { kind: "refusal", refusal: inOtherRegion(leader) };
+      }
       asked.push(leader);
       if (asked.length > 1) counters.forwardRetries++;
       const answer = await links.ask(leader, shard, token, request, endMs - nowMs());
@@ -93,6 +97,12 @@ export class Forwards {
     const message = "the shard has just moved to this broker";
     return { code: "shard_unavailable", message, reason: "moving" };
   }
+}
+
+function inOtherRegion({ node }: ForwardTarget): Refusal {
+  const message = `the shard's leader ${node} is in another region: connect to a broker there, ` +
+    "or run felix bridge create";
+  return { code: "shard_unavailable", message, reason: "region_not_routable" };
 }
 
 function isRead(request: ForwardRequest): boolean {
