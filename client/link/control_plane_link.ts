@@ -2,7 +2,7 @@
 
 import { Rest } from "../admin/rest.ts";
 import type { ControlPlaneAccess } from "../options.ts";
-import { fetchTrusting } from "../runtime/fetch.ts";
+import { currentRoots, fetchFollowing } from "../token/current_roots.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { ClientCore } from "./client_core.ts";
 
@@ -15,7 +15,7 @@ export function controlPlaneLink(
   { url, token, caCerts }: ControlPlaneAccess,
   pause: (ms: number) => Promise<void>,
 ): { readonly rest: Rest; close(): void } {
-  const trusting = caCerts === undefined ? null : fetchTrusting(caCerts);
+  const trusting = caCerts === undefined ? null : fetchFollowing(currentRoots(caCerts, token));
   const rest = new Rest({
     urls: typeof url === "string" ? [url] : url,
     token: typeof token === "string" ? staticToken(token) : token,
