@@ -45,8 +45,9 @@ const DISK_FULL: PublishOutcome = Object.freeze({
 
 /** What every publish to a shard gets now; `null`: it takes them. */
 export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome | null {
-  if (active) return log?.isStalled ? STALLED : null;
-  return stream.active ? NOT_SERVED : NOT_FOUND;
+  if (!active) return stream.active ? NOT_SERVED : NOT_FOUND;
+  if (!log?.isStalled) return null;
+  return log.areReplicasFull ? DISK_FULL : STALLED;
 }
 
 /** What a publisher is told: the code. The message names files and is for the operator. */

@@ -105,6 +105,11 @@ export class ShardLog {
     return this.#log === log;
   }
 
+  /** Whether too few replicas have disk space for a quorum. */
+  get areReplicasFull(): boolean {
+    return this.#log.areReplicasFull;
+  }
+
   /** Whether an append would wait for copies that do not answer: none is to be staged. */
   get isStalled(): boolean {
     return isShared(this.#keeper) && this.#keeper.isStalled;

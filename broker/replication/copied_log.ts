@@ -5,7 +5,7 @@
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
-import { refusal } from "./messages.ts";
+import { FULL_DETAIL, refusal } from "./messages.ts";
 import type { CopiedBatch, Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
 import type { LogEnd } from "./rules/best_log.ts";
 import { judgeBatch, judgeDifference, judgeRebuild } from "./rules/judge_batch.ts";
@@ -294,6 +294,8 @@ function refusalOf({ code, message }: StorageError): Refusal {
     case "offset_mismatch":
     case "trimmed":
       return refusal("unavailable", message);
+    case "full":
+      return refusal("storage_failed", FULL_DETAIL + message);
     default:
       return refusal("storage_failed", message);
   }

@@ -304,7 +304,7 @@ export class Leader implements ShardLeader {
     const before = this.#logs.get(name);
     before?.shipper.end();
     const waiters = before?.waiters ?? new MarkWaiters();
-    const shipper = new LogShipper({
+    const shipper: LogShipper = new LogShipper({
       copy,
       start,
       followers: followers.map((node) => ({ node, isVoter: !learners.includes(node) })),
@@ -328,6 +328,12 @@ export class Leader implements ShardLeader {
         if (name === "group_dead_letters") this.#logs.get("group_cursors")?.shipper.wake();
         this.#probeUnverified();
         this.#events.onProgress();
+      },
+      onFull: () => {
+        // A write that no majority can store would only time out, with an unknown outcome.
+        const voters = shipper.followers.filter(({ isVoter }) => isVoter);
+        const withSpace = 1 + voters.filter(({ isFull }) => !isFull).length;
+        log.areReplicasFull = this.isQuorum && withSpace < majorityOf(voters.length + 1);
       },
       onFenced: () => this.#events.onDeposed(),
     });

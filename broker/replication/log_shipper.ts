@@ -6,6 +6,7 @@ import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "./backoff.ts";
 import type { CopiedLog } from "./copied_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
+import { isFullRefusal } from "./messages.ts";
 import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";
 import type { CopyPace } from "./copy_pace.ts";
 import { RecentRecords } from "./recent_records.ts";
@@ -49,6 +50,8 @@ export interface ShipperSetup {
   readonly isUrgent?: boolean;
   /** A follower answered, or did not: it may stand elsewhere now. */
   readonly onAnswer: () => void;
+  /** `isFull` of a follower has changed. */
+  readonly onFull?: () => void;
   /** A follower obeys a newer leader. */
   readonly onFenced: () => void;
 }
@@ -60,6 +63,8 @@ interface Follower extends FollowerName {
   isReached: boolean;
   /** Its last answer was a storage error. */
   isFailing: boolean;
+  /** It refused the last records because its disk is full; they are retried until it has space. */
+  isFull: boolean;
   /** It may lack records that it once confirmed; a learner does until a probe says otherwise. */
   isUnverified: boolean;
   /** Where it has been told that the log begins. */
@@ -83,7 +88,7 @@ interface Reading {
 /** How far a follower is. */
 export type FollowerState =
   & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
-  & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isUnverified">>;
+  & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isFull" | "isUnverified">>;
 
 /** Ships a log at one generation. Whoever promises to obey another leader ends it first. */
 export class LogShipper {
@@ -112,6 +117,7 @@ export class LogShipper {
       isShipping: false,
       isReached: false,
       isFailing: false,
+      isFull: false,
       isUnverified: !name.isVoter,
       base: 0,
       endRebuild: null,
@@ -219,6 +225,7 @@ export class LogShipper {
   /** Sends nothing any more. */
   end(): void {
     const { log } = this.#setup.copy;
+    if (!this.#ended) log.areReplicasFull = false;
     this.#ended = true;
     if (log.onAppend === this.#onAppend) log.onAppend = null;
     this.#recent.dropBelow(Infinity);
@@ -340,6 +347,7 @@ export class LogShipper {
       follower.isFailing = answer.kind === "refused" && answer.code === "storage_failed";
     }
     if (answer?.kind === "stored") {
+      if (follower.isFull) this.#noteFull(follower, false);
       follower.failures = 0;
       if (request.kind === "bootstrap") follower.base = request.base;
       follower.cursor = movedBy(cursor, request, answer.durable);
@@ -350,6 +358,7 @@ export class LogShipper {
       this.#count();
       return true;
     }
+    this.#noteFull(follower, isFullRefusal(answer));
     if (answer?.kind === "refused") {
       follower.cursor = afterRefusal(cursor, request.kind, answer);
       if (follower.cursor.halted === "fenced") {
@@ -369,6 +378,12 @@ export class LogShipper {
     if (follower.cursor.halted === null) this.#retry(follower, RETRY_MS, MAX_RETRY_MS);
     else this.#retry(follower, REBUILD_MS, MAX_REBUILD_MS);
     return false;
+  }
+
+  #noteFull(follower: Follower, isFull: boolean): void {
+    if (follower.isFull === isFull) return;
+    follower.isFull = isFull;
+    this.#setup.onFull?.();
   }
 
   #retry(follower: Follower, firstMs: number, maxMs: number): void {

@@ -86,6 +86,15 @@ export type LogAnswer =
 /** The answer to a fence for a log that holds nothing. */
 export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
 
+/** How the detail of `storage_failed` begins if the replica's disk is full. */
+export const FULL_DETAIL = "full: ";
+
+/** Whether a replica refuses records because its disk is full. */
+export function isFullRefusal(answer: LogAnswer | null): boolean {
+  return answer?.kind === "refused" && answer.code === "storage_failed" &&
+    answer.detail.startsWith(FULL_DETAIL);
+}
+
 /** A refusal for the reason given. */
 export function refusal(code: RefusalCode, detail: string, expected = 0): Refusal {
   return { kind: "refused", code, expected, detail };

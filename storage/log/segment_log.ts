@@ -45,6 +45,12 @@ export interface StagedAppend {
   readonly next: number;
 }
 
+const FULL_REPLICAS = {
+  check(): void {
+    throw new StorageError("full", "the disks of most replicas are full");
+  },
+};
+
 /** An open log; made by `SegmentLog.open`. */
 export class SegmentLog {
   /** Whether a guard held the log above its size limit at the last retention pass. */
@@ -64,6 +70,8 @@ export class SegmentLog {
   onAppend: ((first: number, records: RecordRun) => void) | null = null;
   /** Time of the first record of the active segment, as far as it is known; 0: it is not. */
   #sinceMicros: number;
+  /** What `checkSpace` asks. */
+  #reserve: LogEnvironment["reserve"] | typeof FULL_REPLICAS;
 
   private constructor(
     state: LogState,
@@ -71,6 +79,7 @@ export class SegmentLog {
     readonly recovery: Pick<RecoveryPlan, "removals" | "cuts">,
   ) {
     this.#state = state;
+    this.#reserve = state.environment.reserve;
     this.snapshotFile = new SnapshotFile(state);
     this.segmentBytes = state.environment.settings.segmentBytes;
     this.#sinceMicros = state.active.newestTimestampMicros;
@@ -180,7 +189,16 @@ export class SegmentLog {
    * does not check, so that trims and deletes can. @throws {StorageError} `full`
    */
   checkSpace(bytes: number, isFollower = false): void {
-    this.#state.environment.reserve?.check(bytes, isFollower);
+    this.#reserve?.check(bytes, isFollower);
+  }
+
+  /** Whether `checkSpace` refuses everything, because the log's other replicas have no space. */
+  get areReplicasFull(): boolean {
+    return this.#reserve === FULL_REPLICAS;
+  }
+
+  set areReplicasFull(areFull: boolean) {
+    this.#reserve = areFull ? FULL_REPLICAS : this.#state.environment.reserve;
   }
 
   /**
