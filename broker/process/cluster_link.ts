@@ -249,7 +249,7 @@ export class ClusterLink {
    */
   join(
     port: number,
-    machine: Pick<HealthSources, "disk" | "certificateEndMs">,
+    machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs">,
     refused: (error: unknown) => void,
   ): void {
     const { nodeZone, regionId } = this.#settings;

@@ -246,6 +246,7 @@ async function stopped(
   const machine = {
     disk: () => store?.reserve.status ?? null,
     certificateEndMs: () => certificates.firstToExpire?.endMs,
+    caEndMs: () => certificates.caEndMs,
   };
   cluster?.join(broker.port, machine, (error) => {
     log.error("the control plane rejected this broker", { error, code: "membership_refused" });

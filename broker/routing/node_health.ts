@@ -15,11 +15,13 @@ export interface HealthSources {
   readonly disk: () => ReserveStatus | null;
   /** When the first of its certificates expires, since the Unix epoch. */
   readonly certificateEndMs: () => number | undefined;
+  /** When the CA of its certificate for other brokers expires, since the Unix epoch. */
+  readonly caEndMs?: () => number;
 }
 
 /** The `health` of a heartbeat that is sent when the wall clock reads `wallMs`. */
 export function healthReport(sources: HealthSources, wallMs: number): object {
-  const [disk, endMs] = [sources.disk(), sources.certificateEndMs()];
+  const [disk, endMs, caEndMs] = [sources.disk(), sources.certificateEndMs(), sources.caEndMs?.()];
   return {
     version: sources.version,
     clock: { wall_millis: wallMs, is_wrong: sources.clock.state === "wrong" },
@@ -32,6 +34,7 @@ export function healthReport(sources: HealthSources, wallMs: number): object {
       },
     }),
     ...(Number.isFinite(endMs) ? { certificate_expires_at_millis: endMs } : {}),
+    ...(Number.isFinite(caEndMs) ? { ca_expires_at_millis: caEndMs } : {}),
   };
 }
 

@@ -10,6 +10,7 @@ import type { CredentialsSource } from "../token/credentials.ts";
 import { staticToken } from "../token/token_provider.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { AdminError } from "./admin_error.ts";
+import type { Finding } from "./findings.ts";
 import { ambientAdminOptions } from "./ambient_options.ts";
 import { cachesOver } from "./caches.ts";
 import type { Caches } from "./caches.ts";
@@ -201,6 +202,14 @@ export class AdminClient implements Disposable {
   /** How the member that answers sees the Raft group. Needs `node.view` over the cluster. */
   consensus(): Promise<ConsensusStatus> {
     return this.#rest.get("/v1/system/raft");
+  }
+
+  /**
+   * What is wrong with the cluster, the most urgent first. Needs `node.view` over the cluster. A
+   * control plane that predates findings responds with status 404, or 503 if only its leader does.
+   */
+  async findings(): Promise<readonly Finding[]> {
+    return (await this.#rest.get<{ items: Finding[] }>("/v1/fleet/findings")).items;
   }
 
   /** Gives back connections; only a client with `caCerts` has any of its own. */

@@ -22,6 +22,7 @@ export type { CredentialAdmin, CredentialInfo, IssuedCredential } from "./creden
 export type { Bridge, Bridges, ClusterSetting, ClusterSettings } from "./cluster_settings.ts";
 export type { Features, FinalizeReport, FleetFeature } from "./features.ts";
 export type { Lifecycle, NodeInfo, Nodes, NodeSpec } from "./nodes.ts";
+export type { Finding } from "./findings.ts";
 export type { Move, Placement, PlanEntry, ReplicationReport, ShardCopies } from "./placement.ts";
 export type { Grouping, Policy, Rights } from "./rights.ts";
 export type {

@@ -45,8 +45,13 @@ export interface ShardCopies extends ShardKey {
   readonly desiredReplicas: number;
   /** Copies that it has. */
   readonly currentReplicas: number;
-  /** Whether it has too few. */
+  /** Whether it has too few, or one that is not in sync. */
   readonly underReplicated: boolean;
+  /** Followers that are not known to be in sync. `unreported`: the leader has not reported. */
+  readonly outOfSync?: readonly {
+    readonly nodeId: string;
+    readonly reason: "unreachable" | "lagging" | "unreported";
+  }[];
   /** Nobody can serve it. */
   readonly unavailable?: true;
   /** Copies that do not follow any more. */

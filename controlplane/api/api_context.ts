@@ -9,6 +9,7 @@ import type { Heartbeats } from "../leader/heartbeats.ts";
 import type { RemoveMember } from "../leader/member_requests.ts";
 import type { OperatorRequests } from "../leader/operator_requests.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
+import type { ClusterStatus } from "../status/cluster_status.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { AuditEvent } from "./audit_event.ts";
 import type { ApiError } from "./errors.ts";
@@ -43,6 +44,8 @@ export interface ApiContext {
   readonly heartbeats: Heartbeats;
   /** What operators want of shards. */
   readonly operators: OperatorRequests;
+  /** What is wrong with the cluster. */
+  readonly status: ClusterStatus;
   /** Removes a member of the Raft group. */
   readonly removeMember: RemoveMember;
   /** Told of what is worth a line in the audit log. */

@@ -15,6 +15,7 @@ import { answerRemovals } from "../leader/member_requests.ts";
 import { OperatorRequests } from "../leader/operator_requests.ts";
 import { ShardPlacement } from "../leader/shard_placement.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
+import { ClusterStatus } from "../status/cluster_status.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { StoreTokenState } from "../store/store_token_state.ts";
@@ -114,6 +115,7 @@ export class TestApi {
       changesPerPage: 1000,
       heartbeats,
       operators: new OperatorRequests(desk, this.placement),
+      status: new ClusterStatus(store, desk, heartbeats, this.placement),
       removeMember: answerRemovals(desk, store),
       audit: (event) => this.audited.push(event),
       instance: "test",

@@ -23,6 +23,7 @@ import { addPlacementRoutes } from "./placement_routes.ts";
 import { addRbacRoutes } from "./rbac_routes.ts";
 import { addResourceRoutes } from "./resource_routes.ts";
 import { addSettingRoutes } from "./setting_routes.ts";
+import { addStatusRoutes } from "./status_routes.ts";
 import { addSystemRoutes } from "./system_routes.ts";
 import { addTenantRoutes } from "./tenant_routes.ts";
 import { addTokenRoutes } from "./token_routes.ts";
@@ -48,6 +49,7 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addMemberRoutes(app, options);
   addPlacementRoutes(app, options);
   addFleetRoutes(app, options);
+  addStatusRoutes(app, options);
   addSettingRoutes(app, options);
   addBackupRoutes(app, options);
   addTokenRoutes(app, options);

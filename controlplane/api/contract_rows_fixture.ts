@@ -176,7 +176,7 @@ const CLUSTER: readonly ContractRow[] = [
     body: { shards: [] },
     status: 200,
   },
-  ...["shard-moves", "placement/plan", "placement/replication"].map((path) => {
+  ...["shard-moves", "placement/plan", "placement/replication", "fleet/findings"].map((path) => {
     return { route: `GET /v1/${path}`, rights: VIEWER, status: 200 };
   }),
   { route: "GET /v1/placement/behind", query: "?node=n1", rights: VIEWER, status: 200 },

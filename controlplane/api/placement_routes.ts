@@ -52,6 +52,10 @@ const Copies = ShardKeyBody.extend({
   desired_replicas: Count,
   current_replicas: Count,
   under_replicated: z.boolean(),
+  out_of_sync: z.array(z.object({
+    node_id: z.string(),
+    reason: z.enum(["unreachable", "lagging", "unreported"]),
+  })).readonly().optional(),
   unavailable: z.literal(true).optional(),
   halted: z.array(z.object({
     node_id: z.string(),

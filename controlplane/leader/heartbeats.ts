@@ -84,8 +84,7 @@ export class Heartbeats {
   /** When a broker was last heard, since 1970. Other instances know it some seconds later. */
   lastHeardMs(node: Node): number {
     if (!this.#store.leads) return node.status.last_heartbeat_at_millis;
-    const { nowMs, wallMs } = this.#clocks;
-    return Math.floor(wallMs() - this.liveness.silentMs(node, nowMs()));
+    return Math.floor(this.fleet.wallMs() - this.liveness.silentMs(node, this.#clocks.nowMs()));
   }
 
   async #hear(beat: Heartbeat): Promise<HeartbeatAnswer> {

@@ -2,6 +2,7 @@
 // step by step. Rules: a pass begins with the proof that this instance leads; a step is written
 // only over what it was planned from; a token that is not the newest ends the pass.
 
+import { trackTails } from "../placement/in_sync.ts";
 import { trackJoins } from "../placement/join_progress.ts";
 import { planning } from "../placement/plan.ts";
 import type {
@@ -9,9 +10,9 @@ import type {
   PlacementInput,
   PlacementPolicy,
   PlannedStep,
+  RecentTails,
   StepAction,
 } from "../placement/input.ts";
-import { listReplication } from "../placement/listings.ts";
 import type { Node } from "../model/records.ts";
 import type { AssignmentWrite } from "../state/command.ts";
 import { CommandRefused } from "../state/command_refused.ts";
@@ -61,16 +62,6 @@ export interface PlacementCounters {
   waiting: number;
 }
 
-/** What shards lack, over the whole cluster. */
-export interface ShardsLacking {
-  /** Shards that have fewer copies than they should. */
-  readonly underReplicated: number;
-  /** Copies that they lack. */
-  readonly missing: number;
-  /** Copies that cannot go on. */
-  readonly halted: number;
-}
-
 /** What placement needs. */
 export interface PlacementOptions extends Clocks {
   readonly store: MetadataStore;
@@ -98,6 +89,7 @@ export class ShardPlacement {
   };
   readonly #options: PlacementOptions;
   #joins: ReadonlyMap<string, JoinPosition> = new Map();
+  #tails: ReadonlyMap<string, RecentTails> = new Map();
   /** The news after which there was nothing to do. */
   #restingAt: number | null = null;
 
@@ -131,20 +123,16 @@ export class ShardPlacement {
       suspects: heard.suspects(nodes, now),
       impaired: heard.health.impaired(nodes),
       joinPositions: this.#joins,
+      recentTails: this.#tails,
     };
   }
 
-  /** What shards lack now; where this instance does not lead, nothing is known. */
-  lacking(): ShardsLacking {
-    const lacking = { underReplicated: 0, missing: 0, halted: 0 };
-    if (!this.#options.store.leads) return lacking;
-    for (const item of listReplication(this.input()).items) {
-      lacking.halted += item.halted?.length ?? 0;
-      if (!item.under_replicated) continue;
-      lacking.underReplicated++;
-      lacking.missing += item.desired_replicas - item.current_replicas;
-    }
-    return lacking;
+  /** Features of a new cluster that this one could enable, and leaves to its operator. */
+  pendingFeatures(): string[] {
+    const { state } = this.#options.store;
+    if (state.generations.size === 0) return [];
+    const supported = supportedFeatures(state);
+    return FROM_THE_START.filter((name) => !state.features.has(name) && supported.includes(name));
   }
 
   /** What there is to do. */
@@ -164,6 +152,7 @@ export class ShardPlacement {
     if (news === this.#restingAt && !hasCopies) return;
     const input = this.input();
     this.#joins = trackJoins(this.#joins, input);
+    this.#tails = trackTails(input);
     const steps = await this.plan(input);
     this.#restingAt = steps.length === 0 ? news : null;
     this.counters.unplaceable = steps.filter(({ action }) => action === "unplaceable").length;

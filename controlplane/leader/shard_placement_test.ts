@@ -3,6 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
+import { countLacking, listReplication } from "../placement/listings.ts";
 import type { Command } from "../state/command.ts";
 import { streamOf } from "../state/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
@@ -54,7 +55,7 @@ function passes(store: MetadataStore) {
     nowMs: () => 50_000,
     wallMs: () => 1_000_000,
   });
-  const lacking = () => Object.values(placement.lacking());
+  const lacking = () => Object.values(countLacking(listReplication(placement.input()).items));
   return { counters: placement.counters, pass: () => placement.pass(), lacking };
 }
 

@@ -54,6 +54,8 @@ const Machine = z.object({
     .optional(),
   /** Of the broker's certificate that expires first. */
   certificate_expires_at_millis: Millis.optional(),
+  /** Of the CA that issued its certificate for other brokers. */
+  ca_expires_at_millis: Millis.optional(),
 });
 
 /** What a heartbeat reports of the broker's machine. */

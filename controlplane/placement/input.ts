@@ -61,6 +61,13 @@ export interface JoinPosition {
   readonly since_millis: number;
 }
 
+/** Where a shard's log ended at two recent moments (`in_sync.ts`). */
+export interface RecentTails {
+  readonly generation: number;
+  readonly older: { readonly offset: number; readonly atMillis: number };
+  readonly newer: RecentTails["older"];
+}
+
 /** Everything that a plan depends on. */
 export interface PlacementInput {
   readonly streams: readonly Stream[];
@@ -89,6 +96,8 @@ export interface PlacementInput {
   readonly impaired?: ReadonlyMap<string, "clock" | "disk">;
   /** By the text of the shard's key. */
   readonly joinPositions?: ReadonlyMap<string, JoinPosition>;
+  /** By the text of the shard's key; for listings only. */
+  readonly recentTails?: ReadonlyMap<string, RecentTails>;
 }
 
 /** What a step does; the first line writes no move, the last one writes nothing. */

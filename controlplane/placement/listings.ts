@@ -4,6 +4,7 @@
 
 import type { HaltedCopy, MoveReason, ShardKey } from "../model/records.ts";
 import { currentReport, isHalted, isNear, lagOf } from "./evidence.ts";
+import { type SyncFault, syncFaultOf } from "./in_sync.ts";
 import type { PlacementInput } from "./input.ts";
 import { isMoving, openPass, type Pass } from "./pass.ts";
 import { remedyFor } from "./remedy.ts";
@@ -33,7 +34,10 @@ export interface ReplicationItem extends ShardKey {
   readonly desired_replicas: number;
   /** Copies that are seated, on a broker that serves, and not halted; the leader's included. */
   readonly current_replicas: number;
+  /** It has fewer replicas than it should, or one of them is not in sync. */
   readonly under_replicated: boolean;
+  /** Followers among `current_replicas` that are not known to be in sync. */
+  readonly out_of_sync?: readonly { readonly node_id: string; readonly reason: SyncFault }[];
   /** Nobody leads it. */
   readonly unavailable?: true;
   readonly halted?: readonly (HaltedCopy & { readonly node_id: string })[];
@@ -90,10 +94,16 @@ function describeCopies(pass: Pass, shard: Shard): ReplicationItem {
   const { leader, replicas = [], successor_is_learner, successor, joining } = assignment ?? {};
   const unseated = [joining, successor_is_learner ? successor : undefined];
   const copies = leader === undefined ? [] : [leader, ...replicas];
-  const seated =
-    copies.filter((id) => !unseated.includes(id) && isServing(id) && !isHalted(shard, id)).length;
+  const seated = copies.filter((id) =>
+    !unseated.includes(id) && isServing(id) && !isHalted(shard, id)
+  );
   // Followers of what is in memory hold nothing.
-  const [desired, current] = owner.durable ? [owner.factor, seated] : [1, Math.min(1, seated)];
+  const desired = owner.durable ? owner.factor : 1;
+  const current = owner.durable ? seated.length : Math.min(1, seated.length);
+  const outOfSync = seated.filter((id) => owner.durable && id !== leader).sort().flatMap((id) => {
+    const reason = syncFaultOf(pass.input, shard, id);
+    return reason === null ? [] : [{ node_id: id, reason }];
+  });
   const halted = copies.filter((id) => isHalted(shard, id)).sort()
     .map((node_id) => ({ node_id, ...report!.halted[node_id]! }));
   return {
@@ -101,7 +111,8 @@ function describeCopies(pass: Pass, shard: Shard): ReplicationItem {
     leader: leader ?? null,
     desired_replicas: desired,
     current_replicas: current,
-    under_replicated: current < desired,
+    under_replicated: current < desired || outOfSync.length > 0,
+    ...(outOfSync.length === 0 ? {} : { out_of_sync: outOfSync }),
     ...(leader !== undefined && isServing(leader) ? {} : { unavailable: true as const }),
     ...(halted.length === 0 ? {} : { halted }),
     ...(joining === undefined ? {} : { restoring: joining }),
@@ -119,6 +130,27 @@ export function listReplication(
   const items = pass.shards.map((shard) => describeCopies(pass, shard));
   const lacking = items.filter((item) => item.under_replicated);
   return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
+}
+
+/** What shards lack, over the whole cluster. */
+export interface ShardsLacking {
+  /** Shards with fewer replicas in sync than they should have. */
+  readonly underReplicated: number;
+  /** Replicas that do not exist, have halted or are on a broker that is down. */
+  readonly missing: number;
+  /** Replicas that have halted. */
+  readonly halted: number;
+}
+
+/** The totals of a replication listing. */
+export function countLacking(items: readonly ReplicationItem[]): ShardsLacking {
+  const lacking = { underReplicated: 0, missing: 0, halted: 0 };
+  for (const item of items) {
+    lacking.underReplicated += Number(item.under_replicated);
+    lacking.missing += Math.max(0, item.desired_replicas - item.current_replicas);
+    lacking.halted += item.halted?.length ?? 0;
+  }
+  return lacking;
 }
 
 /** Replicated shards of which `node` has a replica that is not known to be in sync. */

@@ -23,6 +23,7 @@ import { answerAdministrators, answerRemovals } from "../leader/member_requests.
 import { OperatorRequests } from "../leader/operator_requests.ts";
 import { ShardPlacement } from "../leader/shard_placement.ts";
 import type { PlacementPolicy } from "../placement/input.ts";
+import { ClusterStatus } from "../status/cluster_status.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { StoreTokenState } from "../store/store_token_state.ts";
 import { countChanges } from "./change_counts.ts";
@@ -73,11 +74,12 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
   const readiness = { store, draining: going.draining };
   const isReady = () => whyNotReady(readiness) === null;
   const probe = readinessProbe(readiness, settings, () => performance.now());
+  const status = new ClusterStatus(store, desk, heartbeats, placement);
   const counts = new InstanceMetrics({
     store,
     placement: placement.counters,
     certificates: options.certificates,
-    lacking: () => placement.lacking(),
+    figures: () => status.figures(),
     isReady,
     clockOffsetMs: () => heartbeats.fleet.clockOffsetMs,
   });
@@ -106,6 +108,7 @@ export function assemble(options: InstanceOptions, going: GoingSignals): Assembl
     probe,
     heartbeats,
     operators: new OperatorRequests(desk, placement),
+    status,
     removeMember: answerRemovals(desk, store),
     regionId: settings.regionId,
     policy: placementPolicy(settings),
@@ -141,19 +144,30 @@ function loopsOf(
   const heartbeats = new Heartbeats(store, desk, policy, clocks);
   heartbeats.fleet.onClockChange = (offset_ms) => {
     if (offset_ms === 0) return log.info("this machine's clock agrees with the cluster again");
-    log.error("this machine's clock is wrong; tokens use the time of the brokers", {
+    log.error("this machine's clock is wrong; tokens and metadata use the time of the brokers", {
       code: "clock_wrong",
       offset_ms,
       hint: "set the clock, and check the machine's time synchronization",
     });
   };
+  // The time of the log never goes back, so one entry from a wrong clock would outlast the fault.
+  // Placement compares reports with the same time.
+  const clusterMs = () => heartbeats.fleet.wallMs();
+  store.wallMs = clusterMs;
   const liveness = () => heartbeats.liveness;
   return {
     ...clocks,
     store,
     desk,
     heartbeats,
-    placement: new ShardPlacement({ ...clocks, store, policy, holder: name, liveness }),
+    placement: new ShardPlacement({
+      ...clocks,
+      wallMs: clusterMs,
+      store,
+      policy,
+      holder: name,
+      liveness,
+    }),
     sweepIntervalMs: settings.sweepIntervalMs,
     reconcileIntervalMs: settings.reconcileIntervalMs,
     failed: (task: string, error: unknown) => {

@@ -5,8 +5,10 @@ import { Counts, gauge, labelled, MetricsPage, samples } from "@felix/service";
 import type { CertificateWatch, Family } from "@felix/service";
 import type { AuditEvent } from "../api/audit_event.ts";
 import type { BootstrapAttempt } from "../api/bootstrap_app.ts";
-import type { PlacementCounters, ShardsLacking } from "../leader/shard_placement.ts";
+import type { PlacementCounters } from "../leader/shard_placement.ts";
 import type { TokenEvents } from "../auth/token_state.ts";
+import type { ClusterFigures } from "../status/cluster_status.ts";
+import { SEVERITIES } from "../status/finding.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { ChangeCounts } from "./change_counts.ts";
 
@@ -15,7 +17,7 @@ export interface InstanceReadings {
   readonly store: MetadataStore;
   readonly placement: PlacementCounters;
   readonly certificates: CertificateWatch;
-  readonly lacking: () => ShardsLacking;
+  readonly figures: () => ClusterFigures;
   readonly isReady: () => boolean;
   /** How far the wall clock is ahead of the cluster; absent: 0. */
   readonly clockOffsetMs?: () => number;
@@ -167,7 +169,7 @@ function stateFamilies({ store, isReady, certificates }: InstanceReadings): Fami
   ];
 }
 
-function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[] {
+function shardFamilies({ store, placement, figures }: InstanceReadings): Family[] {
   const late = "felix_shard_assignment_write_conflicts_total";
   const fenced = "felix_placement_writes_fenced_total";
   const takeovers = "felix_placement_lease_takeovers_total";
@@ -184,7 +186,7 @@ function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[
   // A former leader's last plan is out of date.
   const ofLeader = (name: "unplaceable" | "waiting") => () => store.leads ? placement[name] : 0;
   // Found out once for each scrape, by the family that is read first.
-  let now: ShardsLacking;
+  let now: ClusterFigures;
   return [
     gauge(
       "felix_shard_assignments",
@@ -209,10 +211,16 @@ function shardFamilies({ store, placement, lacking }: InstanceReadings): Family[
     gauge(
       under,
       "Under-replicated shards",
-      () => (now = lacking()).underReplicated,
+      () => (now = figures()).underReplicated,
     ),
     gauge("felix_shard_replicas_missing", "Missing replicas", () => now.missing),
     gauge("felix_shard_replicas_halted", "Replicas whose replication has halted", () => now.halted),
+    samples("felix_cluster_findings", "Findings of `felix cluster status`, on the leader", () => {
+      const found = new Counts<"code" | "severity">();
+      for (const [code, severity] of Object.entries(SEVERITIES)) found.add({ code, severity }, 0);
+      for (const { code, severity } of now.findings) found.add({ code, severity });
+      return found.samples;
+    }, "gauge"),
     steps("felix_shard_move_steps_total"),
     steps("felix_shard_move_steps"),
   ];

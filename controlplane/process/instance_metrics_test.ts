@@ -14,7 +14,7 @@ Deno.test("a former leader no longer reports its last plan", async () => {
     store: store as unknown as MetadataStore,
     placement: { ...counters, unplaceable: 2, waiting: 3 },
     certificates: { family: gauge("unused", "Unused", () => 0) } as CertificateWatch,
-    lacking: () => ({ underReplicated: 0, missing: 0, halted: 0 }),
+    figures: () => ({ underReplicated: 0, missing: 0, halted: 0, findings: [] }),
     isReady: () => true,
   });
   assertStringIncludes(await metrics.render(), "\nfelix_shards_unplaceable 2\n");

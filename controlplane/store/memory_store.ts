@@ -16,13 +16,13 @@ export class MemoryStore implements MetadataStore {
   readonly consensus = null;
   readonly metrics = "";
   answerAsLeader: MetadataStore["answerAsLeader"] = null;
+  wallMs: MetadataStore["wallMs"];
   readonly #machine = new MetadataMachine();
-  readonly #nowMs: () => number;
   #index = 0;
 
   /** `nowMs`: wall clock. */
   constructor(nowMs: () => number) {
-    this.#nowMs = nowMs;
+    this.wallMs = nowMs;
   }
 
   get state(): Metadata {
@@ -30,7 +30,7 @@ export class MemoryStore implements MetadataStore {
   }
 
   write(command: Command): Promise<unknown> {
-    const context = { index: ++this.#index, nowMs: this.#nowMs(), level: this.#machine.level };
+    const context = { index: ++this.#index, nowMs: this.wallMs(), level: this.#machine.level };
     const answer = this.#machine.apply(encodeCommand(command), context);
     return Promise.resolve(answer).then(answerOf);
   }

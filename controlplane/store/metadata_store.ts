@@ -15,6 +15,8 @@ export interface MetadataStore {
   readonly reign: number;
   /** What this instance answers as the leader; whoever knows sets it. */
   answerAsLeader: ((question: Uint8Array) => Promise<Uint8Array>) | null;
+  /** The time that commands get while this instance leads; the wall clock until it is set. */
+  wallMs: () => number;
   /** Has the leader answer; `StoreUnavailable` when nobody leads or answers. */
   askLeader(question: Uint8Array): Promise<Uint8Array>;
   /** Why this instance must not be asked yet; `null` when it may. */

@@ -42,6 +42,7 @@ export interface RaftStoreOptions {
 /** A store that survives the loss of a minority. */
 export class RaftStore implements MetadataStore {
   answerAsLeader: MetadataStore["answerAsLeader"] = null;
+  wallMs: MetadataStore["wallMs"] = () => Date.now();
   readonly #machine = new MetadataMachine();
   #member!: RaftMember;
   /** Set while blank metadata waits for its seed. */
@@ -68,6 +69,7 @@ export class RaftStore implements MetadataStore {
     store.#member = await RaftMember.start({
       ...options,
       machine: store.#machine,
+      wallMs: () => store.wallMs(),
       isRemoved: (id) => removedMembers(store.state).includes(id),
       answer: async (question) => {
         if (store.answerAsLeader === null) throw new RaftError("no_quorum", "not started yet");

@@ -49,3 +49,17 @@ Deno.test("two members that are shown a refresh token at once spend it once", as
     await Promise.all(stores.map((store) => store.close()));
   }
 });
+
+Deno.test("commands get the time that the store is given, not the wall clock", async () => {
+  const [store] = await startGroup(1) as [RaftStore];
+  try {
+    const clusterMs = Date.now() + 3_600_000;
+    store.wallMs = () => clusterMs;
+    const capacity = { max_shards: null, weight: 1 };
+    const spec = { advertise_addr: "10.0.0.1:1", region: "local", labels: {}, capacity };
+    await store.write({ op: "register_node", node_id: "n1", features: [], spec });
+    assertEquals(store.state.nodes.get("n1")?.status.registered_at_millis, clusterMs);
+  } finally {
+    await store.close();
+  }
+});

@@ -302,6 +302,7 @@ export class RaftMember {
       replica,
       journal: this.#journal,
       counters: this.#counters,
+      wallMs: this.#options.wallMs ?? (() => Date.now()),
       send: (messages) => this.#peers.send(messages),
       failed,
     });

@@ -26,6 +26,8 @@ export interface ReplicaLoopOptions {
   readonly journal: Journal;
   readonly send: (messages: readonly Message[]) => void;
   readonly counters: MemberCounters;
+  /** The time for commands, in milliseconds since the Unix epoch. */
+  readonly wallMs: () => number;
   /** The replica or its journal cannot go on. */
   readonly failed: (error: unknown) => void;
 }
@@ -84,7 +86,7 @@ export class ReplicaLoop {
   /** Puts a sealed command into the log; what became of it, or why it is not there. */
   propose(sealed: Uint8Array): Promise<Outcome> | Refusal | "upgrade_in_progress" {
     const { promise, ticket } = this.#ticket();
-    const refusal = this.#do(() => this.replica.propose(ticket, sealed, Date.now()));
+    const refusal = this.#do(() => this.replica.propose(ticket, sealed, this.#options.wallMs()));
     if (refusal === null) return promise;
     this.#tickets.delete(ticket);
     return refusal ?? "busy";

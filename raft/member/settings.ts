@@ -49,6 +49,8 @@ export interface MemberOptions {
    * it knows ends with its leading.
    */
   readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
+  /** The time that this member, as leader, gives to commands; default: the wall clock. */
+  readonly wallMs?: () => number;
   /** Whether member `id` was removed permanently, so that it is not added again without force. */
   readonly isRemoved?: (id: MemberId) => boolean;
   /** The member cannot go on: the process has to end, and to start anew. */

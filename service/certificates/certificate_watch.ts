@@ -5,6 +5,7 @@
 import type { Logger } from "../log/logger.ts";
 import { labelled } from "../metrics/family.ts";
 import type { Family } from "../metrics/family.ts";
+import { issuerEndMs } from "./issuer_end.ts";
 import { certificateEndMs } from "./key_pair.ts";
 import type { KeyPair } from "./key_pair.ts";
 
@@ -59,6 +60,15 @@ export class CertificateWatch {
   get firstToExpire(): { readonly listener: string; readonly endMs: number } | undefined {
     const [first] = this.#entries.toSorted((one, other) => one.endMs - other.endMs);
     return first && { listener: first.name, endMs: first.endMs };
+  }
+
+  /** When the first CA expires that issued a certificate in use; `Infinity` if none is known. */
+  get caEndMs(): number {
+    return Math.min(
+      ...this.#entries.map(({ shown }) =>
+        "ca" in shown && typeof shown.ca === "string" ? issuerEndMs(shown.cert, shown.ca) : Infinity
+      ),
+    );
   }
 
   /** Looks after one more listener. */

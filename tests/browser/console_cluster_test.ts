@@ -32,6 +32,8 @@ testWith("chromium", "the console of a cluster", async (test) => {
 
   await test.step("felix console reaches the control plane and the broker", async () => {
     await tab.sees("All tenants, on 1 broker.");
+    await tab.sees("The control plane has fewer than three members");
+    await tab.audit();
     await tab.go("streams");
     await tab.act("Create stream", "felix stream create", { fields: { Name: "orders" } });
     await tab.go("streams/orders/shards");

@@ -43,7 +43,7 @@ Deno.test("one machine grows to three with its data, and never founds again", as
   );
   await machines.install(1);
   machines.start(1);
-  assertMatch(await machines.status(), /felix cluster add/);
+  assertMatch(await machines.status(), /No faults found, but[^]*felix .*cluster add/);
   await felix("stream create orders");
   await felix("pub orders alone");
   await felix("setting set max_concurrent_shard_moves 2");

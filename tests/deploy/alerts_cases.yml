@@ -1,6 +1,6 @@
-# Cases for `promtool test rules`; monitoring_test.ts runs them.
+# Cases for `promtool test rules`; monitoring_test.ts runs them on the rules without annotations.
 
-rule_files: [../../deploy/alerts.yml]
+rule_files: [alerts.yml]
 evaluation_interval: 1m
 
 tests:
@@ -169,4 +169,72 @@ tests:
         exp_alerts: [{ exp_labels: { severity: warning, queue: q } }]
       - eval_time: 22m
         alertname: FelixQueueWithoutRetention
+        exp_alerts: []
+  - name: one cluster's leader and queues do not stand in for another's
+    interval: 1m
+    input_series:
+      - series: felix_placement_lease_held{cluster="east",instance="a"}
+        values: 1x10
+      - series: felix_placement_lease_held{cluster="west",instance="b"}
+        values: 0x10
+      - series: felix_placement_lease_held{namespace="staging",instance="c"}
+        values: 0x10
+      - series: felix_queue_jobs{cluster="east",queue="q",group="g",state="dead"}
+        values: 0x10
+      - series: felix_queue_jobs{cluster="west",queue="q",group="g",state="dead"}
+        values: 1x10
+      - series: felix_queue_unlimited_bytes{cluster="east",queue="q"}
+        values: 600000000x20
+      - series: felix_queue_unlimited_bytes{cluster="west",queue="q"}
+        values: 600000000x20
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: FelixNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: west }
+          - exp_labels: { severity: critical, namespace: staging }
+      - eval_time: 8m
+        alertname: FelixJobsDead
+        exp_alerts: [{ exp_labels: { severity: warning, cluster: west, queue: q, group: g } }]
+      - eval_time: 18m
+        alertname: FelixQueueWithoutRetention
+        exp_alerts: []
+  - name: dead targets are those of Felix, by their job's name or their past metrics
+    interval: 1m
+    input_series:
+      - series: up{job="pods",instance="a"}
+        values: 1x2 0x5 1x3
+      - series: felix_ready_state{job="pods",instance="a"}
+        values: 1x2 stale
+      - series: up{job="pods",instance="database"}
+        values: 0x12
+      - series: up{job="felix",instance="never"}
+        values: 0x8 1x3
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FelixTargetDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: pods, instance: a }
+          - exp_labels: { severity: critical, job: felix, instance: never }
+      - eval_time: 11m
+        alertname: FelixTargetDown
+        exp_alerts: []
+  - name: a finding outlasts a change of leader, and a notice never alerts
+    interval: 1m
+    input_series:
+      - series: felix_cluster_findings{instance="a",code="replica_lagging",severity="warning"}
+        values: 1x5 0x9
+      - series: felix_cluster_findings{instance="b",code="replica_lagging",severity="warning"}
+        values: 0x5 1x9
+      - series: felix_cluster_findings{instance="b",code="few_replicas",severity="notice"}
+        values: 1x15
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: FelixClusterAtRisk
+        exp_alerts: []
+      - eval_time: 11m
+        alertname: FelixClusterAtRisk
+        exp_alerts: [{ exp_labels: { severity: warning, code: replica_lagging } }]
+      - eval_time: 11m
+        alertname: FelixClusterFailing
         exp_alerts: []

@@ -15,7 +15,7 @@ interface Condition {
 }
 
 /** What Prometheus or Grafana puts there, and no page. */
-const FROM_OUTSIDE = new Set(["instance", "job"]);
+const FROM_OUTSIDE = new Set(["instance", "job", "cluster", "namespace"]);
 const SELECTOR = /\b((?:felix|process)_\w+)(?:\{([^}]*)\})?/g;
 const CONDITION = /(\w+)\s*(=~|!~|!=|=)\s*"([^"]*)"/g;
 

@@ -2,7 +2,7 @@
 // that a cluster does not report.
 
 import { assertEquals } from "@std/assert";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { type ClusterFile, connectToCluster, startDevCluster } from "../support/dev_cluster.ts";
 import { poll } from "../support/poll.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
@@ -14,6 +14,7 @@ interface Rule {
   readonly alert: string;
   readonly expr: string;
   readonly for?: string;
+  readonly annotations?: { readonly summary?: string; readonly description?: string };
 }
 
 const ALERTS = new URL("deploy/alerts.yml", REPOSITORY_ROOT);
@@ -63,6 +64,14 @@ Deno.test("alerts are those that docs/operations.md explains", async () => {
   assertEquals(told.length > 8, true);
 });
 
+Deno.test("every alert has a summary and an action, and keeps clusters apart", () => {
+  for (const { alert, expr, annotations } of rules()) {
+    assertEquals([!!annotations?.summary, !!annotations?.description], [true, true], alert);
+    const joins = expr.match(/\b(sum|count|max|min|avg|on)\b[^)]*/g) ?? [];
+    assertEquals(joins.filter((join) => !join.includes("(cluster, namespace")), [], alert);
+  }
+});
+
 Deno.test("every number that is asked for is one that a cluster reports", async () => {
   await using folder = await temporaryFolder();
   const { launcher, dev } = await startDevCluster(folder.path);
@@ -87,5 +96,15 @@ testWith("promtool", "promtool takes the alerts", async () => {
 });
 
 testWith("promtool", "alerts fire when they should, and only then", async () => {
-  await succeed("promtool", ["test", "rules", `${import.meta.dirname}/alerts_cases.yml`]);
+  // promtool compares annotations too; these cases are about timing and labels alone.
+  await using folder = await temporaryFolder();
+  const bare = rules().map(({ annotations: _, ...rule }) => rule);
+  const groups = [{ name: "felix", rules: bare }];
+  await Deno.writeTextFile(`${folder.path}/alerts.yml`, stringify({ groups }));
+  await Deno.copyFile(`${import.meta.dirname}/alerts_cases.yml`, `${folder.path}/cases.yml`);
+  await succeed("promtool", ["test", "rules", `${folder.path}/cases.yml`]);
+});
+
+testWith("promtool", "alerts name the server or the finding, and the command", async () => {
+  await succeed("promtool", ["test", "rules", `${import.meta.dirname}/alerts_annotations.yml`]);
 });

@@ -76,7 +76,7 @@ export class Machines implements AsyncDisposable {
     const command = `felix --context prod/admin cluster status 2>&1; echo "exit $?"`;
     return poll(async () => {
       const text = await this.shell.type(`set +e; ${command}`);
-      assertMatch(text, problem ?? /All is well/);
+      assertMatch(text, problem ?? /All is well|No faults found/);
       assertMatch(text, problem === undefined ? /exit 0/ : /exit 1/);
       return text;
     }, { what: "the status", everyMs: 500, deadlineMs: DEADLINE_MS });
@@ -149,7 +149,7 @@ export async function foundAndReplace(machines: Machines): Promise<void> {
 
   await machines.install(lost);
   machines.start(lost);
-  await machines.status();
+  assertMatch(await machines.status(), /All is well/);
   assert(!machines.log(lost).includes("group_founded"));
   await poll(async () => {
     await shell.type(`felix --context prod/admin shard move orders/0 node-${lost} || true`);

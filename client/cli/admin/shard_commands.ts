@@ -154,7 +154,7 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
   listing({
     name: "placement replication",
     summary: "show the actual and desired number of replicas of each shard",
-    flags: { lacking: { summary: "only under-replicated shards" } },
+    flags: { lacking: { summary: "only shards with a replica that is missing or not in sync" } },
     examples: ["placement replication --lacking"],
     items: "shards",
     list: async (admin, { flags }) =>
@@ -165,6 +165,8 @@ const PLACEMENT_COMMANDS: readonly Command[] = [
       REPLICAS: ({ currentReplicas }) => currentReplicas,
       WANTED: ({ desiredReplicas }) => desiredReplicas,
       HALTED: ({ halted }) => halted?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
+      "NOT IN SYNC": ({ outOfSync }) =>
+        outOfSync?.map(({ nodeId, reason }) => `${nodeId}: ${reason}`),
       "WAITS FOR": ({ remedy, awaitsFeature }) =>
         remedy === undefined ? awaitsFeature : `an operator: ${remedy}`,
     },

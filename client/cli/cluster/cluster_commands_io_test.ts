@@ -4,7 +4,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { done, fails, felixIn } from "../../../tests/support/felix_command.ts";
 import { temporaryFolder } from "../../../tests/support/temporary_folder.ts";
 import type { ShardCopies } from "../../admin/placement.ts";
-import { problemsOf } from "./status.ts";
+import { verdictOf } from "./status_verdict.ts";
 
 Deno.test("init gives no machine an administrator secret, and overwrites nothing", async () => {
   await using folder = await temporaryFolder();
@@ -40,8 +40,8 @@ Deno.test("status misses replicas only where there are machines for them", () =>
     const broker = { id: "node", state: "live" };
     const machines = members.map((member) => ({ host: "host", member, broker, reason: "why" }));
     const shards = [{ leader: "node", desiredReplicas: 3, currentReplicas: 1, ...shard }];
-    return problemsOf({ machines, shards: shards as ShardCopies[] }, "felix")
-      .map(({ problem }) => problem.replace(/[,:].*/, ""));
+    return verdictOf({ machines, shards: shards as ShardCopies[], findings: null }, "felix")
+      .problems.map(({ problem }) => problem.replace(/[,:].*/, ""));
   };
   assertEquals(problems(["leader"]), []);
   assertEquals(problems(["leader", "follower"]), ["shards with too few replicas"]);

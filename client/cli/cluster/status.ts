@@ -4,89 +4,17 @@
 import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
 import { AdminError } from "../../admin/admin_error.ts";
-import type { ShardCopies } from "../../admin/placement.ts";
+import type { Finding } from "../../admin/findings.ts";
 import { ConnectionError, TimeoutError } from "../../failure/classes.ts";
 import { FelixError } from "../../failure/felix_error.ts";
 import { adminOptions } from "../admin/access.ts";
 import type { Call } from "../call.ts";
 import { table } from "../text.ts";
 import { visible } from "../visible_text.ts";
-
-/** One machine, as far as it could be seen. */
-export interface MachineState {
-  readonly host: string;
-  /** `leader`, `follower`, `joining`, `not ready` or `unreachable`; `null`: it runs no member. */
-  readonly member: string | null;
-  /** Why its member is not ready, or was not reached. */
-  readonly reason?: string;
-  /** Its broker's id and lifecycle; `null`: none has registered. */
-  readonly broker: { readonly id: string; readonly state: string } | null;
-}
-
-/** What was seen of a cluster. */
-export interface ClusterState {
-  readonly machines: readonly MachineState[];
-  /** `null`: no member could list brokers and shards. */
-  readonly shards: readonly ShardCopies[] | null;
-}
-
-/** Something that is wrong, and what to do about it. */
-export interface Problem {
-  readonly problem: string;
-  readonly advice: string;
-}
+import { countsOf, verdictOf } from "./status_verdict.ts";
+import type { ClusterState, MachineState } from "./status_verdict.ts";
 
 const TIMEOUT_MS = 3000;
-
-/** What is wrong with a cluster; `felix` is the command with the flags that reach it. */
-export function problemsOf({ machines, shards }: ClusterState, felix: string): Problem[] {
-  const problems: Problem[] = [];
-  const add = (problem: string, advice: string) => problems.push({ problem, advice });
-  if (!machines.some(({ member }) => member === "leader" || member === "follower")) {
-    add(
-      "the control plane has no leader, so nothing can be created and no shard fails over",
-      "start a majority of the servers; at a cluster's first start, all of them",
-    );
-  }
-  for (const { host, member, reason, broker } of machines) {
-    if (member === "unreachable") {
-      add(
-        `${host} does not answer: ${reason}`,
-        `on ${host}: felix server DIR; if its disk is lost, copy its directory there again first`,
-      );
-    } else if (member === "not ready" || member === "joining") {
-      add(`${host} is ${member}: ${reason}`, `wait a moment, then read the log on ${host}`);
-    } else if (broker?.state === "draining") {
-      add(`${broker.id} is draining`, `${felix} node activate ${broker.id} keeps it in use`);
-    } else if (shards !== null && broker?.state !== "live") {
-      add(`the broker on ${host} is not serving`, `wait a moment, then read the log on ${host}`);
-    }
-  }
-  const { unavailable, lacking } = countsOf({ machines, shards });
-  if (unavailable > 0) {
-    add(`shards without a leader: ${unavailable}`, `${felix} shard list names their brokers`);
-  }
-  if (lacking > 0) {
-    add(
-      `shards with too few replicas: ${lacking}`,
-      `${felix} placement replication --lacking; lost replicas are rebuilt after 5 minutes`,
-    );
-  }
-  return problems;
-}
-
-/** A shard lacks replicas only if the cluster has machines for them. */
-function countsOf({ machines, shards }: ClusterState) {
-  const count = (test: (shard: ShardCopies) => boolean) => shards?.filter(test).length ?? 0;
-  return {
-    total: shards?.length ?? 0,
-    unavailable: count(({ leader, unavailable }) => leader === null || unavailable === true),
-    lacking: count(({ currentReplicas, desiredReplicas, halted = [], restoring }) =>
-      currentReplicas < Math.min(desiredReplicas, machines.length) || halted.length > 0 ||
-      restoring !== undefined
-    ),
-  };
-}
 
 function hostOf(address: string): string {
   return URL.parse(address.includes("://") ? address : `https://${address}`)?.hostname ?? address;
@@ -116,14 +44,23 @@ async function memberAt(options: AdminOptions, url: string) {
   }
 }
 
+/** `null`: the control plane is too old to have findings, or has no leader. */
+function findingsAt(admin: AdminClient): Promise<readonly Finding[] | null> {
+  return admin.findings().catch((error) => {
+    if (isOutage(error) || (error instanceof AdminError && error.status === 404)) return null;
+    throw error;
+  });
+}
+
 async function observe(options: AdminOptions): Promise<ClusterState> {
   const members = await Promise.all([options.url].flat().map((url) => memberAt(options, url)));
   const serving = members.filter(({ reason }) => reason === undefined);
   const best = serving.find(({ member }) => member === "leader") ?? serving[0];
   using admin = best && new AdminClient({ ...options, url: best.url });
-  const [nodes, report] = await Promise.all([
+  const [nodes, report, findings] = await Promise.all([
     admin && Array.fromAsync(admin.nodes.list()),
     admin?.placement.replication(),
+    admin && findingsAt(admin),
   ]).catch((error) => isOutage(error) ? [] as const : Promise.reject(error));
   const brokers = (nodes ?? []).map(({ node: { nodeId, spec, status } }) => ({
     host: hostOf(spec.clientAddr ?? spec.advertiseAddr),
@@ -135,7 +72,11 @@ async function observe(options: AdminOptions): Promise<ClusterState> {
     return { host, ...member, broker: at < 0 ? null : brokers.splice(at, 1)[0]!.broker };
   });
   const alone = brokers.map((broker) => ({ ...broker, member: null }));
-  return { machines: [...machines, ...alone], shards: report?.items ?? null };
+  return {
+    machines: [...machines, ...alone],
+    shards: report?.items ?? null,
+    findings: findings ?? null,
+  };
 }
 
 /** Prints the state of the cluster. @throws {FelixError} `unhealthy`, after printing */
@@ -144,7 +85,11 @@ export async function showStatus(call: Call): Promise<void> {
   const state = await observe(options);
   const { machines, shards } = state;
   const context = call.flags.text("context");
-  const problems = problemsOf(state, context ? `felix --context ${context}` : "felix");
+  const { summary, ...verdict } = verdictOf(
+    state,
+    context ? `felix --context ${context}` : "felix",
+  );
+  const { problems, notices } = verdict;
   const counts = countsOf(state);
   const rows = machines.map(({ host, member, broker }) => [
     host,
@@ -152,14 +97,15 @@ export async function showStatus(call: Call): Promise<void> {
     broker === null ? "-" : `${broker.id} ${broker.state}`,
     broker === null ? "-" : `${shards?.filter(({ leader }) => leader === broker.id).length}`,
   ]);
-  const summary = machines.length >= 3
-    ? "All is well."
-    : "All is well. To survive the loss of a machine, grow to three: felix cluster add --hosts ...";
-  const lines = problems.flatMap(({ problem, advice }) => [`* ${problem}`, `    ${advice}`]);
+  const lines = [
+    ...problems.flatMap(({ code, problem, advice }) => [`* ${problem} [${code}]`, `    ${advice}`]),
+    summary,
+    ...notices.flatMap(({ code, problem, advice }) => [`- ${problem} [${code}]`, `    ${advice}`]),
+  ];
   call.print(
-    { healthy: problems.length === 0, machines, shards: shards && counts, problems },
+    { healthy: problems.length === 0, machines, shards: shards && counts, ...verdict },
     `${table(["HOST", "CONTROL PLANE", "BROKER", "SHARDS LED"], rows)}\n` +
-      (problems.length === 0 ? [summary] : lines).map((line) => `${visible(line)}\n`).join(""),
+      lines.map((line) => `${visible(line)}\n`).join(""),
   );
   if (problems.length === 0) return;
   throw new FelixError("unhealthy", {

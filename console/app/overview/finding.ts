@@ -3,7 +3,8 @@
 /** One thing that is wrong. */
 export interface Finding {
   readonly kind: string;
-  readonly tone: "bad" | "warn";
+  /** `plain`: a notice; nothing has failed. */
+  readonly tone: "bad" | "warn" | "plain";
   readonly text: string;
   readonly href: string;
   readonly remedy: string;

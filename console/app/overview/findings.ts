@@ -1,6 +1,6 @@
 // What needs an operator's attention, each with its remedy. Pure. The most urgent comes first.
 
-import type { NodeInfo, ShardCopies } from "@felix/client/admin";
+import type { Finding as ClusterFinding, NodeInfo, ShardCopies } from "@felix/client/admin";
 import { href } from "../route.ts";
 import { commandLine, plural } from "../ui/format.ts";
 import type { Activity } from "./activity.ts";
@@ -11,6 +11,8 @@ import type { BrokerState } from "./traffic.ts";
 /** What is known of the cluster and of one namespace. */
 export interface Evidence {
   readonly namespace: string;
+  /** The control plane's findings; absent if it has none, and `nodes` and `shards` stand in. */
+  readonly reported?: readonly ClusterFinding[];
   readonly nodes: readonly NodeInfo[];
   /** The brokers that gave their figures. */
   readonly states: readonly BrokerState[];
@@ -22,9 +24,12 @@ export interface Evidence {
   readonly failures: ReadonlyMap<string, Error>;
 }
 
+const TONES = { critical: "bad", warning: "warn", notice: "plain" } as const;
+const URGENCY = { bad: 0, warn: 1, plain: 2 } as const;
+
 /** All findings. */
 export function findingsOf(evidence: Evidence): Finding[] {
-  const { namespace, nodes, states, nowMs, shards, groups, failures } = evidence;
+  const { namespace, reported, nodes, states, nowMs, shards, groups, failures } = evidence;
   const brokers = href(namespace, "cluster");
   const isLeaderless = ({ leader, unavailable }: ShardCopies) => leader === null || unavailable;
   const leaderless = shards.filter(isLeaderless);
@@ -34,6 +39,14 @@ export function findingsOf(evidence: Evidence): Finding[] {
       listed(some.map((each) => `${each.namespace}/${each.name}`))
     }`;
   const findings: (Finding | false)[] = [
+    ...(reported ?? []).map(({ code, severity, problem, advice, command }): Finding => ({
+      kind: capitalized(code.replace(/^ca_/, "CA_").replaceAll("_", " ")),
+      tone: TONES[severity],
+      text: capitalized(problem),
+      href: brokers,
+      remedy: `${capitalized(advice)}${command === undefined ? "." : ":"}`,
+      ...(command === undefined ? {} : { command }),
+    })),
     leaderless.length > 0 && {
       kind: "No leader",
       tone: "bad",
@@ -57,7 +70,14 @@ export function findingsOf(evidence: Evidence): Finding[] {
       href: href(namespace, "streams", [...failures.keys()][0]!, "shards"),
       remedy: `Check the leaders of the shards: ${[...failures.values()][0]!.message}`,
     },
-    ...states.flatMap((state) => brokerFindings(state, brokers, nowMs)),
+    ...states.flatMap((state) =>
+      // The control plane's findings cover disks and certificates.
+      brokerFindings(
+        reported ? { ...state, isFull: false, disk: null, certificate: null } : state,
+        brokers,
+        nowMs,
+      )
+    ),
     lacking.length > 0 && {
       kind: "Under-replicated",
       tone: "warn",
@@ -83,9 +103,13 @@ export function findingsOf(evidence: Evidence): Finding[] {
       remedy: "Add workers, or check that they run and that the queue is not paused.",
     })),
   ];
-  const urgency = ({ tone }: Finding) => tone === "bad" ? 0 : 1;
   return findings.filter((finding) => finding !== false)
-    .sort((one, other) => urgency(one) - urgency(other));
+    .sort((one, other) => URGENCY[one.tone] - URGENCY[other.tone]);
+}
+
+/** Leaves a leading id, such as `node-1`, as it is. */
+function capitalized(text: string): string {
+  return text.replace(/^[a-z](?=[a-z]*[ ,])/, (letter) => letter.toUpperCase());
 }
 
 /** The first few distinct names. */

@@ -4,6 +4,7 @@ import type { NodeInfo, ShardCopies } from "@felix/client/admin";
 import { assertEquals } from "@std/assert";
 import { Activity } from "./activity.ts";
 import { findingsOf } from "./findings.ts";
+import type { BrokerState } from "./traffic.ts";
 
 /** One sample each two seconds, with 20 more records each time. */
 function activityWith(lags: readonly number[]): Activity {
@@ -48,5 +49,27 @@ Deno.test("findings come by urgency, and name a shard once", () => {
     "Broker down: broker-2",
     "Under-replicated: 2 shards of shop/orders",
     "Growing lag: 4 unfinished records in orders / billing",
+  ]);
+});
+
+Deno.test("the control plane's findings are shown, and replace the brokers' disk figures", () => {
+  const advice = "enlarge the volume";
+  const findings = findingsOf({
+    namespace: "shop",
+    reported: [
+      { code: "disk_full", severity: "critical", problem: "the disk of a is full", advice },
+      { code: "few_machines", severity: "notice", problem: "node-1 is alone", advice },
+    ],
+    nodes: [],
+    shards: [],
+    groups: [],
+    failures: new Map(),
+    states: [{ nodeId: "a", isFull: true, damagedLogs: 1, certificate: null } as BrokerState],
+    nowMs: 0,
+  });
+  assertEquals(findings.map(({ tone, kind, text }) => `${tone} ${kind}: ${text}`), [
+    "bad Disk full: The disk of a is full",
+    "bad Corruption: 1 damaged log on a",
+    "plain Few machines: node-1 is alone",
   ]);
 });

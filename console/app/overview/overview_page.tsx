@@ -13,6 +13,7 @@ import { Loading, Problem } from "../ui/states.tsx";
 import { usePage } from "../ui/table.tsx";
 import { BrokerSampler } from "./broker_sampler.ts";
 import { Chart } from "./chart.tsx";
+import { clusterEvidence } from "./cluster_evidence.ts";
 import type { Finding } from "./finding.ts";
 import { findingsOf } from "./findings.ts";
 import { GroupSampler } from "./group_sampler.ts";
@@ -36,11 +37,7 @@ export function OverviewPage(): JSX.Element {
     [],
     STREAMS_MS,
   );
-  const cluster = useQuery(() =>
-    ifOffered(Promise.all([
-      Array.fromAsync(admin.nodes.list()),
-      admin.placement.replication({ onlyLacking: true }),
-    ])), []);
+  const cluster = useQuery(() => ifOffered(clusterEvidence(admin)), []);
   const durable = streams.data;
   const sampling = useQuery(
     async () => {
@@ -50,14 +47,12 @@ export function OverviewPage(): JSX.Element {
     GROUPS_MS,
   );
   const { activity, failures, points } = groups;
-  const [nodes = [], { items: shards = [] } = {}] = cluster.data ?? [];
   const states = brokers.traffic.brokers();
   const findings = findingsOf({
     namespace,
-    nodes,
+    ...cluster.data ?? { nodes: [], shards: [] },
     states,
     nowMs: Date.now(),
-    shards,
     groups: activity.groups(),
     failures,
   });
@@ -75,7 +70,7 @@ export function OverviewPage(): JSX.Element {
       <Heading title="Overview" />
       <Card title="Needs attention">
         {error && <Problem error={error} />}
-        {findings.length > 0 ? <Findings findings={shown} /> : !error && (
+        {findings.every(({ tone }) => tone === "plain") && !error && (
           !isChecked ? <Loading /> : (
             <p class="note">
               <Badge tone="good">All clear</Badge> Checked{" "}
@@ -83,6 +78,7 @@ export function OverviewPage(): JSX.Element {
             </p>
           )
         )}
+        {findings.length > 0 && <Findings findings={shown} />}
         {pager}
       </Card>
       <TrafficCharts sampler={brokers} error={figures.error} />
@@ -105,7 +101,7 @@ function Findings({ findings }: { findings: readonly Finding[] }): JSX.Element {
     <ul class="findings">
       {findings.map(({ kind, tone, text, href, remedy, command }) => (
         <li key={kind + text}>
-          <Badge tone={tone}>{kind}</Badge>
+          <Badge tone={tone === "plain" ? undefined : tone}>{kind}</Badge>
           <div>
             <a href={href}>{text}</a>
             <span class="muted">{remedy}</span>

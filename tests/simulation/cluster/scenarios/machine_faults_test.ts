@@ -89,6 +89,63 @@ async function fillOneDisk(cluster: SimulatedCluster): Promise<void> {
   assertEquals((await load.finish()).slice(0, 10), []);
 }
 
+async function fillFollowers(cluster: SimulatedCluster): Promise<void> {
+  await limitVolumes(cluster);
+  const [leader] = await create(cluster, "stream", "orders");
+  const orders = (await cluster.connect()).stream("orders");
+  await orders.publish("before");
+  const followers = cluster.brokers.filter((broker) => broker !== leader);
+  for (const { volume } of followers) volume.otherBytes = 15.5 * MIB;
+  await sleep(3000);
+  const inFlight = orders.publish("in flight").catch(() => {});
+  for (const waitMs of [200, 5000, 60_000]) {
+    await sleep(waitMs);
+    await isRefusedAsFull(() => orders.publish("refused"));
+  }
+  await inFlight;
+  followers[0]!.volume.otherBytes = 0;
+  await poll(() => orders.publish("after"), { deadlineMs: 60_000, what: "a write" });
+  const texts = (await orders.read()).records.map(({ payload }) =>
+    new TextDecoder().decode(payload)
+  );
+  assertEquals(texts.filter((text) => text !== "in flight"), ["before", "after"]);
+}
+
+async function jumpControlPlane(cluster: SimulatedCluster): Promise<void> {
+  await create(cluster, "stream", "orders");
+  await sleep(10_000);
+  const { plane } = cluster;
+  plane.process.wallOffsetMs = 365 * 24 * HOUR_MS;
+  const [broker] = cluster.brokers;
+  await broker!.stop();
+  broker!.start();
+  await poll(() => broker!.isReady);
+  await sleep(60_000);
+  const findings = async () =>
+    (await plane.ask<{ items: { code: string }[] }>("GET", "/v1/fleet/findings")).items
+      .map(({ code }) => code);
+  assertEquals(await findings(), ["few_machines"], "reports are fresh by the cluster's time");
+  const { node } = await plane.ask<{ node: { status: { registered_at_millis: number } } }>(
+    "GET",
+    `/v1/nodes/${broker!.id}`,
+  );
+  assert(node.status.registered_at_millis <= Date.now(), "a command has the wrong clock's time");
+}
+
+async function stayWell(cluster: SimulatedCluster): Promise<void> {
+  await create(cluster, "stream", "orders");
+  const load = await startLoad(cluster, "orders");
+  await sleep(5000);
+  for (let second = 0; second < 20; second++, await sleep(1000)) {
+    const { items } = await cluster.plane.ask<{ items: { severity: string }[] }>(
+      "GET",
+      "/v1/fleet/findings",
+    );
+    assertEquals(items.filter(({ severity }) => severity !== "notice"), []);
+  }
+  assertEquals((await load.finish()).slice(0, 10), []);
+}
+
 /** The clock of each leader jumps in turn, with the control plane's if `isShared`. */
 function jump(offsetMs: number, isShared = false) {
   return async (cluster: SimulatedCluster): Promise<void> => {
@@ -207,6 +264,9 @@ export const SCENARIOS: Scenarios = {
     run: fillAllDisks,
   },
   "one full disk hands over its shards, and catches up when it has space": { run: fillOneDisk },
+  "a leader refuses writes that its full followers cannot store": { run: fillFollowers },
+  "a control plane whose clock jumps a year stays on the cluster's time": { run: jumpControlPlane },
+  "a healthy cluster under load has no finding": { run: stayWell },
   "a clock an hour ahead expires nothing, and hands over its shards": { run: jump(HOUR_MS) },
   "a clock an hour behind hands over its shards": { run: jump(-HOUR_MS) },
   "a wrong clock that the control plane shares is outvoted": { run: jump(48 * HOUR_MS, true) },

@@ -1,0 +1,22 @@
+// What the control plane finds wrong with a cluster (spec/controlplane.md §7.9).
+
+/** One thing that an operator should know. */
+export interface Finding {
+  /** A stable name, such as `disk_full`. Later releases add codes. */
+  readonly code: string;
+  /**
+   * `critical`: something is not served. `warning`: stopping a machine is not safe, or soon will
+   * not be. `notice`: nothing has failed.
+   */
+  readonly severity: "critical" | "warning" | "notice";
+  /** What is wrong. */
+  readonly problem: string;
+  /** What to do. */
+  readonly advice: string;
+  /** A command that helps. */
+  readonly command?: string;
+  /** The broker that it is about. */
+  readonly nodeId?: string;
+  /** The machine that it is about. */
+  readonly host?: string;
+}

@@ -1,0 +1,149 @@
+// What `felix cluster status` concludes (spec/operations.md §16). Pure. Rule: the control plane's
+// findings are shown as they are; the command adds only what it alone can see, and prints "All is
+// well" only if the control plane has checked that any one machine may be stopped.
+
+import type { Finding } from "../../admin/findings.ts";
+import type { ShardCopies } from "../../admin/placement.ts";
+
+/** One machine, as far as it could be seen. */
+export interface MachineState {
+  readonly host: string;
+  /** `leader`, `follower`, `joining`, `not ready` or `unreachable`; `null`: it runs no member. */
+  readonly member: string | null;
+  /** Why its member is not ready, or was not reached. */
+  readonly reason?: string;
+  /** Its broker's id and lifecycle; `null`: none has registered. */
+  readonly broker: { readonly id: string; readonly state: string } | null;
+}
+
+/** What was seen of a cluster. */
+export interface ClusterState {
+  readonly machines: readonly MachineState[];
+  /** `null`: no member could list brokers and shards. */
+  readonly shards: readonly ShardCopies[] | null;
+  /** `null`: no member could list them. */
+  readonly findings: readonly Finding[] | null;
+}
+
+/** The conclusion. The `advice` of each finding includes its command. */
+export interface Verdict {
+  /** Critical findings and warnings; any of them fails the command. */
+  readonly problems: readonly Finding[];
+  readonly notices: readonly Finding[];
+  /** Whether any one machine may now be stopped. */
+  readonly canStopMachine: boolean;
+  readonly summary: string;
+}
+
+/** Notices that rule out the promise that a machine may be stopped. */
+const LIMITS = ["few_machines", "few_replicas", "checks_incomplete"];
+
+/** Judges a cluster; `felix` is the command with the flags that reach it. */
+export function verdictOf(state: ClusterState, felix: string): Verdict {
+  const seen = [...ownFindings(state)];
+  const isRepeated = ({ code, host }: Finding): boolean =>
+    code.startsWith("member_") &&
+    seen.some((own) => own.code.startsWith("member_") && own.host === host);
+  const reported = state.findings?.filter((finding) => !isRepeated(finding));
+  const withContext = (text: string) => text.replace(/\bfelix(?= (?!server))/g, () => felix);
+  const all = [...seen, ...reported ?? fallbackFindings(state)].map((finding): Finding => {
+    const { advice, command } = finding;
+    if (command === undefined) return { ...finding, advice: withContext(advice) };
+    const full = withContext(command);
+    return { ...finding, advice: `${withContext(advice)}: ${full}`, command: full };
+  });
+  const problems = all.filter(({ severity }) => severity !== "notice");
+  const notices = all.filter(({ severity }) => severity === "notice");
+  const canStopMachine = problems.length === 0 && !all.some(({ code }) => LIMITS.includes(code));
+  const summary = canStopMachine
+    ? "All is well. Any one machine may be stopped."
+    : problems.length === 0
+    ? "No faults found, but stopping a machine may interrupt service."
+    : "Fix these problems before you stop a machine.";
+  return { problems, notices, canStopMachine, summary };
+}
+
+/** A shard lacks replicas only if the cluster has machines for them. */
+export function countsOf(
+  { machines, shards }: ClusterState,
+): { total: number; unavailable: number; lacking: number } {
+  const count = (test: (shard: ShardCopies) => boolean) => shards?.filter(test).length ?? 0;
+  return {
+    total: shards?.length ?? 0,
+    unavailable: count(({ leader, unavailable }) => leader === null || unavailable === true),
+    lacking: count(({ currentReplicas, desiredReplicas, halted = [], restoring, outOfSync }) =>
+      currentReplicas < Math.min(desiredReplicas, machines.length) || halted.length > 0 ||
+      restoring !== undefined || outOfSync !== undefined
+    ),
+  };
+}
+
+function warning(code: string, problem: string, advice: string): Finding {
+  return { code, severity: "warning", problem, advice };
+}
+
+/** What the command sees by asking each member. */
+function* ownFindings({ machines, shards }: ClusterState): Generator<Finding> {
+  if (shards === null || !machines.some(({ member }) => /^(leader|follower)$/.test(`${member}`))) {
+    yield {
+      code: "no_leader",
+      severity: "critical",
+      problem: "the control plane has no leader, so nothing can be created and no shard fails over",
+      advice: "start a majority of the servers; at a cluster's first start, all of them",
+    };
+  }
+  for (const { host, member, reason, broker } of machines) {
+    const wait = `wait a moment, then read the log on ${host}`;
+    if (member === "unreachable") {
+      const advice = /expired/i.test(`${reason}`)
+        ? "issue new certificates, and copy them to the machines: felix cluster renew"
+        : `on ${host}: felix server DIR; if its disk is lost, copy its directory there again first`;
+      yield {
+        ...warning("member_unreachable", `${host} does not answer: ${reason}`, advice),
+        host,
+      };
+    } else if (member === "not ready" || member === "joining") {
+      const code = member === "joining" ? "member_joining" : "member_not_ready";
+      yield { ...warning(code, `${host} is ${member}: ${reason}`, wait), host };
+    } else if (shards !== null && broker === null) {
+      yield { ...warning("broker_down", `the broker on ${host} is not serving`, wait), host };
+    }
+  }
+}
+
+/** What the listings of a control plane without findings show. */
+function* fallbackFindings(state: ClusterState): Generator<Finding> {
+  if (state.shards === null) return;
+  for (const { host, broker } of state.machines) {
+    if (broker === null || broker.state === "live") continue;
+    const { id: nodeId } = broker;
+    const found = broker.state === "draining"
+      ? warning(
+        "broker_draining",
+        `${nodeId} is draining`,
+        `to keep it: felix node activate ${nodeId}`,
+      )
+      : warning("broker_down", `the broker on ${host} is not serving`, "read its log and start it");
+    yield { ...found, nodeId, host };
+  }
+  const { unavailable, lacking } = countsOf(state);
+  if (unavailable > 0) {
+    const problem = `shards without a leader: ${unavailable}`;
+    const advice = "felix shard list names their brokers";
+    yield { code: "shard_unavailable", severity: "critical", problem, advice };
+  }
+  if (lacking > 0) {
+    yield warning(
+      "replicas_missing",
+      `shards with too few replicas: ${lacking}`,
+      "felix placement replication --lacking; lost replicas are rebuilt after 5 minutes",
+    );
+  }
+  yield {
+    code: "checks_incomplete",
+    severity: "notice",
+    problem: "the control plane did not check replica lag, disks, clocks or certificates",
+    advice: "upgrade the control planes; until then, check the replicas",
+    command: "felix shard list",
+  };
+}

@@ -1,0 +1,45 @@
+// When `felix cluster status` promises that a machine may be stopped, and when it fails.
+
+import { assertEquals } from "@std/assert";
+import type { Finding } from "../../admin/findings.ts";
+import { type MachineState, type Verdict, verdictOf } from "./status_verdict.ts";
+
+function judged(findings: readonly Partial<Finding>[] | null, third = "follower"): Verdict {
+  const machines = ["leader", "follower", third].map((member, at): MachineState => (
+    { host: `h${at}`, member, reason: "refused", broker: { id: `n${at}`, state: "live" } }
+  ));
+  const complete = findings?.map((finding) => ({ advice: "do", ...finding }) as Finding) ?? null;
+  return verdictOf({ machines, shards: [], findings: complete }, "felix --context c");
+}
+
+Deno.test("all is well only if a machine may be stopped; notices do not fail the command", () => {
+  const outcome = (findings: readonly Partial<Finding>[] | null) => {
+    const { problems, summary, canStopMachine } = judged(findings);
+    assertEquals(summary.startsWith("All is well."), canStopMachine);
+    return [problems.length, canStopMachine];
+  };
+  assertEquals(outcome([]), [0, true]);
+  assertEquals(outcome([{ code: "versions_differ", severity: "notice" }]), [0, true]);
+  assertEquals(outcome([{ code: "few_replicas", severity: "notice" }]), [0, false]);
+  assertEquals(outcome([{ code: "of_a_later_release", severity: "warning" }]), [1, false]);
+  assertEquals(outcome(null), [0, false], "a control plane without findings proves too little");
+});
+
+Deno.test("a member is named once, and commands get the caller's context", () => {
+  const { problems } = judged([
+    { code: "member_unreachable", severity: "warning", host: "h2" },
+    { code: "ca_expiring", severity: "warning", command: "felix cluster renew" },
+  ], "unreachable");
+  assertEquals(problems.map(({ advice }) => advice.split(";")[0]), [
+    "on h2: felix server DIR",
+    "do: felix --context c cluster renew",
+  ]);
+});
+
+Deno.test("without any control plane it reports each machine, and expired certificates", () => {
+  const reason = "invalid peer certificate: Expired";
+  const machines = [{ host: "h", member: "unreachable", reason, broker: null }];
+  const { problems } = verdictOf({ machines, shards: null, findings: null }, "felix");
+  assertEquals(problems.map(({ code }) => code), ["no_leader", "member_unreachable"]);
+  assertEquals(problems[1]!.advice.endsWith("felix cluster renew"), true);
+});

@@ -1,0 +1,45 @@
+// Which followers are in sync with their leader (spec/controlplane.md §9.8). Pure. Rule: lag is
+// measured in time as well as in records, so that a follower of a busy shard counts while it keeps
+// up, and one that the leader does not reach never counts, however idle the shard is.
+
+import { currentReport, isNear, lastOffset } from "./evidence.ts";
+import type { PlacementInput, RecentTails } from "./input.ts";
+import { keyText, type Shard } from "./shard.ts";
+
+/** Minimum time between two samples of a leader's tail. */
+const SAMPLE_MS = 5000;
+/** An older sample proves nothing. */
+const MAX_SAMPLE_AGE_MS = 30_000;
+
+/** `unreported`: the leader has no current report. */
+export type SyncFault = "unreachable" | "lagging" | "unreported";
+
+/** The samples of every reported shard after one more look at the reports. */
+export function trackTails(
+  { reports, recentTails, nowMillis }: PlacementInput,
+): Map<string, RecentTails> {
+  const tails = new Map<string, RecentTails>();
+  for (const { key, generation, leader_offset: offset } of reports) {
+    if (offset === undefined) continue;
+    const text = keyText(key);
+    const known = recentTails?.get(text);
+    const newer = { offset, atMillis: nowMillis };
+    if (known?.generation !== generation) tails.set(text, { generation, older: newer, newer });
+    else if (nowMillis - known.newer.atMillis < SAMPLE_MS) tails.set(text, known);
+    else tails.set(text, { generation, older: known.newer, newer });
+  }
+  return tails;
+}
+
+/** Why the follower `id` is not known to be in sync; `null`: it is. */
+export function syncFaultOf(input: PlacementInput, shard: Shard, id: string): SyncFault | null {
+  const report = currentReport(input, shard);
+  if (report?.leader_offset === undefined) return "unreported";
+  if (isNear(report, id, input.policy.fenceMaxLagRecords)) return null;
+  const offset = lastOffset(report, id);
+  if (offset < 0) return "unreachable";
+  const tails = input.recentTails?.get(keyText(shard.key));
+  const keepsUp = tails?.generation === report.generation && offset >= tails.older.offset &&
+    input.nowMillis - tails.older.atMillis <= MAX_SAMPLE_AGE_MS;
+  return keepsUp ? null : "lagging";
+}

@@ -1,0 +1,59 @@
+// Collects the evidence for findings on the leading instance (spec/controlplane.md §7.9). Rule:
+// only a leader that a majority has just confirmed responds, so a deposed one never reports health.
+
+import type { LeaderDesk } from "../leader/leader_desk.ts";
+import type { Heartbeats } from "../leader/heartbeats.ts";
+import type { ShardPlacement } from "../leader/shard_placement.ts";
+import { countLacking, listReplication, type ShardsLacking } from "../placement/listings.ts";
+import { type MetadataStore, StoreUnavailable } from "../store/metadata_store.ts";
+import type { Finding } from "./finding.ts";
+import { type Evidence, findingsOf } from "./findings.ts";
+
+/** What the metrics show of the whole cluster. */
+export interface ClusterFigures extends ShardsLacking {
+  readonly findings: readonly Finding[];
+}
+
+/** The findings of a cluster. */
+export class ClusterStatus {
+  /** Asks the leading instance. @throws {StoreUnavailable} */
+  readonly findings: (nothing: null) => Promise<readonly Finding[]>;
+  readonly #store: MetadataStore;
+  readonly #heartbeats: Heartbeats;
+  readonly #placement: ShardPlacement;
+
+  constructor(
+    store: MetadataStore,
+    desk: LeaderDesk,
+    heartbeats: Heartbeats,
+    placement: ShardPlacement,
+  ) {
+    this.#store = store;
+    this.#heartbeats = heartbeats;
+    this.#placement = placement;
+    this.findings = desk.add("findings", async () => {
+      await store.barrier();
+      if (!store.leads) throw new StoreUnavailable("the leader has changed");
+      return findingsOf(this.#evidence());
+    });
+  }
+
+  /** The figures for one scrape; all zero on an instance that does not lead. */
+  figures(): ClusterFigures {
+    if (!this.#store.leads) return { underReplicated: 0, missing: 0, halted: 0, findings: [] };
+    const evidence = this.#evidence();
+    const { items } = listReplication(evidence.input);
+    return { ...countLacking(items), findings: findingsOf(evidence, items) };
+  }
+
+  #evidence(): Evidence {
+    const input = this.#placement.input();
+    const heardOf = this.#heartbeats.fleet.reader();
+    return {
+      input,
+      health: new Map(input.nodes.map((node) => [node.node_id, heardOf(node)?.health])),
+      group: this.#store.consensus,
+      pendingFeatures: this.#placement.pendingFeatures(),
+    };
+  }
+}

@@ -1,0 +1,74 @@
+// What can be wrong with a cluster (spec/controlplane.md §7.9). Rule: a code never changes its
+// meaning or its severity, because scripts and alerts select by them.
+
+/**
+ * `critical`: something is not served. `warning`: stopping a machine is not safe, or soon will not
+ * be. `notice`: nothing has failed.
+ */
+export type Severity = "critical" | "warning" | "notice";
+
+/** The severity of every code, the most urgent first. */
+export const SEVERITIES = {
+  shard_needs_operator: "critical",
+  shard_unavailable: "critical",
+  disk_full: "critical",
+  certificate_expired: "critical",
+  ca_expired: "critical",
+  member_unreachable: "warning",
+  member_joining: "warning",
+  broker_down: "warning",
+  broker_draining: "warning",
+  clock_wrong: "warning",
+  clocks_disagree: "warning",
+  replica_halted: "warning",
+  replica_unreachable: "warning",
+  replica_lagging: "warning",
+  replicas_unreported: "warning",
+  replicas_missing: "warning",
+  disk_filling: "warning",
+  certificate_expiring: "warning",
+  ca_expiring: "warning",
+  restore_unfinished: "warning",
+  few_machines: "notice",
+  few_replicas: "notice",
+  disk_mostly_used: "notice",
+  versions_differ: "notice",
+  feature_not_finalized: "notice",
+} as const satisfies Record<string, Severity>;
+
+/** The stable name of a kind of finding. */
+export type FindingCode = keyof typeof SEVERITIES;
+
+/** A finding before its severity is added. */
+export interface Observation {
+  readonly code: FindingCode;
+  /** What is wrong, as a sentence without a full stop. */
+  readonly problem: string;
+  /** What to do, in the same form. */
+  readonly advice: string;
+  /** A command that helps. */
+  readonly command?: string;
+  /** The broker that it is about. */
+  readonly node_id?: string;
+  /** The machine that it is about. */
+  readonly host?: string;
+}
+
+/** One thing that an operator should know. */
+export interface Finding extends Observation {
+  readonly severity: Severity;
+}
+
+/** The smallest group that has a majority without one of its members. */
+export const MIN_REDUNDANT = 3;
+
+/** The host of `host:port`. */
+export function hostOf(address: string): string {
+  return URL.parse(`https://${address}`)?.hostname ?? address;
+}
+
+/** The first few distinct names. */
+export function listed(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  return names.slice(0, 3).join(", ") + (names.length > 3 ? ` and ${names.length - 3} more` : "");
+}

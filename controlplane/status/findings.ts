@@ -1,0 +1,56 @@
+// Everything that an operator should know of a cluster (spec/controlplane.md §7.9). Pure. Rule:
+// without a critical finding, a warning, `few_machines` or `few_replicas`, any one machine may be
+// stopped. The CLI, the metrics and the console all show this list.
+
+import type { NodeHealth } from "../model/node_schemas.ts";
+import type { PlacementInput } from "../placement/input.ts";
+import { listReplication, type ReplicationItem } from "../placement/listings.ts";
+import { type Finding, listed, type Observation, SEVERITIES } from "./finding.ts";
+import { brokerFindings, type Group, memberFindings } from "./machine_findings.ts";
+import { shardFindings } from "./shard_findings.ts";
+
+const URGENCY = Object.keys(SEVERITIES);
+
+/** What the control plane's leader knows. */
+export interface Evidence {
+  readonly input: PlacementInput;
+  /** What each broker last reported, by id. */
+  readonly health: ReadonlyMap<string, NodeHealth | undefined>;
+  /** `null`: the control plane runs without Raft. */
+  readonly group: Group | null;
+  /** Features that a new cluster would have and every broker supports, but that are off. */
+  readonly pendingFeatures: readonly string[];
+}
+
+/** All findings, the most urgent first. Pass `shards` if they have been listed already. */
+export function findingsOf(
+  { input, health, group, pendingFeatures }: Evidence,
+  shards: readonly ReplicationItem[] = listReplication(input).items,
+): Finding[] {
+  return [
+    ...memberFindings(group),
+    ...brokerFindings(input, health),
+    ...shardFindings(input, shards),
+    ...restoreFindings(input),
+    ...pendingFeatures.map((feature): Observation => ({
+      code: "feature_not_finalized",
+      problem: `every broker supports the feature ${feature}, but it is off`,
+      advice: "enable it once you will not downgrade; this cannot be undone",
+      command: `felix feature finalize ${feature}`,
+    })),
+  ].map((found) => ({ ...found, severity: SEVERITIES[found.code] }))
+    .sort((one, other) => URGENCY.indexOf(one.code) - URGENCY.indexOf(other.code));
+}
+
+function restoreFindings({ streams, caches }: PlacementInput): Observation[] {
+  const names = [...streams, ...caches].filter(({ restoring }) => restoring).map((owner) =>
+    `${owner.tenant_id}/${owner.namespace}/${"cache" in owner ? owner.cache : owner.stream}`
+  );
+  if (names.length === 0) return [];
+  return [{
+    code: "restore_unfinished",
+    problem: `not served until their restore has finished: ${listed(names)}`,
+    advice: "if the restore was interrupted, delete them or run it again",
+    command: "felix backup restore DIR",
+  }];
+}

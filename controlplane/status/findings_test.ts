@@ -1,0 +1,163 @@
+// Which findings a cluster has, and that a healthy one under load has none.
+
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { placedApi } from "../api/placed_fixture.ts";
+import type { NodeHealth } from "../model/node_schemas.ts";
+import { trackTails } from "../placement/in_sync.ts";
+import type { RecentTails } from "../placement/input.ts";
+import { listReplication } from "../placement/listings.ts";
+import { cacheOf, Cluster, streamOf } from "../placement/placement_fixture.ts";
+import type { Finding } from "./finding.ts";
+import { type Evidence, findingsOf } from "./findings.ts";
+
+const DAY_MS = 86_400_000;
+const MIB = 2 ** 20;
+const [ONE, TWO, THREE] = [1, 2, 3].map((id) => ({ id, address: `10.0.0.${id}:8444` }));
+const GROUP = { voters: [ONE!, TWO!, THREE!], learners: [], followers: [] };
+
+function healthy(brokers: readonly string[] = ["a", "b", "c"]) {
+  const cluster = new Cluster(brokers);
+  cluster.streams = [streamOf("orders", { replication_factor: 3, consistency: "Quorum" })];
+  cluster.settle();
+  cluster.report("orders");
+  const found = (changes: Partial<Evidence> = {}): Finding[] =>
+    findingsOf({
+      input: cluster.input(),
+      health: new Map(),
+      group: GROUP,
+      pendingFeatures: [],
+      ...changes,
+    });
+  const codes = (changes?: Partial<Evidence>): string[] =>
+    found(changes).map(({ code, node_id }) => node_id === undefined ? code : `${code} ${node_id}`);
+  const [near, far] = cluster.at("orders").replicas as [string, string];
+  return { cluster, found, codes, near, far };
+}
+
+Deno.test("a replica that its leader does not reach is named, and listed as lacking", () => {
+  const { cluster, codes, near, far } = healthy();
+  assertEquals(codes(), []);
+  cluster.report("orders", { caught_up: [near], offsets: { [near]: 5000 } });
+  assertEquals(codes(), [`replica_unreachable ${far}`]);
+  const [lacking] = listReplication(cluster.input(), true).items;
+  assertEquals(lacking?.out_of_sync, [{ node_id: far, reason: "unreachable" }]);
+  cluster.wait(60_000);
+  assertEquals(codes(), ["replicas_unreported"]);
+  const halt = { reason: "diverged", generation: 1, since_millis: 0 } as const;
+  cluster.report("orders", { halted: { [far]: halt } });
+  assertEquals(codes(), [`replica_halted ${far}`]);
+});
+
+Deno.test("a follower that keeps up with heavy load is in sync, and one that stalls is not", () => {
+  const { cluster, codes, near, far } = healthy();
+  let recentTails = new Map<string, RecentTails>();
+  let tail = 5000;
+  const second = (offsetOf: () => number): string[] => {
+    cluster.wait(1000);
+    tail += 200_000;
+    const offsets = { [near]: tail, [far]: offsetOf() };
+    cluster.report("orders", { leader_offset: tail, caught_up: [near], offsets });
+    recentTails = trackTails({ ...cluster.input(), recentTails });
+    return codes({ input: { ...cluster.input(), recentTails } });
+  };
+  assertEquals(second(() => tail - 50_000), [`replica_lagging ${far}`], "nothing is proved yet");
+  for (let at = 0; at < 60; at++) assertEquals(second(() => tail - 50_000), []);
+  const stalledAt = tail;
+  for (let at = 0; at < 10; at++) second(() => stalledAt);
+  assertEquals(second(() => stalledAt), [`replica_lagging ${far}`]);
+});
+
+Deno.test("disks, clocks, certificates and the CA are reported with their machine", () => {
+  const { cluster: { nowMillis }, found } = healthy();
+  const disk = (free: number, is_low = false): NodeHealth => ({
+    disk: { bytes: 1000 * MIB, free_bytes: free * MIB, reserve_bytes: 20 * MIB, is_low },
+  });
+  const cases: [NodeHealth, string | undefined][] = [
+    [disk(100), undefined],
+    [disk(99), "disk_mostly_used"],
+    [disk(39), "disk_filling"],
+    [disk(19, true), "disk_full"],
+    [{ clock: { offset_ms: 5000, is_wrong: false } }, undefined],
+    [{ clock: { offset_ms: -5001, is_wrong: false } }, "clock_wrong"],
+    [{ clock: { offset_ms: null, is_wrong: true } }, "clock_wrong"],
+    [{ certificate_expires_at_millis: nowMillis + 14 * DAY_MS }, undefined],
+    [{ certificate_expires_at_millis: nowMillis + 13 * DAY_MS }, "certificate_expiring"],
+    [{ certificate_expires_at_millis: nowMillis }, "certificate_expired"],
+    [{ ca_expires_at_millis: nowMillis + DAY_MS }, "ca_expiring"],
+    [{ ca_expires_at_millis: nowMillis - DAY_MS }, "ca_expired"],
+  ];
+  for (const [health, code] of cases) {
+    const findings = found({ health: new Map([["b", health]]) });
+    assertEquals(findings.map(({ code }) => code), code === undefined ? [] : [code]);
+    for (const { problem } of findings) assertMatch(problem, / of b on 10\.0\.0\.1 /);
+  }
+});
+
+Deno.test("an upgrade in progress is a notice, and clocks without a majority are not", () => {
+  const { found, codes } = healthy();
+  const versions = new Map([["a", { version: "1" }], ["b", { version: "2" }]]);
+  const findings = found({ health: versions, pendingFeatures: ["head_trim"] });
+  assertEquals(findings.map(({ severity, code, command }) => [severity, code, command]), [
+    ["notice", "versions_differ", undefined],
+    ["notice", "feature_not_finalized", "felix feature finalize head_trim"],
+  ]);
+  const clock = { offset_ms: null, is_wrong: false };
+  const health = new Map(["a", "b", "c"].map((id) => [id, { clock }]));
+  assertEquals(codes({ health }), ["clocks_disagree"]);
+});
+
+Deno.test("lost brokers are named, and a shard that waits for an operator has its remedy", () => {
+  const { cluster, found, codes, near, far } = healthy();
+  cluster.set("draining", [far]);
+  assertEquals(codes(), [`broker_draining ${far}`]);
+  cluster.set("live", [far], 11_000);
+  assertEquals(codes(), [`broker_down ${far}`], "before placement has given it up");
+  cluster.kill(far);
+  assertEquals(codes(), [`broker_down ${far}`, "replicas_missing"]);
+  cluster.kill(cluster.at("orders").leader);
+  const [first] = found();
+  assertEquals(first?.code, "shard_needs_operator");
+  assert(first!.advice.endsWith(`felix shard abandon t1/ns/orders/0 --keep ${near}`));
+});
+
+Deno.test("members that are silent or do not vote are named", () => {
+  const { found } = healthy();
+  const followers = [{ id: 2, match: 0, state: "probe", silentMs: 6000 }] as const;
+  const group = { voters: [ONE!, TWO!], learners: [THREE!], followers };
+  assertEquals(found({ group }).map(({ code, host }) => [code, host]), [
+    ["member_unreachable", "10.0.0.2"],
+    ["member_joining", "10.0.0.3"],
+    ["few_machines", undefined],
+  ]);
+});
+
+Deno.test("what cannot lose a machine by design is a notice, unless it is in memory", () => {
+  assertEquals(healthy(["a", "b"]).codes(), ["few_replicas"]);
+  const { cluster, found, codes } = healthy();
+  cluster.streams.push(streamOf("ticks", { durable: false }));
+  assertEquals(codes(), ["shard_unavailable"]);
+  cluster.settle();
+  assertEquals(codes(), []);
+  cluster.streams.push(streamOf("audit"));
+  cluster.settle();
+  assertEquals(found().map(({ severity }) => severity), ["notice"]);
+  assertMatch(found()[0]!.problem, /1 shard of t1\/ns\/audit$/);
+});
+
+Deno.test("streams and caches whose restore has not finished are named", () => {
+  const { cluster, found } = healthy();
+  cluster.streams.push(streamOf("audit", { restoring: true }));
+  cluster.caches.push(cacheOf("hits", { restoring: true }));
+  assertEquals(found().map(({ code }) => code), ["restore_unfinished"]);
+  assertMatch(found()[0]!.problem, /t1\/ns\/audit, t1\/ns\/hits$/);
+});
+
+Deno.test("the route serves what heartbeats report, and the metrics count the same", async () => {
+  const { api, manager, viewer } = await placedApi(["replicated_streams"]);
+  const health = { ca_expires_at_millis: api.nowMs + DAY_MS };
+  await api.ask("POST /v1/nodes/n2/heartbeat", manager, { incarnation: 1, health });
+  const { body } = await api.ask("GET /v1/fleet/findings", viewer);
+  const { items } = body as { items: Finding[] };
+  assertEquals(items.map(({ code }) => code), ["ca_expiring", "few_machines", "few_replicas"]);
+  assertEquals(api.options.status.figures().findings, items);
+});

@@ -1,0 +1,151 @@
+// Findings about machines: Raft members, brokers, and their disks, clocks, certificates and
+// versions (spec/controlplane.md §7.9). Pure. Rule: what a broker reported before it went down is
+// not held against it.
+
+import type { MemberStatus } from "@felix/raft";
+import { CLOCK_TOLERANCE_MS } from "../leader/fleet_health.ts";
+import type { NodeHealth } from "../model/node_schemas.ts";
+import type { Node } from "../model/records.ts";
+import type { PlacementInput } from "../placement/input.ts";
+import { isServing } from "../state/node_commands.ts";
+import { hostOf, listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
+
+const DAY_MS = 86_400_000;
+/** As the alert `FelixCertificateEnds`. */
+const EXPIRY_WARNING_MS = 14 * DAY_MS;
+/** Many Raft heartbeats. */
+const MEMBER_SILENCE_MS = 5000;
+const FREE_SPACE = "enlarge the volume, lower a stream's retention or delete a stream";
+
+/** The Raft group as its leader sees it. */
+export type Group = Pick<MemberStatus, "voters" | "learners" | "followers">;
+
+/** Findings about the members of the control plane; `null`: it runs without Raft. */
+export function* memberFindings(group: Group | null): Generator<Observation> {
+  const { voters = [], learners = [], followers = [] } = group ?? {};
+  for (const member of [...voters, ...learners]) {
+    const host = hostOf(member.address);
+    const name = `control plane ${member.id} on ${host}`;
+    const { silentMs = 0 } = followers.find(({ id }) => id === member.id) ?? {};
+    if (silentMs > MEMBER_SILENCE_MS) {
+      const problem = `the control plane's leader cannot reach ${name}`;
+      const advice = `start it, or open ${member.address} to the other machines`;
+      yield { code: "member_unreachable", host, problem, advice };
+    } else if (learners.includes(member)) {
+      const advice = `wait a moment, then read the log on ${host}`;
+      yield { code: "member_joining", host, problem: `${name} does not vote yet`, advice };
+    }
+  }
+  if (voters.length >= MIN_REDUNDANT) return;
+  yield {
+    code: "few_machines",
+    problem: "the control plane has fewer than three members, and stops with any of them",
+    advice: "to survive the loss of a machine, grow to three",
+    command: "felix cluster add --hosts HOSTS",
+  };
+}
+
+/** Findings about the brokers; `health` has what they last reported, by id. */
+export function* brokerFindings(
+  { nodes, nowMillis, policy }: PlacementInput,
+  health: ReadonlyMap<string, NodeHealth | undefined>,
+): Generator<Observation> {
+  // Sooner than placement gives it up, and later than one lost heartbeat.
+  const maxSilenceMs = Math.max(2 * policy.heartbeatIntervalMs, policy.expiryTimeoutMs * 2 / 3);
+  const isUp = (node: Node): boolean =>
+    isServing(node) && nowMillis - node.status.last_heartbeat_at_millis <= maxSilenceMs;
+  for (const node of nodes) {
+    const { node_id, spec } = node;
+    const host = hostOf(spec.client_addr ?? spec.advertise_addr);
+    const name = `${node_id} on ${host}`;
+    const found = isUp(node)
+      ? ofRunning(node, name, health.get(node_id) ?? {}, nowMillis)
+      : [ofStopped(node, name)];
+    for (const finding of found) yield { ...finding, node_id, host };
+  }
+  const running = nodes.filter(isUp);
+  const hasNoMajority = ({ node_id }: Node) => health.get(node_id)?.clock?.offset_ms === null;
+  if (running.length > 1 && running.length === nodes.length && running.every(hasNoMajority)) {
+    yield {
+      code: "clocks_disagree",
+      problem: `the clocks of ${listed(running.map(({ node_id }) => node_id))} disagree`,
+      advice: "check the time synchronization of every machine",
+      command: "timedatectl status",
+    };
+  }
+  const versions = Map.groupBy(
+    running.map(({ node_id }) => node_id).filter((id) => health.get(id)?.version !== undefined),
+    (id) => health.get(id)!.version!,
+  );
+  if (versions.size < 2) return;
+  const each = [...versions].map(([version, ids]) => `${version} on ${listed(ids)}`);
+  yield {
+    code: "versions_differ",
+    problem: `brokers run different versions: ${each.join("; ")}`,
+    advice: "finish the upgrade, one machine at a time",
+  };
+}
+
+function ofStopped({ node_id, status }: Node, name: string): Observation {
+  const hasLeft = status.lifecycle === "left";
+  return {
+    code: "broker_down",
+    problem: `broker ${name} ${hasLeft ? "has been stopped" : "sends no heartbeats"}`,
+    advice: "read its log and start it; if it is permanently gone, remove it",
+    command: `felix cluster remove ${node_id}`,
+  };
+}
+
+function* ofRunning(
+  { node_id, status }: Node,
+  name: string,
+  health: NodeHealth,
+  nowMillis: number,
+): Generator<Observation> {
+  if (status.lifecycle === "draining") {
+    yield {
+      code: "broker_draining",
+      problem: `${name} is draining`,
+      advice: "remove it when its shards have moved, or keep it in use",
+      command: `felix node activate ${node_id}`,
+    };
+  }
+  if (health.disk !== undefined) yield* ofDisk(name, health.disk);
+  const offsetMs = health.clock?.offset_ms ?? 0;
+  if (health.clock?.is_wrong || Math.abs(offsetMs) > CLOCK_TOLERANCE_MS) {
+    const amount = `${Math.round(Math.abs(offsetMs) / 1000)} s ${
+      offsetMs > 0 ? "ahead" : "behind"
+    }`;
+    yield {
+      code: "clock_wrong",
+      problem: `the clock of ${name} is ${offsetMs === 0 ? "wrong" : amount}`,
+      advice: "set that machine's clock, and check its time synchronization",
+      command: "timedatectl status",
+    };
+  }
+  for (const what of ["certificate", "ca"] as const) {
+    const endMs = health[`${what}_expires_at_millis`];
+    if (endMs === undefined || endMs - nowMillis >= EXPIRY_WARNING_MS) continue;
+    const hasExpired = endMs <= nowMillis;
+    yield {
+      code: `${what}_${hasExpired ? "expired" : "expiring"}`,
+      problem: `the ${what === "ca" ? "CA" : what} of ${name} ` +
+        `${hasExpired ? "expired" : "expires"} on ${new Date(endMs).toISOString().slice(0, 10)}`,
+      advice: what === "ca"
+        ? "begin to replace the CA"
+        : "issue a new one, and copy it to that machine",
+      command: what === "ca" ? "felix cluster renew --ca add" : "felix cluster renew",
+    };
+  }
+}
+
+function ofDisk(name: string, disk: NonNullable<NodeHealth["disk"]>): Observation[] {
+  const { bytes, free_bytes, reserve_bytes, is_low } = disk;
+  const free = `${Math.floor(free_bytes / 2 ** 20)} MiB free`;
+  const found = (code: Observation["code"], state: string): Observation[] => [
+    { code, problem: `the disk of ${name} ${state}`, advice: FREE_SPACE },
+  ];
+  if (is_low) return found("disk_full", `is full (${free}), so it refuses writes`);
+  if (free_bytes < 2 * reserve_bytes) return found("disk_filling", `is nearly full (${free})`);
+  return free_bytes < bytes / 10 ? found("disk_mostly_used", `is over 90 % used (${free})`) : [];
+}

@@ -1,0 +1,114 @@
+// Findings about shards and their replicas (spec/controlplane.md §7.9). Pure. Rule: they are read
+// off the replication listing, so the two never disagree; their number does not grow with the
+// number of shards.
+
+import type { PlacementInput } from "../placement/input.ts";
+import type { ReplicationItem } from "../placement/listings.ts";
+import { listed, MIN_REDUNDANT, type Observation } from "./finding.ts";
+
+/** Shards whose remedy is printed. */
+const MAX_REMEDIES = 10;
+const LACKING = "felix placement replication --lacking";
+
+function nameOf({ tenant_id, namespace, stream }: ReplicationItem): string {
+  return `${tenant_id}/${namespace}/${stream}`;
+}
+
+function named(shards: readonly ReplicationItem[]): string {
+  return `${shards.length} shard${shards.length === 1 ? "" : "s"} of ${listed(shards.map(nameOf))}`;
+}
+
+/** Findings about the shards of the replication listing. */
+export function* shardFindings(
+  input: PlacementInput,
+  shards: readonly ReplicationItem[],
+): Generator<Observation> {
+  const waiting = shards.filter(({ remedy }) => remedy !== undefined);
+  for (const shard of waiting.slice(0, MAX_REMEDIES)) {
+    const problem = `shard ${nameOf(shard)}/${shard.shard} waits for an operator`;
+    yield { code: "shard_needs_operator", problem, advice: shard.remedy! };
+  }
+  const rest = shards.filter(({ remedy }) => remedy === undefined);
+  const served = rest.filter(({ unavailable }) => !unavailable);
+  const possible = (shard: ReplicationItem) => Math.min(shard.desired_replicas, input.nodes.length);
+  const inMemory = new Set(
+    input.streams.filter(({ durable }) => !durable)
+      .map(({ tenant_id, namespace, stream }) => `${tenant_id}/${namespace}/${stream}`),
+  );
+  yield* about(waiting.slice(MAX_REMEDIES), (names) => ({
+    code: "shard_needs_operator",
+    problem: `also waiting for an operator: ${names}`,
+    advice: "list the remedy of each",
+    command: LACKING,
+  }));
+  yield* about(rest.filter(({ unavailable }) => unavailable), (names) => ({
+    code: "shard_unavailable",
+    problem: `shards without a leader: ${names}`,
+    advice: "start the brokers that hold their replicas; to name those",
+    command: "felix shard list",
+  }));
+  for (const { node_id } of input.nodes) yield* replicaFindings(node_id, served);
+  const isUnreported = ({ out_of_sync }: ReplicationItem) =>
+    out_of_sync?.some(({ reason }) => reason === "unreported");
+  yield* about(served.filter(isUnreported), (names) => ({
+    code: "replicas_unreported",
+    problem: `no leader has reported on the replicas of ${names}`,
+    advice: "wait a moment; if it lasts, check that their brokers reach each other; to list them",
+    command: LACKING,
+  }));
+  const isShort = (shard: ReplicationItem) =>
+    shard.current_replicas + (shard.halted?.length ?? 0) < possible(shard) ||
+    shard.restoring !== undefined;
+  yield* about(served.filter(isShort), (names) => ({
+    code: "replicas_missing",
+    problem: `shards with too few replicas: ${names}`,
+    advice: "start the missing brokers, or wait for the rebuild on others; to list the shards",
+    command: LACKING,
+  }));
+  const isFragile = (shard: ReplicationItem) =>
+    possible(shard) < MIN_REDUNDANT && (shard.kind === "cache" || !inMemory.has(nameOf(shard)));
+  yield* about(shards.filter(isFragile), (names) => ({
+    code: "few_replicas",
+    problem: `fewer than three replicas, so a stopped machine can stop them: ${names}`,
+    advice: "they need three brokers and a replication factor of 3; to list them",
+    command: "felix placement replication",
+  }));
+}
+
+function* replicaFindings(
+  node_id: string,
+  shards: readonly ReplicationItem[],
+): Generator<Observation> {
+  const withFault = (fault: string) =>
+    shards.filter(({ out_of_sync }) =>
+      out_of_sync?.some((replica) => replica.node_id === node_id && replica.reason === fault)
+    );
+  const halted = shards.filter(({ halted }) => halted?.some((one) => one.node_id === node_id));
+  const common = { node_id, command: LACKING };
+  yield* about(halted, (names) => ({
+    ...common,
+    code: "replica_halted",
+    problem: `replicas on ${node_id} have stopped: ${names}`,
+    advice: "they are rebuilt automatically; if it lasts, check its log and disk; to list them",
+  }));
+  yield* about(withFault("unreachable"), (names) => ({
+    ...common,
+    code: "replica_unreachable",
+    problem: `leaders cannot reach their replicas on ${node_id}: ${names}`,
+    advice: "open its internal port (UDP and TCP) to the other brokers; to list the shards",
+  }));
+  yield* about(withFault("lagging"), (names) => ({
+    ...common,
+    code: "replica_lagging",
+    problem: `replicas on ${node_id} are not in sync: ${names}`,
+    advice: "if they do not catch up, check its disk and network; to list them",
+  }));
+}
+
+/** One finding about all of `shards`, or none if there are none. */
+function about(
+  shards: readonly ReplicationItem[],
+  describe: (names: string) => Observation,
+): Observation[] {
+  return shards.length === 0 ? [] : [describe(named(shards))];
+}

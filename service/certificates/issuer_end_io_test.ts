@@ -1,0 +1,12 @@
+// Which CA of a bundle counts.
+
+import { assertEquals } from "@std/assert";
+import { otherCertificates, testCertificates } from "../../tests/support/certificates.ts";
+import { issuerEndMs } from "./issuer_end.ts";
+import { certificateEndMs } from "./key_pair.ts";
+
+Deno.test("only the CA that issued a certificate counts", async () => {
+  const [own, other] = [await testCertificates(), await otherCertificates()];
+  assertEquals(issuerEndMs(own.cert, other.ca + own.ca), certificateEndMs(own.ca));
+  assertEquals(issuerEndMs(own.cert, other.ca), Infinity);
+});
