@@ -11,7 +11,7 @@ const SAMPLE_MS = 5000;
 /** An older sample proves nothing. */
 const MAX_SAMPLE_AGE_MS = 30_000;
 
-/** `unreported`: the leader has no current report. */
+/** `unreported`: the leader has no current report, or has only just begun to lead. */
 export type SyncFault = "unreachable" | "lagging" | "unreported";
 
 /** The samples of every reported shard after one more look at the reports. */
@@ -37,9 +37,12 @@ export function syncFaultOf(input: PlacementInput, shard: Shard, id: string): Sy
   if (report?.leader_offset === undefined) return "unreported";
   if (isNear(report, id, input.policy.fenceMaxLagRecords)) return null;
   const offset = lastOffset(report, id);
-  if (offset < 0) return "unreachable";
-  const tails = input.recentTails?.get(keyText(shard.key));
-  const keepsUp = tails?.generation === report.generation && offset >= tails.older.offset &&
+  const known = input.recentTails?.get(keyText(shard.key));
+  const tails = known?.generation === report.generation ? known : undefined;
+  // The first reports of a generation are sent before every follower has answered.
+  const isNew = tails === undefined || tails.older === tails.newer;
+  if (offset < 0) return isNew ? "unreported" : "unreachable";
+  const keepsUp = tails !== undefined && offset >= tails.older.offset &&
     input.nowMillis - tails.older.atMillis <= MAX_SAMPLE_AGE_MS;
   return keepsUp ? null : "lagging";
 }

@@ -38,8 +38,12 @@ Deno.test("a replica that its leader does not reach is named, and listed as lack
   const { cluster, codes, near, far } = healthy();
   assertEquals(codes(), []);
   cluster.report("orders", { caught_up: [near], offsets: { [near]: 5000 } });
-  assertEquals(codes(), [`replica_unreachable ${far}`]);
-  const [lacking] = listReplication(cluster.input(), true).items;
+  let input = { ...cluster.input(), recentTails: trackTails(cluster.input()) };
+  assertEquals(codes({ input }), ["replicas_unreported"], "a new leader has yet to reach it");
+  input = { ...input, nowMillis: input.nowMillis + 5000 };
+  input = { ...input, recentTails: trackTails(input) };
+  assertEquals(codes({ input }), [`replica_unreachable ${far}`]);
+  const [lacking] = listReplication(input, true).items;
   assertEquals(lacking?.out_of_sync, [{ node_id: far, reason: "unreachable" }]);
   cluster.wait(60_000);
   assertEquals(codes(), ["replicas_unreported"]);

@@ -52,7 +52,7 @@ export function* shardFindings(
     out_of_sync?.some(({ reason }) => reason === "unreported");
   yield* about(served.filter(isUnreported), (names) => ({
     code: "replicas_unreported",
-    problem: `no leader has reported on the replicas of ${names}`,
+    problem: `leaders have not confirmed all replicas of ${names}`,
     advice: "wait a moment; if it lasts, check that their brokers reach each other; to list them",
     command: LACKING,
   }));

@@ -44,6 +44,9 @@ Deno.test("one machine grows to three with its data, and never founds again", as
   await machines.install(1);
   machines.start(1);
   assertMatch(await machines.status(), /No faults found, but[^]*felix .*cluster add/);
+  await poll(async () => assertMatch(await felix("node list --json"), /ca_expires_at/) ?? true, {
+    everyMs: 500,
+  });
   await felix("stream create orders");
   await felix("pub orders alone");
   await felix("setting set max_concurrent_shard_moves 2");

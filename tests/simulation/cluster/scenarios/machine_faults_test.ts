@@ -116,20 +116,18 @@ async function jumpControlPlane(cluster: SimulatedCluster): Promise<void> {
   await sleep(10_000);
   const { plane } = cluster;
   plane.process.wallOffsetMs = 365 * 24 * HOUR_MS;
-  const [broker] = cluster.brokers;
-  await broker!.stop();
-  broker!.start();
-  await poll(() => broker!.isReady);
   await sleep(60_000);
-  const findings = async () =>
-    (await plane.ask<{ items: { code: string }[] }>("GET", "/v1/fleet/findings")).items
-      .map(({ code }) => code);
-  assertEquals(await findings(), ["few_machines"], "reports are fresh by the cluster's time");
-  const { node } = await plane.ask<{ node: { status: { registered_at_millis: number } } }>(
+  const { items } = await plane.ask<{ items: { code: string }[] }>("GET", "/v1/fleet/findings");
+  assertEquals(items.map(({ code }) => code), ["few_machines"], "reports have gone stale");
+  const { enabled: features } = await plane.ask<{ enabled: string[] }>("GET", "/v1/fleet/features");
+  const node = { node_id: "late", advertise_addr: "192.0.2.99:5001", region: "local", features };
+  await plane.ask("POST", "/v1/nodes", node);
+  const shown = await plane.ask<{ node: { status: { registered_at_millis: number } } }>(
     "GET",
-    `/v1/nodes/${broker!.id}`,
+    "/v1/nodes/late",
   );
-  assert(node.status.registered_at_millis <= Date.now(), "a command has the wrong clock's time");
+  const aheadMs = shown.node.status.registered_at_millis - Date.now();
+  assert(Math.abs(aheadMs) < 5000, `a command is stamped ${aheadMs} ms ahead`);
 }
 
 async function stayWell(cluster: SimulatedCluster): Promise<void> {
