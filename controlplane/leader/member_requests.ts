@@ -1,6 +1,6 @@
 // What operators ask about the control plane's own members (spec/controlplane.md §7.7). The leader
 // answers, since only it knows which members respond. Rule: a member is removed only if a majority
-// of the remaining voters is responding.
+// of the remaining voters has responded since the request arrived.
 
 import type { MemberStatus } from "@felix/raft";
 import { administratorPermissions } from "../state/administrators.ts";
@@ -10,8 +10,9 @@ import { StoreUnavailable } from "../store/metadata_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import type { LeaderDesk } from "./leader_desk.ts";
 
-/** A follower that has been silent for longer does not count towards a quorum. */
-const SILENT_MS = 2000;
+/** How long followers have to respond; less than a member waits for the leader's answer. */
+const RESPONSE_MS = 1000;
+const POLL_MS = 20;
 
 /** A member to remove. */
 export interface RemovalRequest {
@@ -36,10 +37,7 @@ export type RemoveMember = (request: RemovalRequest) => Promise<null>;
 /** Lets the leader remove members; returns the function that asks it to. */
 export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMember {
   return desk.add("remove_member", async ({ id, isDryRun }: RemovalRequest) => {
-    await store.barrier();
-    const status = store.consensus;
-    if (!store.leads) throw new StoreUnavailable("the leader has changed");
-    if (status !== null) checkQuorum(status, id);
+    await confirmQuorum(store, id);
     if (isDryRun) return null;
     // First, so that the member cannot ask to be added again in between.
     await store.write(removalOf(id));
@@ -66,17 +64,37 @@ export function answerAdministrators(
   });
 }
 
-/** Refuses a removal after which too few voters respond. @throws {CommandRefused} `conflict` */
+/** An earlier response does not count: that member may have died since. */
+async function confirmQuorum(store: MetadataStore, removed: number): Promise<void> {
+  const startMs = performance.now();
+  await store.barrier();
+  for (;; await new Promise((resolve) => setTimeout(resolve, POLL_MS))) {
+    const waitedMs = performance.now() - startMs;
+    const status = store.consensus;
+    if (!store.leads) throw new StoreUnavailable("the leader has changed");
+    try {
+      return status === null ? undefined : checkQuorum(status, removed, waitedMs);
+    } catch (error) {
+      if (waitedMs >= RESPONSE_MS) throw error;
+    }
+  }
+}
+
+/**
+ * Refuses a removal unless a majority of the other voters responded in the last `withinMs`.
+ * @throws {CommandRefused} `conflict`
+ */
 export function checkQuorum(
   { id: self, voters, followers }: Pick<MemberStatus, "id" | "voters" | "followers">,
   removed: number,
+  withinMs: number = RESPONSE_MS,
 ): void {
   const rest = voters.filter(({ id }) => id !== removed);
   if (rest.length === 0) {
     throw new CommandRefused("conflict", `member ${removed} is the only voter: add another first`);
   }
   const silent = rest.filter(({ id }) =>
-    id !== self && (followers.find((each) => each.id === id)?.silentMs ?? Infinity) > SILENT_MS
+    id !== self && (followers.find((each) => each.id === id)?.silentMs ?? Infinity) > withinMs
   );
   if (2 * silent.length < rest.length) return;
   const names = silent.map(({ id, address }) => `member ${id} (${address})`).join(", ");

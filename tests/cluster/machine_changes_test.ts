@@ -63,11 +63,11 @@ Deno.test("running, dead and never-started machines are removed under load", asy
 
     await machines.kill(4);
     using admin = new AdminClient(credentialsOf(machines));
-    const isRefused = (error: Error): boolean => /lose its quorum/.test(error.message);
-    await poll(
-      () => admin.members.remove(2, { dryRun: true }).then(() => false, isRefused),
-      PATIENT,
-    );
+    // Asked at once: that the machine responded a moment ago does not count.
+    const verdict = () =>
+      admin.members.remove(2, { dryRun: true })
+        .then(() => "accepted", ({ message }) => /lose its quorum/.test(message) && "refused");
+    assertEquals(await poll(verdict, PATIENT), "refused");
     await assertRejects(() => felix(machines, "cluster remove node-2 --yes"), Error, "quorum");
     await felix(machines, "cluster remove node-4 --yes");
     await expectMembers(machines, [1, 2]);

@@ -34,7 +34,7 @@ export async function removeMachine(call: Call): Promise<void> {
   const held = await ifPresent(() => admin.members.evict(name, { dryRun: true }));
   if (held !== null && held.remaining > 0) await checkMovable(admin, name, held);
   call.confirm(`Remove ${name} from the cluster permanently?`);
-  if (held !== null) await evict(call, admin, name, waitMs);
+  if (held !== null) await evict(call, admin, id, waitMs);
   await ifPresent(() => admin.nodes.deregister(name));
   // Before the broker is deleted, so that it cannot register again.
   await ifPresent(() => admin.credentials.delete(name));
@@ -79,10 +79,12 @@ function refuseStranded(name: string, { shards }: Eviction): void {
 }
 
 /** Drains the broker until no shard names it. */
-async function evict(call: Call, admin: AdminClient, name: string, waitMs: number): Promise<void> {
+async function evict(call: Call, admin: AdminClient, id: number, waitMs: number): Promise<void> {
+  const name = nodeName({ id });
   const deadline = performance.now() + waitMs;
   for (let reported = 0;; await pause()) {
-    // In every round: a broker that restarts is live again.
+    // Both in every round: another machine may die, and a broker that restarts is live again.
+    await patiently(() => admin.members.remove(id, { dryRun: true }));
     await ifPresent(async () => {
       const { node } = await admin.nodes.get(name);
       if (node.status.lifecycle === "live") await admin.nodes.drain(name);
