@@ -69,6 +69,7 @@ const DISCOVERY_MS = 60_000;
 class Core implements ClientCore {
   readonly clock: TurnClock = new TurnClock();
   readonly random = Math.random;
+  readonly tokenWaits = new Set<() => void>();
   closed = false;
   #requestId = 0;
 
@@ -425,6 +426,7 @@ export class Client implements FelixClient {
     this.#subscriptions.close();
     this.#watches.close();
     this.#controlPlane?.close();
+    for (const cancel of this.#core.tokenWaits) cancel();
     await this.#fleet.close();
   }
 

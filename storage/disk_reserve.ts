@@ -67,6 +67,13 @@ export class DiskReserve {
     return this.status = { ...space, reserveBytes, isLow: spareBytes < 0 };
   }
 
+  /** Measures how many bytes can be added before new data is refused. */
+  spareBytes(): number {
+    const status = this.measure();
+    if (status === null) return Infinity;
+    return Math.max(0, status.freeBytes - status.reserveBytes * RESUME_FACTOR);
+  }
+
   /**
    * Refuses `bytes` of new data if they would use the reserve. A follower (`isFollower`) may use
    * half of it, so that it can store what a leader with as much free space has accepted.

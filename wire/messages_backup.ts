@@ -99,6 +99,8 @@ export interface RestoreOpenMessage {
   readonly type: "deno.restore_open";
   /** The shard. */
   readonly shard: BackupShard;
+  /** How many bytes of records will follow. */
+  readonly bytes?: bigint;
 }
 
 /** Announces a log, whose records follow; not answered. */

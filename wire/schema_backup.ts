@@ -1,6 +1,6 @@
 // Backup and restore (spec/backup.md), members in the order they are written.
 
-import { list, message, optional, required, TEXT } from "./json_schema.ts";
+import { list, message, optional, required, TEXT, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import { BACKUP_LOG, BACKUP_SHARD, HELD_LOG } from "./value_shapes.ts";
 
@@ -11,7 +11,7 @@ export const BACKUP_MESSAGES: readonly MessageSchema[] = [
   message("deno.backup_open", required("shard", BACKUP_SHARD), required("held", list(HELD_LOG))),
   message("deno.backup_opened", required("logs", list(BACKUP_LOG))),
   message("deno.backup_read"),
-  message("deno.restore_open", required("shard", BACKUP_SHARD)),
+  message("deno.restore_open", required("shard", BACKUP_SHARD), optional("bytes", U64)),
   message("deno.restore_log", required("log", BACKUP_LOG)),
   message("deno.restore_commit"),
 ];

@@ -36,6 +36,11 @@ export class ShardBackups {
     return this.#catalog.isServed(shard);
   }
 
+  /** How many bytes a restore may write without stopping other writes. */
+  spareBytes(): number {
+    return this.#store.reserve.spareBytes();
+  }
+
   /** What a stream keeps, the broker's own limits included. */
   retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy {
     return this.#catalog.retentionOf(shard);

@@ -215,10 +215,12 @@ export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number
 async function askForToken(core: ClientCore): Promise<string> {
   const late = new AbortController();
   const { promise: timedOut, reject } = Promise.withResolvers<never>();
-  const stopTimer = backgroundTimeout(() => {
-    late.abort(new Error(`no response within ${TOKEN_TIMEOUT_MS} ms`));
+  const cancel = (): void => {
+    late.abort(new Error(core.closed ? "the client is closed" : "it did not respond in time"));
     reject(late.signal.reason);
-  }, TOKEN_TIMEOUT_MS);
+  };
+  const stopTimer = backgroundTimeout(cancel, TOKEN_TIMEOUT_MS);
+  core.tokenWaits.add(cancel);
   try {
     const token = await Promise.race([core.tokens.token({ signal: late.signal }), timedOut]);
     if (typeof token === "string") return token;
@@ -228,5 +230,6 @@ async function askForToken(core: ClientCore): Promise<string> {
     throw awaitingToken("the token provider gave no token", cause);
   } finally {
     stopTimer();
+    core.tokenWaits.delete(cancel);
   }
 }

@@ -21,4 +21,6 @@ export interface ClientCore {
   nextRequestId(): number;
   /** Set once the client refuses new calls. */
   readonly closed: boolean;
+  /** Cancels each wait for a token; called when the client has closed. */
+  readonly tokenWaits: Set<() => void>;
 }

@@ -162,6 +162,7 @@ Deno.test("operator: copies that wait for a feature are not lacking, and say so"
 
 Deno.test("operator: a copy counts when seated, sound and on a broker that serves [SH4]", () => {
   const cluster = start();
+  cluster.report("s");
   const list = () => listReplication(cluster.input());
   const item = {
     ...KEY,
@@ -173,6 +174,8 @@ Deno.test("operator: a copy counts when seated, sound and on a broker that serve
   assertEquals(list(), { under_replicated: 0, items: [item] });
   assertEquals(listReplication(cluster.input(), true).items, []);
   cluster.apply([requestMove(cluster.input(), KEY, "c")]);
+  assertEquals(list().items[0]!.out_of_sync, [{ node_id: "b", reason: "unreported" }]);
+  cluster.report("s");
   assertEquals(list().items, [item]);
   const halt = { reason: "diverged", generation: 2, since_millis: 5 } as const;
   cluster.report("s", { halted: { b: halt } });

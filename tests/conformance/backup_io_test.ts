@@ -153,3 +153,16 @@ Deno.test("a backup is throttled, excludes another, and needs the permission", a
   const token = await broker.mintToken(["stream.subscribe:*", "rbac.policy.manage:*"]);
   assertMatch(await fails(felix, 4, `backup create ${folder.path} --token ${token}`), /permission/);
 });
+
+Deno.test("a restore that does not fit is refused before anything is sent", async () => {
+  await using folder = await temporaryFolder();
+  const old = await start();
+  await using _old = old.broker;
+  await done(old.felix, "pub orders first");
+  await done(old.felix, `backup create ${folder.path}`);
+  const full = await start({ FELIX_DURABLE_RESERVE_BYTES: `${2 ** 40}` });
+  await using _full = full.broker;
+  const { err } = await full.felix(`backup restore ${folder.path} orders`);
+  assertMatch(err, /orders needs \d+ bytes, and the broker has 0 to spare/);
+  assertEquals(await full.broker.metric("felix_storage_full_total"), 0);
+});

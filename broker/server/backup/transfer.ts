@@ -113,7 +113,7 @@ export class Transfer {
       }
       case "deno.restore_open": {
         const upload = this.#shard = new Upload(context, backups, shardOf(request.shard));
-        return this.#respond(await upload.open());
+        return this.#respond(await upload.open(Number(request.bytes ?? 0)));
       }
       default:
         return REFUSAL.unexpectedType;

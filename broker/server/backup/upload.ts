@@ -39,8 +39,8 @@ export class Upload {
     return { code: "invalid_request", message };
   }
 
-  /** Checks that the shard may be restored here. */
-  async open(): Promise<Message | Refusal> {
+  /** Checks that the shard may be restored here, and that `bytes` more fit on the disk. */
+  async open(bytes = 0): Promise<Message | Refusal> {
     const [context, shard] = [this.#context, this.#shard];
     const refusal = unlisted(context, shard);
     if (refusal !== null) return refusal;
@@ -48,7 +48,12 @@ export class Upload {
     const isFree = this.#isStandalone
       ? await this.#backups.isEmpty(shard)
       : context.cluster?.ownerOf(shard).unavailable === "not_assigned";
-    return isFree ? { type: "ok" } : this.#inUse;
+    if (!isFree) return this.#inUse;
+    const spare = Math.floor(this.#backups.spareBytes());
+    if (bytes <= spare) return { type: "ok" };
+    const message = `shard ${shard.shard} of ${shard.name} needs ${bytes} bytes, and the broker ` +
+      `has ${spare} to spare: free some space, and run the restore again`;
+    return { code: "storage", message, retry: "retry", reason: "disk_full" };
   }
 
   /** Completes the previous log and starts the next. */

@@ -154,10 +154,14 @@ export class Restore {
     address?: string,
   ): Promise<void> {
     let furthestBytes = 0;
+    const pieces = (logs ?? []).flatMap(({ pieces }) => pieces);
+    const bytes = BigInt(pieces.reduce((sum, piece) => sum + piece.bytes, 0));
     return this.#site.transfer({
-      request: { type: "deno.restore_open", shard: shardOf(target, shard) },
+      request: { type: "deno.restore_open", shard: shardOf(target, shard), bytes },
       opened: "ok",
       address,
+      // Each attempt would fill the disk again, and stop other streams' writes meanwhile.
+      isWorthRetrying: ({ detail }) => Promise.resolve(detail?.reason !== "disk_full"),
       run: async (stream, _, progressed) => {
         if (logs === null || logs.length === 0) return;
         let sentBytes = 0;
@@ -171,7 +175,7 @@ export class Restore {
             for await (const chunk of this.#folder.read(piece)) {
               await stream.sendRecords(chunk);
               sentBytes += chunk.length;
-              // An attempt that fails where the last one did, as on a full disk, is no progress.
+              // An attempt that fails where the last one did is no progress.
               if (sentBytes > furthestBytes) progressed();
               furthestBytes = Math.max(furthestBytes, sentBytes);
               await this.#progress.add(chunk.length);
