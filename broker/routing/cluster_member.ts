@@ -78,6 +78,8 @@ export class ClusterMember {
    */
   async start(signal: AbortSignal): Promise<void> {
     const { map, memory, log, sleep, syncIntervalMs } = this.#options;
+    // A control plane without a leader answers reads, but only a registration brings the features.
+    if (memory.map !== null) map.features = new Set(memory.map.features);
     while (!signal.aborted) {
       if (await this.#round(0, signal)) return;
       if (memory.map !== null) {

@@ -166,6 +166,13 @@ Deno.test("member: without the control plane it serves what it was told last", a
   assertEquals(map.ownerOf(shard(1)).node_id, "other");
 });
 
+Deno.test("member: it knows the enabled features before it has registered again", async () => {
+  const { start, state } = world();
+  const { map } = await start();
+  state.saved = JSON.stringify({ map: { ...map.save(), features: ["deno_jobs"] } });
+  for (const _restart of [1, 2]) assertEquals([...(await start()).map.features], ["deno_jobs"]);
+});
+
 Deno.test("member: a broker that was gone counts as reachable once nobody can tell", async () => {
   const { start, state } = world();
   state.nodes = [node("me"), node("other", false)];

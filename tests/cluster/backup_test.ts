@@ -107,6 +107,7 @@ Deno.test("a backup under load and through a failover restores into another clus
   await machines[Symbol.asyncDispose]();
   await shell.type("rm -r prod machines");
   await found(machines, [1, 2]);
+  await assertRejects(() => felix("backup create backups"), Error, "another cluster");
   assertMatch(await shell.type(restoreAll!), /^Restored backup 3 /);
   assertMatch(await shell.type(restoreAll!), /sent 0 B/);
   assertMatch(await felix("setting list"), /max_concurrent_shard_moves +2 +yes/);
@@ -134,4 +135,5 @@ Deno.test("a backup under load and through a failover restores into another clus
   mail.work(({ data }) => String(ran.push(data)));
   await (await mail.add("new")).result();
   assertEquals(ran.sort(), ["new", "waiting"]);
+  assertMatch(await felix("backup create backups"), /^Wrote backup 4 /);
 });

@@ -166,3 +166,29 @@ Deno.test("a restore that does not fit is refused before anything is sent", asyn
   assertMatch(err, /orders needs \d+ bytes, and the broker has 0 to spare/);
   assertEquals(await full.broker.metric("felix_storage_full_total"), 0);
 });
+
+Deno.test("an emptied broker cannot push the backups out of their directory", async () => {
+  await using folder = await temporaryFolder();
+  const [old, empty] = [await start(), await start()];
+  await using _old = old.broker;
+  await using _empty = empty.broker;
+  await done(old.felix, "pub orders first");
+  await done(old.felix, `backup create ${folder.path}`);
+  const again = `backup create ${folder.path} --keep 1`;
+  assertMatch(await fails(empty.felix, 1, again), /another cluster or an emptied one/);
+  await done(empty.felix, `backup restore ${folder.path}`);
+  assertMatch(await done(empty.felix, again), /^Wrote backup 2 /);
+});
+
+Deno.test("damage to an older backup is listed, and stops no newer one", async () => {
+  await using folder = await temporaryFolder();
+  const { broker, felix } = await start();
+  await using _ = broker;
+  await done(felix, "pub orders first");
+  for (const _ of [1, 2]) await done(felix, `backup create ${folder.path}`);
+  await Deno.writeTextFile(`${folder.path}/backup-000001.json`, "{");
+  for (const file of dataFiles(folder.path)) await Deno.remove(file);
+  await done(felix, `backup create ${folder.path}`);
+  const { out, err } = await felix(`backup list ${folder.path}`);
+  assertMatch(out + err, / 2 .* damaged\n +3 .* complete\n.*manifest of backup 1 is damaged/m);
+});

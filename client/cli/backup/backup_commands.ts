@@ -58,7 +58,11 @@ async function create(call: Call): Promise<void> {
   const [folder, progress] = [new BackupFolder(call.args[0]!), new Progress(call)];
   await using site = await Site.open(call);
   using _lock = await folder.lock();
-  const manifest = await createBackup(site, folder, progress);
+  const manifest = await createBackup(site, folder, progress).catch((cause) => {
+    if (cause?.code !== "ENOSPC") throw cause;
+    const message = `the disk of ${folder.path} is full: free some space, and run this again`;
+    throw new FelixError("backup_incomplete", { message, operation: "backup", cause });
+  });
   await folder.prune(keep);
   call.print(
     { ...summaryOf(manifest), copied_bytes: progress.bytes },
@@ -70,12 +74,21 @@ async function create(call: Call): Promise<void> {
 async function list(call: Call): Promise<void> {
   const folder = new BackupFolder(call.args[0]!);
   const number = call.flags.count("backup");
-  const manifest = await folder.manifest(number);
-  if (number !== undefined) return listResources(call, manifest);
+  if (number !== undefined) return listResources(call, await folder.manifest(number));
+  const usable = await folder.usable();
+  // Says why there is none.
+  if (usable.length === 0) await folder.manifest();
+  for (const each of await folder.numbers()) {
+    if (usable.some(({ number }) => number === each)) continue;
+    call.host.err(`warning: the manifest of backup ${each} is damaged\n`);
+  }
   const backups = [];
-  for (const each of await folder.numbers()) backups.push(summaryOf(await folder.manifest(each)));
-  const rows = backups.map(({ backup, started_at, streams, caches, bytes, outdated }) => {
-    const state = outdated.length === 0 ? "complete" : "incomplete";
+  for (const manifest of usable) {
+    const isDamaged = await folder.firstLacking(piecesOf(manifest.shards)) !== undefined;
+    const state = isDamaged ? "damaged" : manifest.outdated.length > 0 ? "incomplete" : "complete";
+    backups.push({ ...summaryOf(manifest), state });
+  }
+  const rows = backups.map(({ backup, started_at, streams, caches, bytes, state }) => {
     return [backup, started_at, streams, caches, size(bytes), state].map(String);
   });
   call.print({ backups }, table(["BACKUP", "STARTED", "STREAMS", "CACHES", "SIZE", "STATE"], rows));
@@ -109,7 +122,8 @@ async function verify(call: Call): Promise<void> {
     progress.shardsDone++;
   }
   if (problems.length > 0) {
-    const advice = "Delete the damaged files; felix backup create then copies their records again";
+    const advice = "Delete the damaged files; felix backup create then copies their records " +
+      "into a new backup, and this one stays damaged";
     throw damaged(`${problems.join("; ")}. ${advice}`);
   }
   call.print(summaryOf(manifest), `Verified ${describe(manifest)}.\n`);
@@ -124,7 +138,8 @@ function namesOf(text: string, scope: Pick<Resource, "tenant_id" | "namespace">)
   return { tenant_id, namespace, name };
 }
 
-function selectOne(call: Call, { client }: Site, { number, metadata }: Manifest): Selected {
+function selectOne(call: Call, { client }: Site, manifest: Manifest): Selected {
+  const { number, metadata, shards, outdated } = manifest;
   const text = call.args[1]!;
   const own = { tenant_id: client.tenant, namespace: client.stream(text).namespace };
   const { tenant_id, namespace, name } = namesOf(text, own);
@@ -136,6 +151,12 @@ function selectOne(call: Call, { client }: Site, { number, metadata }: Manifest)
     const message = `backup ${number} has no ${tenant_id}/${namespace}/${name}: ` +
       `felix backup list ${call.args[0]} shows the others, and with --backup N their contents`;
     throw new FelixError("not_found", { message, operation: "restore" });
+  }
+  const isLacking = (shard: number): boolean =>
+    outdated.includes(`${labelOf(source)}/${shard}`) && !shards[shardId(source, shard)]?.length;
+  if (storedShards(source).length > 0 && storedShards(source).every(isLacking)) {
+    const message = `${labelOf(source)} was unavailable when backup ${number} was taken`;
+    throw new FelixError("backup_incomplete", { message, operation: "restore" });
   }
   const { name: renamed, ...scope } = namesOf(call.flags.text("as") ?? name, source);
   return { source, target: { ...source, ...scope, [kindOf(source)]: renamed } };

@@ -35,7 +35,12 @@ export async function createBackup(
   const metadata = await site.metadata();
   const copier = new Copier(site, folder, progress, { ...previous, ...await folder.partial() });
   const resources = [...metadata.streams, ...metadata.caches].filter((each) => !each.restoring);
-  progress.shards = resources.flatMap(storedShards).length;
+  const ids = resources.flatMap((each) => storedShards(each).map((at) => shardId(each, at)));
+  const earlier = await folder.usable();
+  const isRestored = resources.some((each) => earlier.some(({ id }) => id === each.restored_from));
+  const listed = new Set(ids);
+  if (!isRestored) refuseStranger(folder, previous, (id) => listed.has(id));
+  progress.shards = ids.length;
   const shards: Shards = {};
   const outdated: string[] = [];
   const saved = new Set(resources);
@@ -61,6 +66,9 @@ export async function createBackup(
   } finally {
     await copier.checkpoint();
   }
+  // A standalone broker that has lost its disk still has the same shards.
+  const hasGrown = (id: string) => endOf(shards[id]) >= endOf(previous[id]);
+  if (!isRestored) refuseStranger(folder, previous, hasGrown);
   const [streams, caches] = [metadata.streams, metadata.caches].map((all) =>
     all.filter((resource) => saved.has(resource))
   );
@@ -74,6 +82,23 @@ export async function createBackup(
   };
   await folder.add(manifest);
   return manifest;
+}
+
+function endOf(logs: readonly SavedLog[] = []): number {
+  return Math.max(0, ...logs.map(({ next }) => next));
+}
+
+/** Backups of an empty or different cluster would push the ones that are needed out of `--keep`. */
+function refuseStranger(
+  { path }: BackupFolder,
+  previous: Shards,
+  continues: (shard: string) => boolean,
+): void {
+  const written = Object.keys(previous).filter((id) => endOf(previous[id]) > 0);
+  if (written.length === 0 || written.some(continues)) return;
+  const message = `no stream or cache continues the newest backup in ${path}, so this looks like ` +
+    "another cluster or an emptied one: restore it first, or back up into a new directory";
+  throw new FelixError("backup_mismatch", { message, operation: "backup" });
 }
 
 /** Copies shards into the folder. */

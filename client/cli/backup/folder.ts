@@ -39,6 +39,24 @@ export class BackupFolder {
     return unseal(await fs.readFile(path, "utf8"), path);
   }
 
+  /** The backups whose manifests are intact, oldest first. */
+  async usable(): Promise<Manifest[]> {
+    const manifests: Manifest[] = [];
+    for (const number of await this.numbers()) {
+      try {
+        manifests.push(await this.manifest(number));
+      } catch (error) {
+        if (!(error instanceof FelixError) || error.code !== "backup_damaged") throw error;
+      }
+    }
+    return manifests;
+  }
+
+  /** The first piece whose data file is missing or too short. */
+  async firstLacking(pieces: readonly Piece[]): Promise<Piece | undefined> {
+    for (const piece of pieces) if (await this.sizeOf(piece) < piece.bytes) return piece;
+  }
+
   /** The path of a data file. */
   pathOf({ file }: Pick<Piece, "file">): string {
     return join(this.path, DATA, file);
@@ -111,14 +129,17 @@ export class BackupFolder {
   /** Deletes all but the newest `keep` backups, and the data that only they needed. */
   async prune(keep: number): Promise<void> {
     const numbers = await this.numbers();
-    const needed = new Set<string>();
-    for (const number of numbers.slice(-keep)) {
-      for (const { file } of piecesOf((await this.manifest(number)).shards)) needed.add(file);
-    }
+    const kept = numbers.slice(-keep);
+    const usable = (await this.usable()).filter(({ number }) => kept.includes(number));
+    const needed = new Set(
+      usable.flatMap(({ shards }) => piecesOf(shards)).map(({ file }) => file),
+    );
     for (const number of numbers.slice(0, -keep)) {
       await fs.rm(join(this.path, manifestName(number)));
     }
     await syncDirectory(this.path);
+    // A damaged manifest may still be repaired, and what it needs is unknown.
+    if (usable.length < kept.length) return;
     for (const file of await fs.readdir(join(this.path, DATA))) {
       if (PIECE_NAME.test(file) && !needed.has(file)) await fs.rm(this.pathOf({ file }));
     }

@@ -62,7 +62,13 @@ export class Restore {
       else this.#progress.note(`${labelOf(target)} was restored from this backup earlier`);
     }
     this.#progress.shards = begun.flatMap(({ source }) => storedShards(source)).length;
-    for (const each of begun) await this.#fill(each);
+    for (const [done, each] of begun.entries()) {
+      await this.#fill(each).catch((error) => {
+        const more = done + 1 < begun.length ? ` and ${begun.length - done - 1} more` : "";
+        this.#progress.note(`not served until restored or deleted: ${labelOf(each.target)}${more}`);
+        throw error;
+      });
+    }
     await this.#addEntries(entries.filter((entry) => !isScope(entry)));
     for (const each of begun) await this.#awaitServed(each);
   }
@@ -73,10 +79,9 @@ export class Restore {
 
   async #checkFiles(source: Resource): Promise<void> {
     const logs = storedShards(source).flatMap((shard) => this.#logsOf(source, shard));
-    for (const piece of logs.flatMap(({ pieces }) => pieces)) {
-      if (await this.#folder.sizeOf(piece) >= piece.bytes) continue;
-      throw damaged(`${this.#folder.pathOf(piece)} of ${labelOf(source)} is missing or too short`);
-    }
+    const piece = await this.#folder.firstLacking(logs.flatMap(({ pieces }) => pieces));
+    if (piece === undefined) return;
+    throw damaged(`${this.#folder.pathOf(piece)} of ${labelOf(source)} is missing or too short`);
   }
 
   /** A standalone broker's catalog is its operator's file, so it has to list them already. */
