@@ -3,43 +3,12 @@
 
 import { connect } from "@felix/client";
 import { type Transport, webSocketTransport } from "@felix/transport";
-import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { assertEquals } from "@std/assert";
 import { testWith } from "../deploy/program.ts";
 import { startDevCluster } from "../support/dev_cluster.ts";
-import { freePorts } from "../support/free_ports.ts";
 import { poll } from "../support/poll.ts";
-import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
-
-/** Starts nginx with the documented `location` once per broker, at `/PORT`. */
-async function startNginx(folder: string, brokers: readonly string[], brokerCaFile: string) {
-  const page = await Deno.readTextFile(new URL("docs/browser.md", REPOSITORY_ROOT));
-  const documented = /```nginx\n([^`]+)```/.exec(page)![1]!;
-  const locations = brokers.map((address) =>
-    documented.replace("/felix/broker-1", `/${address.split(":")[1]}`)
-      .replace("https://broker-1:5000", `https://${address}`)
-      .replace("proxy_ssl_name broker-1", "proxy_ssl_name localhost")
-      .replace("/etc/felix/ca.pem", brokerCaFile)
-  );
-  const { caFile, certFile, keyFile } = await ensureDevelopmentCertificates(folder, ["localhost"]);
-  const port = (await freePorts(1))[0]!;
-  const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
-  await Deno.writeTextFile(
-    `${folder}/nginx.conf`,
-    `daemon off; master_process off; pid nginx.pid; events {}
-    http {
-      access_log off; ${temporary.map((kind) => `${kind}_temp_path ${kind};`).join(" ")}
-      server {
-        listen 127.0.0.1:${port} ssl; ssl_protocols TLSv1.3;
-        ssl_certificate ${certFile}; ssl_certificate_key ${keyFile};
-        ${locations.join("")}
-      }
-    }`,
-  );
-  const args = ["-p", folder, "-c", "nginx.conf", "-e", "stderr"];
-  return { port, caFile, process: new Deno.Command("nginx", { args }).spawn() };
-}
+import { startNginx } from "./nginx.ts";
 
 testWith("nginx", "a client reaches every broker of a cluster through nginx", async () => {
   await using folder = await temporaryFolder();

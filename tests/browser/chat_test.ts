@@ -1,0 +1,84 @@
+// The chat example in Chromium, behind nginx, against three servers with their default settings.
+
+import { assert, assertEquals } from "@std/assert";
+import { chromium } from "playwright-core";
+import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
+import { locate, testWith } from "../deploy/program.ts";
+import { freePorts } from "../support/free_ports.ts";
+import { freeBasePort, Machines } from "../support/machines.ts";
+import { felix, PATIENT } from "../support/operations_page.ts";
+import { poll, sleep } from "../support/poll.ts";
+import { REPOSITORY_ROOT } from "../support/repository.ts";
+import { installFelix } from "../support/shell_page.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+import { startNginx } from "./nginx.ts";
+
+/** Longer than the resume deadline outside browsers. */
+const OFFLINE_SECONDS = Number(Deno.env.get("FELIX_TEST_OFFLINE_SECONDS") ?? 45);
+const hostOf = (address: string) => address.split(":")[0]!;
+const needed = locate("nginx") === undefined ? "nginx" : "chromium";
+
+testWith(needed, "a chat user reaches one room, and outlasts being offline", async () => {
+  await using folder = await temporaryFolder();
+  await installFelix(folder.path);
+  await using machines = new Machines(folder.path, folder.path);
+  const origin = `http://localhost:${(await freePorts(1))[0]}`;
+  const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
+  await machines.shell.type(
+    `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
+  );
+  for (const id of [1, 2, 3]) {
+    await machines.install(id);
+    machines.start(id, `env FELIX_WEB_ORIGINS=${origin} felix server prod/node-${id}`);
+  }
+  await machines.status();
+  const allow = "stream.manage,stream.read,stream.append:room-*";
+  await felix(machines, `credential create chat --allow '${allow}'`);
+  const credentials = `${folder.path}/chat.credentials.json`;
+  const { brokers, ca } = JSON.parse(await Deno.readTextFile(credentials));
+  await Deno.writeTextFile(`${folder.path}/ca.pem`, ca);
+  const nginx = await startNginx(`${folder.path}/nginx`, brokers, `${folder.path}/ca.pem`, hostOf);
+  await using _nginx = nginx.process;
+  await using link = new CuttableLink(nginx.port);
+  const urls: string[] = brokers.map((at: string) => `wss://127.0.0.1:${link.port}/${hostOf(at)}`);
+  await using _backend = new Deno.Command(Deno.execPath(), {
+    args: ["run", "--quiet", "-A", "examples/chat/backend.ts"],
+    cwd: REPOSITORY_ROOT,
+    env: {
+      FELIX_CREDENTIALS_FILE: credentials,
+      BROKER_URLS: `${urls}`,
+      PORT: new URL(origin).port,
+    },
+  }).spawn();
+  await poll(async () => (await fetch(`${origin}/session?room=8&user=bob`)).json(), PATIENT);
+
+  const args = ["--disable-gpu", "--ignore-certificate-errors"];
+  await using browser = await chromium.launch({ executablePath: locate("chromium")!, args });
+  const page = await browser.newPage();
+  page.setDefaultTimeout(PATIENT.deadlineMs);
+  const sockets: string[] = [];
+  page.on("websocket", (socket) => sockets.push(socket.url()));
+  await page.goto(`${origin}/?room=7&user=ada`);
+  await page.getByText("connected", { exact: true }).waitFor();
+  await poll(() => page.evaluate("document.forms[0].onsubmit !== null"));
+  await page.fill("input", "hello");
+  await page.keyboard.press("Enter");
+  await page.getByText("hello").waitFor();
+  const other = `Promise.all(["publish", "read"].map((call) =>
+    client.stream("room-8")[call](call === "read" ? {} : "x").then(() => "done", (e) => e.code)))`;
+  const codes: string[] = await page.evaluate(other);
+  assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
+  assertEquals(sockets, [...new Set(sockets)], "one socket a broker");
+  assertEquals(sockets.filter((url) => !urls.includes(url)), []);
+
+  link.cut();
+  await page.context().setOffline(true);
+  const offline = sleep(1000 * OFFLINE_SECONDS);
+  await felix(machines, "pub room-7 missed");
+  await page.getByText("disconnected").waitFor();
+  await offline;
+  link.mend();
+  await page.context().setOffline(false);
+  await page.getByText("missed").waitFor();
+  assertEquals(await page.locator("p, li").allTextContents(), ["connected", "hello", "missed"]);
+});
