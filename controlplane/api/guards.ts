@@ -21,6 +21,12 @@ const NAMES = {
   cache: ["namespace", "cache"],
 } as const satisfies Partial<Record<RbacKind, readonly string[]>>;
 
+/** The actions that let a caller list a stream or cache, and see its settings. */
+export const SEEN_WITH = {
+  stream: ["stream.manage", "stream.read", "stream.subscribe"],
+  cache: ["cache.manage", "cache.read"],
+} as const satisfies Record<string, readonly Action[]>;
+
 /** The request's `authorization` header. */
 export function authorization(request: Context): string | null {
   return request.req.header("authorization") ?? null;
@@ -33,11 +39,21 @@ export function demand(request: Context<ApiVariables>, action: Action, object: R
   requireRight(request.get("caller").permissions, action, object);
 }
 
-/** A right over what the path names, with a token of the path's tenant. */
-export function overPath(action: Action, kind: keyof typeof NAMES): CallerGuard {
+/** A right over what the path names, or one of several, with a token of the path's tenant. */
+export function overPath(
+  needed: Action | readonly Action[],
+  kind: keyof typeof NAMES,
+): CallerGuard {
+  const actions = [needed].flat();
   return ofTenant((request) => {
     const names = NAMES[kind].map((name) => request.req.param(name)!);
-    demand(request, action, tenantObject(kind, request.req.param("tenant")!, ...names));
+    const object = tenantObject(kind, request.req.param("tenant")!, ...names);
+    const { permissions } = request.get("caller");
+    demand(
+      request,
+      actions.find((each) => allows(permissions, each, object)) ?? actions[0]!,
+      object,
+    );
   });
 }
 

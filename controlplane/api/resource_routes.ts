@@ -14,7 +14,7 @@ import { keyOf } from "../state/table.ts";
 import type { Table } from "../state/table.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { ApiError, found } from "./errors.ts";
-import { demand, overPath, withinNamespace } from "./guards.ts";
+import { demand, overPath, SEEN_WITH, withinNamespace } from "./guards.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "./paging.ts";
 import { defaultConsistency, fixedFieldsIn, settingWarnings } from "./resource_settings.ts";
 import { json, routesOf } from "./route.ts";
@@ -128,13 +128,13 @@ function addKind(
   const one = `${all}/{${kind}}` as const;
   const guard = overPath(`${kind}.manage`, kind);
   route(`GET ${all}`, {
-    summary: `List the ${table} that the caller manages`,
-    guard: withinNamespace(`${kind}.manage`),
+    summary: `List the ${table} that the caller may read or manage`,
+    guard: withinNamespace(...SEEN_WITH[kind]),
     query: PageQuery,
     answers: { 200: json(pageOf(kept), `${tag} by name`) },
   }, ({ path: { tenant, namespace }, query, caller }) => {
     found(store.state.namespaces.get(keyOf(tenant, namespace)), `namespace ${tenant}/${namespace}`);
-    const scopes = scopesOf(caller.permissions, `${kind}.manage`);
+    const scopes = SEEN_WITH[kind].flatMap((action) => scopesOf(caller.permissions, action));
     const isVisible = (resource: Stream | Cache): boolean => {
       const object = tenantObject(kind, tenant, namespace, nameOf(resource));
       return scopes.some((scope) => within(scope, object));
@@ -164,7 +164,7 @@ function addKind(
   });
   route(`GET ${one}`, {
     summary: `Show a ${kind}`,
-    guard,
+    guard: overPath(SEEN_WITH[kind], kind),
     answers: { 200: json(kept, `The ${kind}`) },
   }, ({ path: { tenant, namespace, [kind]: name } }) => {
     const resource = keptOf().get(keyOf(tenant, namespace, name));

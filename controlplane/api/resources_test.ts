@@ -102,3 +102,17 @@ Deno.test("a caller sees what his rights reach, and no other namespace", async (
   const second = (await api.ask(`GET ${PATH}/streams?limit=2`, all)).body.next_cursor;
   assertEquals((await api.ask(`GET ${PATH}/streams?cursor=${second}`, all)).body.items.length, 1);
 });
+
+Deno.test("who may read a stream can list it, and not change it", async () => {
+  const { api, all } = await open();
+  const streams = `${PATH}/streams`;
+  for (const stream of ["room-1", "audit"]) {
+    await api.ask(`POST ${streams}`, all, { ...STREAM, stream });
+  }
+  const viewer = await api.token("t1", "stream.read:stream:t1/ns/room-*");
+  const { items } = (await api.ask(`GET ${streams}`, viewer)).body;
+  assertEquals(items.map(({ stream }: { stream: string }) => stream), ["room-1"]);
+  const asked = [`GET ${streams}/room-1`, `GET ${streams}/audit`, `DELETE ${streams}/room-1`];
+  const answers = await Promise.all(asked.map((route) => api.ask(route, viewer)));
+  assertEquals(answers.map(({ status }) => status), [200, 403, 403]);
+});
