@@ -146,6 +146,7 @@ export const CONNECT = {
   hooks: true,
   transport: true,
   webSocketUrl: true,
+  mapAddress: true,
   controlPlane: { url: true, token: true, caCerts: true },
   windows: { connectionBytes: true, streamBytes: true, sendBytes: true },
 } as const;

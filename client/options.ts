@@ -128,6 +128,13 @@ export interface ConnectOptions {
    * the scheme and path of the first URL in `addresses`.
    */
   readonly webSocketUrl?: (broker: { readonly host: string; readonly port: number }) => string;
+  /**
+   * The `host:port` to dial for an address that a cluster advertises, on any transport; for
+   * port-forwards and NAT. `undefined` keeps the address. Not called for those in `addresses`.
+   */
+  readonly mapAddress?: (
+    broker: { readonly host: string; readonly port: number },
+  ) => string | undefined;
   /** Flow control windows of each connection. Those of Deno's built-in QUIC cannot be set. */
   readonly windows?: {
     /** Unread bytes of all streams together; over TCP no limit of its own by default. */

@@ -61,6 +61,7 @@ export interface Settings {
   readonly maxFrameBytes: number;
   readonly transport: Dialer;
   readonly webSocketUrl: ConnectOptions["webSocketUrl"];
+  readonly mapAddress: ConnectOptions["mapAddress"];
   readonly windows: CommonOptions;
 }
 
@@ -204,6 +205,7 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     subscribe: { ...options.subscribe, resumeDeadlineMs: resumeDeadlineOf(options) },
     transport,
     webSocketUrl,
+    mapAddress: options.mapAddress,
     windows: resolveWindows(options.windows),
   };
 }

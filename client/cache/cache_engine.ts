@@ -144,7 +144,7 @@ export class CacheEngine implements CacheStreamHost {
     call.work.viaOwner = false;
     if (route.hasOwners) {
       call.work.shard = route.shardOf(encoder.encode(call.work.key)) ?? 0;
-      broker = this.#routes.ownerOf(route, call.work.shard);
+      broker = this.#routes.reachedOwnerOf(route, call.work.shard);
       call.work.viaOwner = broker !== null;
     }
     const { entry } = this.#fleet;

@@ -21,6 +21,10 @@ const EVENT_BUSY = 64;
 const REDIAL_MS = 1500;
 /** A dial that takes longer than this suggests that the broker is down. */
 const SLOW_DIAL_MS = 400;
+const OUT_OF_REACH =
+  "This client reaches none of the other addresses that the cluster advertises, " +
+  "as through a port-forward or load balancer. Make every broker reachable, and translate its " +
+  "address with the option mapAddress or webSocketUrl, or set its FELIX_CLIENT_ADVERTISE_ADDR";
 
 interface Dial {
   readonly startedMs: number;
@@ -41,21 +45,26 @@ export class Broker {
   replacedMs = -Infinity;
   /** What came of the last attempt to connect, unless that worked; `null` before the first. */
   trouble: string | null = null;
+  /** It has never been connected, and a dial failed while another broker was connected. */
+  isUnreached = false;
   readonly #core: ClientCore;
+  readonly #isUnproven: () => boolean;
   readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
   readonly #closing = new AbortController();
   readonly #dials = new Map<Promise<unknown>, Dial>();
   #nextPort = 0;
+  #dialFailedMs = -Infinity;
   /** It was lost and has not been dialled since. */
   #isLost = false;
 
-  /** A broker without connections. */
-  constructor(core: ClientCore, address: BrokerAddress) {
+  /** `isUnproven`: whether nothing suggests that this client can reach the address. */
+  constructor(core: ClientCore, address: BrokerAddress, isUnproven: () => boolean) {
     this.#core = core;
+    this.#isUnproven = isUnproven;
     this.address = address;
     const { pools } = core.settings;
     const pool = (role: ConnectionRole, maximum: number, busyLoad: number): LinkPool =>
-      new LinkPool({ maximum, busyLoad, dial: () => this.#dial(role) });
+      new LinkPool({ maximum, busyLoad, dial: () => this.#dialInReach(role) });
     this.#pools = pools.shared
       ? new Map([["shared", pool("shared", pools.sharedConnections, pools.sharedStreams)]])
       : new Map<ConnectionRole, LinkPool>([
@@ -124,6 +133,31 @@ export class Broker {
       .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS);
   }
 
+  /** Whether the network, not an outage, seems to be in the way: calls do not wait for a dial. */
+  get isOutOfReach(): boolean {
+    return this.isUnreached && this.#isUnproven();
+  }
+
+  /** The failure of a call that needs this broker while it is out of reach. */
+  outOfReachError(): ConnectionError {
+    this.probe(0);
+    const message = `${this.trouble}. ${OUT_OF_REACH}`;
+    const broker = this.address.text;
+    return new ConnectionError("dial", { message, operation: "connect", broker });
+  }
+
+  /** Dials an unreached broker in the background, at least `pauseMs` after the last failure. */
+  probe(pauseMs: number): void {
+    if (this.#core.closed || this.#dials.size > 0) return;
+    if (monotonicMs() - this.#dialFailedMs < pauseMs) return;
+    this.#dial("publish").then((link) => link.retire(), () => undefined);
+  }
+
+  async #dialInReach(role: ConnectionRole): Promise<Link> {
+    if (this.isOutOfReach) throw this.outOfReachError();
+    return await this.#dial(role);
+  }
+
   #dial(role: ConnectionRole): Promise<Link> {
     const abort = this.#closing.signal.aborted ? this.#closing : new AbortController();
     const dialling = this.#dialNow(role, abort.signal);
@@ -147,12 +181,16 @@ export class Broker {
       });
       this.negotiated = link.negotiated;
       this.suspect = false;
+      this.isUnreached = false;
       this.trouble = null;
       return link;
     } catch (error) {
       this.trouble = error instanceof Error ? error.message : String(error);
       if (error instanceof ConnectionError) {
         this.suspect = true;
+        this.#dialFailedMs = monotonicMs();
+        this.isUnreached ||= this.negotiated === null && error.phase === "dial" &&
+          this.#core.counters.connections.open > 0;
         this.#reportIfCutOff(error);
       }
       throw error;

@@ -1,20 +1,33 @@
-// Where the connection to a broker goes. Over WebSocket that may be a proxy instead of the address
-// that the broker advertises (spec/client.md §1). An advertised address is never dialled without
+// Where the connection to a broker goes. That may be a proxy or a port-forward instead of the
+// address it advertises (spec/client.md §1). An advertised address is never dialled without
 // TLS unless it is on this machine.
 
-import { type BrokerAddress, isLocal, parseWebSocketUrl } from "../address.ts";
+import { type BrokerAddress, isLocal, parseAddress, parseWebSocketUrl } from "../address.ts";
+import { InvalidArgumentError } from "../failure/classes.ts";
 import type { Settings } from "../settings.ts";
 
-/** The address to dial for `broker`; `port` is the one of its listeners whose turn it is. */
+/** The address to dial for `broker`; `listenerPort` is the one of its listeners whose turn it is. */
 export function endpointFor(
-  { addresses, webSocketUrl }: Pick<Settings, "addresses" | "webSocketUrl">,
+  { addresses, webSocketUrl, mapAddress }:
+    & Pick<Settings, "addresses" | "webSocketUrl">
+    & Partial<Pick<Settings, "mapAddress">>,
   broker: BrokerAddress,
-  port: number,
+  listenerPort: number,
 ): Omit<BrokerAddress, "text"> {
   if (broker.webSocket !== undefined) return broker;
-  const { host } = broker;
+  const isGiven = addresses.some(({ text }) => text === broker.text);
+  const told = { host: broker.host, port: listenerPort };
+  const mapped = isGiven ? undefined : mapAddress?.(told);
+  const { host, port } = mapped === undefined ? told : parseHostAndPort(mapped);
   if (webSocketUrl !== undefined) return parseWebSocketUrl(webSocketUrl({ host, port }));
   const seed = addresses.find(({ webSocket }) => webSocket !== undefined)?.webSocket;
   if (seed === undefined) return { host, port };
   return { host, port, webSocket: { path: seed.path, plaintext: seed.plaintext && isLocal(host) } };
+}
+
+function parseHostAndPort(text: string): BrokerAddress {
+  const address = parseAddress(text);
+  if (address.webSocket === undefined) return address;
+  const message = "mapAddress must return host:port; for URLs use webSocketUrl";
+  throw new InvalidArgumentError({ message, operation: "connect" });
 }

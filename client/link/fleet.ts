@@ -75,10 +75,17 @@ export class Fleet {
   broker(address: BrokerAddress): Broker {
     let broker = this.#brokers.get(address.text);
     if (broker === undefined) {
-      broker = new Broker(this.#core, address);
+      broker = new Broker(this.#core, address, () => this.#isUnproven(address));
       this.#brokers.set(address.text, broker);
     }
     return broker;
+  }
+
+  /** Whether an address is only advertised, and no such address has ever been reached. */
+  #isUnproven(address: BrokerAddress): boolean {
+    const isSeed = ({ text }: BrokerAddress) => this.#seeds.some((seed) => seed.text === text);
+    return !isSeed(address) &&
+      [...this.#brokers.values()].every((each) => each.negotiated === null || isSeed(each.address));
   }
 
   /**

@@ -272,7 +272,8 @@ async function connectTransport(
   return await settings.transport.connect({
     hostname: host,
     port: dialledPort,
-    serverName: serverNameFor(core, host),
+    // A port-forward or TCP proxy passes on the broker's own certificate.
+    serverName: serverNameFor(core, webSocket === undefined ? address.host : host),
     ...(webSocket === undefined ? {} : { webSocket }),
     ...settings.windows,
     alpn: settings.alpn,

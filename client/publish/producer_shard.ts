@@ -220,6 +220,11 @@ export class ProducerShard implements RetryState {
     const generation = route.owner(this.#shard)?.generation ?? 0n;
     const told = { nodeId: leader.node_id, addr: leader.addr, generation };
     const known = this.#host.routes.learn(route, this.#shard, told);
+    const next = known ? this.#host.fleet.broker(route.owner(this.#shard)!.address) : null;
+    if (next?.isOutOfReach) {
+      this.#viaOwner = false;
+      return this.#failed(next.outOfReachError());
+    }
     if (known && ++this.#hops <= MAX_HOPS) return this.#pump();
     this.#hops = 0;
     this.#viaOwner = false;

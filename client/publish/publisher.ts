@@ -194,11 +194,13 @@ export class Publisher implements LaneHost, WriterHost {
 
   ownerAddress(lane: PublishLane): string | undefined {
     if (lane.shard === null) return undefined;
-    return lane.scope.route.owner(lane.shard)?.address.text;
+    const address = lane.scope.route.owner(lane.shard)?.address;
+    if (address === undefined) return undefined;
+    return !lane.viaOwner && this.#fleet.broker(address).isUnreached ? undefined : address.text;
   }
 
   async bind(lane: PublishLane): Promise<{ writer: PublishWriter; viaOwner: boolean }> {
-    const owner = this.#routes.ownerOf(lane.scope.route, lane.shard);
+    const owner = this.#routes.reachedOwnerOf(lane.scope.route, lane.shard);
     const broker = owner ?? await this.#fleet.reach();
     let writers = this.#writers.get(broker);
     if (writers === undefined) {

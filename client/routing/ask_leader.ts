@@ -120,6 +120,7 @@ class Search<T> {
       ? known.address
       : parseToldAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
     const next = address === null ? null : fleet.broker(address);
+    if (next?.isOutOfReach) throw next.outOfReachError();
     if (next === null || this.#visited.has(next) || this.#hops >= MAX_HOPS) {
       route.forget(shard);
       throw new NotLeaderError({

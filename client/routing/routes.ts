@@ -18,6 +18,8 @@ import { Route } from "./route.ts";
 const LOOK_UP_MS = 2000;
 /** Milliseconds between two questions about the owners of one resource. */
 const ASK_AGAIN_MS = 5000;
+/** Pause between background dials of an unreached leader, in dial timeouts. */
+const PROBE_PAUSE_DIALS = 2;
 
 /** All routes of one client. */
 export class Routes {
@@ -69,9 +71,21 @@ export class Routes {
   /**
    * The broker for a shard: its remembered owner, else `null` for the entry. One that was lost
    * since that was told, or goes, may have been replaced: others know that sooner than a dial
-   * fails. Where they know of nobody it counts again: it may be back.
+   * fails. Where they know of nobody it counts again: it may be back. One that is out of reach
+   * may be the entry itself, under its advertised address.
    */
   ownerOf(route: Route, shard: number | null): Broker | null {
+    const owner = this.#knownOwner(route, shard);
+    return owner?.isOutOfReach ? null : owner;
+  }
+
+  /** `ownerOf` for a request that the entry can forward, which waits for no unreached broker. */
+  reachedOwnerOf(route: Route, shard: number | null): Broker | null {
+    const owner = this.#knownOwner(route, shard);
+    return owner?.isUnreached ? null : owner;
+  }
+
+  #knownOwner(route: Route, shard: number | null): Broker | null {
     const owner = shard === null ? undefined : route.owner(shard);
     if (owner === undefined) return null;
     const broker = this.#fleet.broker(owner.address);
@@ -87,7 +101,7 @@ export class Routes {
       if (!this.learn(route, owner.shard, owner)) route.forget(owner.shard);
     }
     if (owners.length === 0) return new Set([entry]);
-    return new Set(owners.map(({ shard }) => this.ownerOf(route, shard) ?? entry));
+    return new Set(owners.map(({ shard }) => this.#knownOwner(route, shard) ?? entry));
   }
 
   /** Remembers what an answer told about a shard's owner. */
@@ -120,15 +134,22 @@ export class Routes {
     }
   }
 
-  /** Looks for successors of leaders that do not accept connections. */
+  /** Looks for successors of leaders that do not accept connections; probes unreached ones. */
   sweep(): void {
     for (const broker of this.#fleet.brokers) {
-      if (!broker.hasSlowDial) continue;
+      if (broker.isUnreached && this.#leadsAny(broker)) {
+        broker.probe(PROBE_PAUSE_DIALS * this.#core.settings.dialTimeoutMs);
+      }
+      if (!broker.hasSlowDial || broker.isOutOfReach) continue;
       broker.cancelOutdatedDials();
       for (const route of this.#routes.values()) {
         if (route.isLedBy(broker.address.text)) this.#search(route);
       }
     }
+  }
+
+  #leadsAny({ address }: Broker): boolean {
+    return [...this.#routes.values()].some((route) => route.isLedBy(address.text));
   }
 
   #search(route: Route): void {
