@@ -18,6 +18,7 @@ export const LATER_SETTINGS = {
   tcpIdleTimeoutMs: 60_000,
   webOrigins: null,
   webPlaintext: false,
+  webTrustedProxies: null,
   tlsClientCa: null,
   tlsCipherSuites: null,
   readinessCatchUpMs: 0,

@@ -150,6 +150,8 @@ export interface ListenOptions extends CommonOptions {
     readonly origins: readonly string[];
     /** Also accepts `ws://` from loopback addresses. Not with `clientCa` or `cipherSuites`. */
     readonly plaintext?: boolean;
+    /** IP addresses and CIDR ranges of proxies whose `X-Forwarded-For` sets `remoteAddress`. */
+    readonly trustedProxies?: readonly string[];
     /** Called with the origin of each request that is refused for it. */
     readonly onRefusedOrigin?: (origin: string) => void;
   };

@@ -58,6 +58,8 @@ const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [
     "certificates",
   ],
   ["any origin", { env: { FELIX_WEB_ORIGINS: "*" } }, "bad_value", "must list origins"],
+  ["proxy by name", { env: { FELIX_WEB_TRUSTED_PROXIES: "nginx" } }, "bad_value", "addresses"],
+  ["wide range", { env: { FELIX_WEB_TRUSTED_PROXIES: "10.0.0.0/33" } }, "bad_value", "addresses"],
   ["origin with a path", { env: { FELIX_WEB_ORIGINS: "https://a/b" } }, "bad_value", "origins"],
   [
     "origins without TCP",

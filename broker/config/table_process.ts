@@ -17,6 +17,7 @@ import {
   URL_TEXT,
   URLS,
 } from "@felix/service";
+import { ADDRESS_RANGES } from "./address_ranges.ts";
 import { CIPHER_SUITES } from "./cipher_suites.ts";
 import { ORIGINS } from "./origins.ts";
 
@@ -62,6 +63,11 @@ export const LISTENER_SETTINGS = {
     key: "web.plaintext",
     summary: "Also accept `ws://`, without TLS, from loopback addresses: for development, or " +
       "a proxy on the same host.",
+  }),
+  webTrustedProxies: setting("FELIX_WEB_TRUSTED_PROXIES", ADDRESS_RANGES, null, {
+    key: "web.trusted_proxies",
+    summary: "Proxies whose `X-Forwarded-For` header gives the address of a WebSocket client, " +
+      "for `FELIX_MAX_CONNECTIONS_PER_IP` and the log. Unset: the header is ignored.",
   }),
   tlsClientCa: setting("FELIX_TLS_CLIENT_CA", PATH, null, {
     key: "tls.client_ca",

@@ -110,13 +110,14 @@ function listen(
 }
 
 function webSocketOptions(
-  { webOrigins, webPlaintext }: BrokerSettings,
+  { webOrigins, webPlaintext, webTrustedProxies }: BrokerSettings,
   log: Logger,
 ): NonNullable<ListenOptions["webSocket"]> {
   const gate = new LogGate();
   return {
     origins: webOrigins?.split(",") ?? [],
     plaintext: webPlaintext,
+    trustedProxies: webTrustedProxies?.split(",") ?? [],
     // Browsers hide the reason from the page, so this line is where a developer finds it.
     onRefusedOrigin(origin) {
       if (!gate.open(performance.now())) return;

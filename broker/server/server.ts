@@ -242,7 +242,8 @@ class BrokerServer implements RunningBroker {
     if (settings.maxConnectionsPerIp > 0 && same >= settings.maxConnectionsPerIp) {
       metrics.connections.refusedPerIp++;
       this.#logLimit("FELIX_MAX_CONNECTIONS_PER_IP", address);
-      connection.close(CLOSE_SHUTDOWN, "too many connections from this address");
+      const reason = "too many connections from this address (FELIX_MAX_CONNECTIONS_PER_IP)";
+      connection.close(CLOSE_SHUTDOWN, reason);
       return;
     }
     this.#perAddress.set(address, same + 1);

@@ -3,6 +3,7 @@
 
 import { ConnectionError } from "@felix/client/errors";
 import { assertEquals, assertRejects } from "@std/assert";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { connectTo } from "../support/dev_client.ts";
 import { felixIn } from "../support/felix_command.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -30,3 +31,39 @@ Deno.test("without FELIX_WEB_PLAINTEXT only wss:// works, also for --transport",
   const { code, err } = await felix("pub events hello --transport websocket");
   assertEquals(code, 0, err);
 });
+
+/** A proxy for `ws://` that reports all its clients as `user`. */
+async function proxyFor(broker: DevBroker, user: string) {
+  const server = createServer((front) =>
+    front.once("data", (head) => {
+      const back = connect({ host: "127.0.0.1", port: broker.port });
+      back.write(head.toString().replace("\r\n", `\r\nX-Forwarded-For: ${user}\r\n`));
+      for (const [from, to] of [[front, back], [back, front]] as const) {
+        from.on("error", () => {}).on("close", () => to.destroy()).pipe(to);
+      }
+    })
+  );
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const options = {
+    addresses: `ws://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    transport: "auto",
+    reconnect: { attempts: 1 },
+  } as const;
+  return {
+    connect: () => connectTo(broker, options),
+    [Symbol.asyncDispose]: () => new Promise<void>((resolve) => server.close(() => resolve())),
+  };
+}
+
+for (const [proxies, isListed] of [["127.0.0.0/8", true], ["192.0.2.1", false]] as const) {
+  Deno.test(`the limit per address counts ${isListed ? "users" : "an unlisted proxy"}`, async () => {
+    const env = { FELIX_MAX_CONNECTIONS_PER_IP: "1", FELIX_WEB_TRUSTED_PROXIES: proxies };
+    await using broker = await DevBroker.start({ env });
+    await using ada = await proxyFor(broker, "203.0.113.1");
+    await using bob = await proxyFor(broker, "203.0.113.2");
+    await using _first = await ada.connect();
+    await assertRejects(ada.connect, ConnectionError, "FELIX_MAX_CONNECTIONS_PER_IP");
+    if (isListed) await (await bob.connect()).close();
+    else await assertRejects(bob.connect, ConnectionError, "too many connections");
+  });
+}

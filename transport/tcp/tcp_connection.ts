@@ -43,17 +43,21 @@ export class TcpConnection implements Connection {
   #state: "idle" | "scheduled" | "writing" | "ended" = "idle";
   #hasOutput = false;
 
-  /** `socket` has completed its TLS handshake and, with `framing`, its WebSocket upgrade. */
+  /**
+   * `socket` has completed its TLS handshake and, with `framing`, its WebSocket upgrade.
+   * `remoteHost` differs from the socket's peer if that is a proxy.
+   */
   constructor(
     socket: Socket,
     role: "client" | "server",
     options: CommonOptions,
     handshake: Handshake,
     framing?: WebSocketFraming,
+    remoteHost: string = socket.remoteAddress ?? "",
   ) {
     const certificate = (socket as Partial<TLSSocket>).getPeerCertificate?.()?.raw;
     this.peerCertificate = certificate === undefined ? null : new Uint8Array(certificate);
-    this.remoteAddress = formatAddress(socket.remoteAddress ?? "", socket.remotePort ?? 0);
+    this.remoteAddress = formatAddress(remoteHost, socket.remotePort ?? 0);
     this.closed = new Promise((resolve) => this.#resolveClosed = resolve);
     this.#socket = socket;
     this.#framing = framing;

@@ -17,10 +17,11 @@ import type {
   ListenOptions,
   RenewableListener,
 } from "../transport.ts";
+import { TrustedProxies } from "../websocket/forwarded_for.ts";
 import { WebSocketFraming } from "../websocket/framing.ts";
 import { subprotocolsOf } from "../websocket/target.ts";
 import { answerUpgrade, HTTP_ALPN, readHead } from "../websocket/upgrade.ts";
-import { TcpConnection } from "./tcp_connection.ts";
+import { type Handshake, TcpConnection } from "./tcp_connection.ts";
 import { checkCertificate, MIN_TLS_VERSION, protocolsOf } from "./tls_options.ts";
 
 const MAX_WAITING = 256;
@@ -49,6 +50,7 @@ export class TcpListener implements RenewableListener {
   readonly #waiting = new Set<Arrival>();
   readonly #acceptors: ((incoming: IncomingConnection | null) => void)[] = [];
   readonly #connections = new Set<Connection>();
+  readonly #proxies: TrustedProxies | undefined;
   #isStopped = false;
 
   /** Binds and listens. @throws {TransportError} `bad_certificate`, `bind_failed` */
@@ -72,6 +74,8 @@ export class TcpListener implements RenewableListener {
 
   private constructor(options: ListenOptions) {
     this.#options = options;
+    const proxies = options.webSocket?.trustedProxies;
+    this.#proxies = proxies?.length ? new TrustedProxies(proxies) : undefined;
     if (options.clientCa !== undefined) checkCertificate(options.clientCa);
     this.renewCertificate(options.cert, options.key);
     this.#server.on("connection", (socket) => this.#onArrival(socket));
@@ -198,12 +202,14 @@ export class TcpListener implements RenewableListener {
       if (refusedOrigin !== undefined) onRefusedOrigin?.(refusedOrigin);
       if (refusal !== undefined) return socket.end(response, () => this.#fail(arrival, refusal));
       socket.write(response);
-      this.#establish(arrival, new WebSocketFraming("server")).receive(rest);
+      const forwardedFor = head?.fields.get("x-forwarded-for");
+      const client = this.#proxies?.clientOf(socket.remoteAddress ?? "", forwardedFor);
+      this.#establish(arrival, new WebSocketFraming("server"), client).receive(rest);
     });
   }
 
-  #establish(arrival: Arrival, framing?: WebSocketFraming): TcpConnection {
-    return new TcpConnection(arrival.socket, "server", this.#options, {
+  #establish(arrival: Arrival, framing?: WebSocketFraming, client?: string): TcpConnection {
+    const handshake: Handshake = {
       onFailed: (reason) => this.#fail(arrival, reason),
       onEstablished: (connection) => {
         this.#forget(arrival);
@@ -211,7 +217,8 @@ export class TcpListener implements RenewableListener {
         void connection.closed.then(() => this.#connections.delete(connection));
         arrival.outcome?.resolve(connection);
       },
-    }, framing);
+    };
+    return new TcpConnection(arrival.socket, "server", this.#options, handshake, framing, client);
   }
 
   #fail(arrival: Arrival, reason: string): void {
