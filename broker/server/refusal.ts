@@ -29,6 +29,9 @@ export interface Refusal {
   readonly leader?: Omit<NotLeaderMessage, "type">;
 }
 
+/** Names come from the client, and a binary ack has 16 bits for the length of its text. */
+const MAX_PERMISSION_LENGTH = 1024;
+
 /** Refusals whose text is part of the contract (spec/wire.md §7.3). */
 export const REFUSAL = {
   authRequired: { code: "unauthenticated", message: "auth required" },
@@ -104,6 +107,20 @@ export const REFUSAL = {
   },
   shardRange: { code: "invalid_request", message: "shard is out of range for the stream" },
 } as const satisfies Record<string, Refusal>;
+
+/**
+ * A missing permission. Only a client that reads codes and record headers is told which: an older
+ * one may match on the text (spec/wire.md §7.3).
+ */
+export function forbidden(
+  peer: { readonly readsCodes: boolean; readonly readsHeaders: boolean },
+  action: string,
+  object: string,
+): Refusal {
+  if (!peer.readsCodes || !peer.readsHeaders) return REFUSAL.forbidden;
+  const permission = `${action}:${object}`.slice(0, MAX_PERMISSION_LENGTH).toWellFormed();
+  return { code: "forbidden", message: `forbidden: the token lacks ${permission}` };
+}
 
 /** `notFound`, unless the broker's metadata is too old to know that. */
 export function unlessStale(

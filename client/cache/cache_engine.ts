@@ -101,20 +101,25 @@ export class CacheEngine implements CacheStreamHost {
   // CacheStreamHost
 
   failed(call: CacheCall, error: FelixError): void {
+    const mayBeApplied = call.state === "sent" && !call.work.reads &&
+      (error.brokerCode === undefined || error.outcomeUnknown);
     this.#routes.failed(call.work.scope.route, error);
     const decision = judge(this.#core, call, error, call.work.viaOwner);
     if (decision.kind === "reject") return this.#reject(call, error);
-    if (!call.work.reads && error.brokerCode === undefined) call.ambiguous = true;
+    if (mayBeApplied) call.ambiguous = true;
     const { route } = call.work.scope;
     if (call.work.viaOwner) route.forget(call.work.shard, error.broker);
     else if (error instanceof ShardUnavailableError) route.askAgain();
     this.#parked.add(call);
     if (decision.kind === "again") {
       call.later(decision.delayMs, () => this.#route(call));
-    } else {
-      call.state = "waiting";
-      microtask(() => call.state === "waiting" && this.#route(call));
-    }
+    } else this.#routeAgain(call);
+  }
+
+  unread(call: CacheCall): void {
+    call.attempts--;
+    this.#parked.add(call);
+    this.#routeAgain(call);
   }
 
   ended(stream: CacheStream): void {
@@ -122,6 +127,11 @@ export class CacheEngine implements CacheStreamHost {
       const at = open.indexOf(stream);
       if (at >= 0) open.splice(at, 1);
     }
+  }
+
+  #routeAgain(call: CacheCall): void {
+    call.state = "waiting";
+    microtask(() => call.state === "waiting" && this.#route(call));
   }
 
   #admit(call: CacheCall): void {

@@ -27,6 +27,8 @@ const ANSWERS: Readonly<Record<CacheKind, Message["type"]>> = {
 export interface CacheStreamHost {
   /** A request was refused, or what became of it is not known. */
   failed(call: CacheCall, error: FelixError): void;
+  /** The broker ended the stream over an earlier request, without reading this one. */
+  unread(call: CacheCall): void;
   /** The stream has ended. */
   ended(stream: CacheStream): void;
   /** Milliseconds after which an unanswered request means that the stream is stuck. */
@@ -108,7 +110,8 @@ export class CacheStream implements ChannelUser {
     this.#host.ended(this);
     for (const call of owed) {
       if (call.state !== "sent") continue;
-      this.#host.failed(call, this.#lost(call, cause, untouched));
+      if (untouched) this.#host.unread(call);
+      else this.#host.failed(call, this.#lost(call, cause));
     }
   }
 
@@ -162,8 +165,8 @@ export class CacheStream implements ChannelUser {
     call.succeed(answer);
   }
 
-  #lost(call: CacheCall, cause: unknown, untouched: boolean): FelixError {
-    if (!untouched && !call.idempotent) {
+  #lost(call: CacheCall, cause: unknown): FelixError {
+    if (!call.idempotent) {
       return call.unknown(cause ?? undefined, this.broker, "the stream ended before the answer");
     }
     if (cause instanceof ProtocolError && call.work.reads) return cause;
@@ -173,7 +176,7 @@ export class CacheStream implements ChannelUser {
   #unexpected(what: string, call: CacheCall | undefined): ProtocolError {
     const error = this.#pending.unexpected(what, call?.operation);
     // It was taken out of the pending ones already, so it has to be settled here.
-    if (call !== undefined) this.#host.failed(call, this.#lost(call, error, false));
+    if (call !== undefined) this.#host.failed(call, this.#lost(call, error));
     return error;
   }
 }

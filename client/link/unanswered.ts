@@ -30,6 +30,8 @@ export class Unanswered<C extends PipelinedCall> {
   readonly #what: string;
   readonly #calls = new Deque<C>();
   #refusedLast = false;
+  /** A missing permission ends the stream (spec/wire.md §4.2), but its end may arrive later. */
+  #wasForbidden = false;
 
   /** Nothing sent yet; `what` the requests are, for errors. */
   constructor(link: Link, channel: Channel, what: string) {
@@ -40,7 +42,7 @@ export class Unanswered<C extends PipelinedCall> {
 
   /** Whether further requests may be sent. */
   get usable(): boolean {
-    return this.#channel.usable && this.#link.open;
+    return this.#channel.usable && this.#link.open && !this.#wasForbidden;
   }
 
   /** How many there are. */
@@ -77,6 +79,7 @@ export class Unanswered<C extends PipelinedCall> {
     const call = this.takeOldest("error");
     this.#refusedLast = true;
     const refusal = refusalOf(message);
+    this.#wasForbidden ||= refusal.code === "forbidden";
     // Without a code nothing proves that the broker is well (spec/client.md §12.5).
     if (refusal.code === undefined || refusal.code === "draining") this.#channel.distrust();
     const { operation, resource, attempts } = call;

@@ -4,6 +4,7 @@
 import { nativeTransport, TransportError } from "@felix/transport";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { sleep } from "../support/poll.ts";
+import { connectTo } from "../support/dev_client.ts";
 import { DevBroker } from "../support/servers.ts";
 import { concat, json } from "./frames.ts";
 import { RawConnection } from "./raw_client.ts";
@@ -118,3 +119,12 @@ async function unreadAnswers(broker: DevBroker): Promise<void> {
   await sending;
   await stream.finish();
 }
+
+Deno.test("the client's error names the limit of all connections", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_MAX_CLIENT_CONNECTIONS: "1" } });
+  await using _held = await RawConnection.connect(broker);
+  for (const transport of ["quic", "tcp", "websocket"] as const) {
+    const connecting = () => connectTo(broker, { transport, reconnect: { attempts: 1 } });
+    await assertRejects(connecting, Error, "FELIX_MAX_CLIENT_CONNECTIONS");
+  }
+});

@@ -7,7 +7,7 @@ import { CopiedCache, Smallest } from "../../core/mod.ts";
 import { notServed } from "../elsewhere.ts";
 import { cacheNotFound, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
-import { coversPrefix, keyRights } from "./cache_rights.ts";
+import { cacheForbidden, coversPrefix, keyRights } from "./cache_rights.ts";
 
 const MAX_KEYS = 10_000;
 /** UTF-16 units of keys after which a page ends. */
@@ -18,7 +18,7 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   const { tenant_id: tenant, namespace, cache: name, shard, prefix, after, request_id } = request;
   const named = { kind: "cache", tenant, namespace, name, shard } as const;
   const readable = keyRights(context, peer.grants, "cache.read", named);
-  if (!coversPrefix(readable, prefix)) return REFUSAL.forbidden;
+  if (!coversPrefix(readable, prefix)) return cacheForbidden(peer, "cache.read", named);
   const cache = context.catalog.caches.find(tenant, namespace, name);
   if (cache === undefined) return unlessStale(context, cacheNotFound(tenant, namespace, name));
   if (shard >= cache.definition.shards) return REFUSAL.shardRange;

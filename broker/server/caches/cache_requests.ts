@@ -7,7 +7,7 @@ import { CacheLimitError } from "../../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
 import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
 import { CacheForwards } from "../forwarding/cache_forwards.ts";
-import { coversKey, keyRights } from "./cache_rights.ts";
+import { cacheForbidden, coversKey, keyRights } from "./cache_rights.ts";
 import type { KeyRights } from "./cache_rights.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
@@ -89,7 +89,14 @@ export class CacheRequests {
     if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
     const rights = permission === "cache.read" ? this.#readable : this.#writable;
-    if (!coversKey(rights, request.key)) return this.#end(REFUSAL.forbidden);
+    if (!coversKey(rights, request.key)) {
+      const named = {
+        tenant: request.tenant_id,
+        namespace: request.namespace,
+        name: request.cache,
+      };
+      return this.#end(cacheForbidden(this.#peer, permission, named));
+    }
     const cache = this.#cache;
     if (cache === undefined) {
       this.#fail(

@@ -6,6 +6,8 @@ import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
+import type { Peer } from "../negotiation.ts";
+import { forbidden, type Refusal } from "../refusal.ts";
 
 /** `true`: every key. Else these: each a key, or with a `*` behind it what keys begin with. */
 export type KeyRights = true | readonly string[];
@@ -23,6 +25,11 @@ export function keyRights(
   if (grants.allows(action, `cache:${path}`)) return true;
   const keys = grants.keysOf?.(action, path) ?? [];
   return keys.length > 0 && isAmbiguous(context, cache) ? [] : keys;
+}
+
+/** The refusal of `action`. It names the cache, not the key, which may be long or private. */
+export function cacheForbidden(peer: Peer, action: string, cache: NamedCache): Refusal {
+  return forbidden(peer, action, `cache:${objectPath(cache.tenant, cache.namespace, cache.name)}`);
 }
 
 /** Whether a key is among them. */

@@ -6,7 +6,7 @@ import { encodeMessage, FEATURE_SHARD_MOVED } from "@felix/wire";
 import type { CacheWatchMessage, Message } from "@felix/wire";
 import type { KeyFilter, WatchStart } from "@felix/storage";
 import type { Cache, ServedCache } from "../../core/mod.ts";
-import { coversKey, coversPrefix, keyRights } from "./cache_rights.ts";
+import { cacheForbidden, coversKey, coversPrefix, keyRights } from "./cache_rights.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
@@ -135,7 +135,7 @@ function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): W
   const named = { tenant: tenant_id, namespace, name };
   const rights = keyRights(context, peer.grants, "cache.read", named);
   const mayRead = key === undefined ? coversPrefix(rights, prefix ?? "") : coversKey(rights, key);
-  if (!mayRead) return REFUSAL.forbidden;
+  if (!mayRead) return cacheForbidden(peer, "cache.read", named);
   if ((key === undefined) === (prefix === undefined)) {
     return invalid("exactly one of key and prefix is needed");
   }

@@ -15,7 +15,7 @@ import type { Peer } from "../negotiation.ts";
 import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
 import { featureRefusal } from "../record_forms.ts";
-import { errorMessage, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { errorMessage, forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import type { JournalCall, JournalRow, Reply } from "../request_types.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";
@@ -115,7 +115,14 @@ export class GroupRequests {
   serve(request: GroupRequest, row: Row): boolean {
     if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
     const target = this.#targetOf(request);
-    for (const action of row.permissions) if (!target[action]) return this.#end(REFUSAL.forbidden);
+    for (const action of row.permissions) {
+      if (target[action]) continue;
+      const scope = objectPath(request.tenant_id, request.namespace, request.stream);
+      const object = action === "stream.publish"
+        ? `stream:${scope}`
+        : `group:${scope}/${request.group ?? "*"}`;
+      return this.#end(forbidden(this.#peer, action, object));
+    }
     const refuse: Refuse = (error) =>
       this.#refuse(request, repeatableRefusal(this.#context, operationOf(request), error));
     const { call } = target;

@@ -16,7 +16,7 @@ import { GroupRefused, NEVER_MS, NO_BLOCK } from "../../core/mod.ts";
 import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
-import { REFUSAL } from "../refusal.ts";
+import { forbidden, REFUSAL } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 
 const DEFAULT_DEDUPE_MS = 300_000;
@@ -108,7 +108,9 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
   }
   // It removes records for every reader of the stream.
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
-  if (retention_ms && !call.peer.grants.allows("stream.trim", object)) return REFUSAL.forbidden;
+  if (retention_ms && !call.peer.grants.allows("stream.trim", object)) {
+    return forbidden(call.peer, "stream.trim", object);
+  }
   const time = (ms: bigint): number => {
     check(ms > JOB_LIMITS.timeMs ? "a retention is too long" : null);
     return Number(ms);

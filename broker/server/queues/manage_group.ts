@@ -14,7 +14,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import { namesOf, notServed } from "../elsewhere.ts";
-import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { keptGroup } from "./job_requests.ts";
 
@@ -80,7 +80,9 @@ export async function configureGroup(request: GroupConfigureMessage, call: Call)
   const { tenant_id, namespace, stream: name, shard: index, group, claims, request_id } = request;
   const { context, context: { catalog }, peer: { grants } } = call;
   const scope = objectPath(tenant_id, namespace, name);
-  if (!grants.allowsGroup("group.manage", scope, group)) return REFUSAL.forbidden;
+  if (!grants.allowsGroup("group.manage", scope, group)) {
+    return forbidden(call.peer, "group.manage", `group:${scope}/${group}`);
+  }
   const stream = catalog.streams.find(tenant_id, namespace, name);
   if (stream === undefined) return unlessStale(context, streamNotFound(tenant_id, namespace, name));
   if (!stream.definition.durable || !isGroupName(keptGroup(request)!)) {

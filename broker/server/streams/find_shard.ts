@@ -6,7 +6,7 @@ import type { StreamShard } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { namesOf, notServed } from "../elsewhere.ts";
 import type { Peer } from "../negotiation.ts";
-import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** How requests name a shard. */
@@ -29,7 +29,7 @@ export function findShard(
 ): StreamShard | Refusal {
   if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
-  if (!peer.grants.allows(action, object)) return REFUSAL.forbidden;
+  if (!peer.grants.allows(action, object)) return forbidden(peer, action, object);
   const found = context.catalog.streams.find(tenant_id, namespace, stream);
   if (found === undefined) {
     return unlessStale(context, streamNotFound(tenant_id, namespace, stream));

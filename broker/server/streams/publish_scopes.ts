@@ -6,7 +6,7 @@ import type { PublishFrame } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import type { Stream, StreamRegistry } from "../../core/mod.ts";
 import type { Peer } from "../negotiation.ts";
-import { REFUSAL } from "../refusal.ts";
+import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** Scopes remembered per client stream. */
@@ -75,7 +75,8 @@ export class PublishScopes {
   #refusal(tenant: string, namespace: string, name: string): Refusal | null {
     if (tenant !== this.#peer.tenant) return REFUSAL.tenantMismatch;
     const object = `stream:${objectPath(tenant, namespace, name)}`;
-    return this.#peer.grants.allows("stream.append", object) ? null : REFUSAL.forbidden;
+    if (this.#peer.grants.allows("stream.append", object)) return null;
+    return forbidden(this.#peer, "stream.append", object);
   }
 }
 

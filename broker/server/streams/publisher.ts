@@ -148,7 +148,9 @@ export class Publisher {
     const scope = this.#scopes.ofFrame(publish);
     if (scope.refusal !== null) {
       if (!acked) return "end";
-      this.#refuse(publish.requestId, true, REFUSAL.forbidden);
+      // In a binary ack, another tenant is plain `forbidden` too.
+      const refusal = scope.refusal === REFUSAL.tenantMismatch ? REFUSAL.forbidden : scope.refusal;
+      this.#refuse(publish.requestId, true, refusal);
       return "taken";
     }
     const { key, requestId, producerId, sequence } = publish;

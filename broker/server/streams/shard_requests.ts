@@ -51,7 +51,8 @@ export class ShardRequests {
   serve(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): boolean {
     const reply = this.#start(request, row);
     const isTrim = request.type === "trim_before";
-    if (reply === REFUSAL.tenantMismatch || reply === REFUSAL.forbidden && !isTrim) {
+    const isForbidden = "code" in reply && reply.code === "forbidden";
+    if (isForbidden && (!isTrim || reply === REFUSAL.tenantMismatch)) {
       this.#answers.say(errorMessage(reply, this.#peer.readsCodes));
       return false;
     }
