@@ -14,7 +14,7 @@ import { removeIfThere, replaceFile } from "../process/files.ts";
 import { programArguments } from "../process/program.ts";
 import { ClusterFailed, ClusterProcesses } from "./cluster_processes.ts";
 import type { DevOptions } from "./dev_arguments.ts";
-import { nextLinkLine } from "./greeting.ts";
+import { felixCommand, nextLinkLine } from "./greeting.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
@@ -183,6 +183,7 @@ function greeting(
   devFile: string,
   consoleLink: string,
 ): string {
+  const felix = felixCommand();
   return `
 Felix cluster for development
 
@@ -195,10 +196,10 @@ Felix cluster for development
 
 List the brokers and shards, then publish and receive:
 
-  deno task felix node list
-  deno task felix shard list
-  deno task felix pub wide hello --key 7
-  deno task felix sub wide --from earliest
+  ${felix} node list
+  ${felix} shard list
+  ${felix} pub wide hello --key 7
+  ${felix} sub wide --from earliest
 
 A broker that you kill is restarted after 10 s; the dev file has its pid.
 

@@ -14,9 +14,9 @@ import { DevCatalog } from "./dev_catalog.ts";
 import { DEV_USAGE, parseDevArguments } from "./dev_arguments.ts";
 import type { DevOptions, TokenOptions } from "./dev_arguments.ts";
 import { mintDevelopmentToken } from "./development_token.ts";
-import { greeting } from "./greeting.ts";
+import { felixCommand, greeting } from "./greeting.ts";
 import type { RunningBrokerInfo } from "./greeting.ts";
-import { developmentPermissions, prepareState } from "./state.ts";
+import { developmentPermissions, makeStateDirectory, prepareState } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 import { emptyCatalog } from "../process/catalog_reload.ts";
 import { fileVersion, removeIfThere } from "../process/files.ts";
@@ -126,7 +126,7 @@ async function runChild(
   };
   const running = await started;
   if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
-  if (running !== null) stdout(greeting(running, state, consoleLink));
+  if (running !== null) stdout(greeting(running, state, consoleLink, felixCommand()));
   const { code } = await status;
   ignore();
   if (running === null && code === 1) {
@@ -153,7 +153,7 @@ async function lockState(directory: string): Promise<Deno.FsFile | null> {
 /** Makes a state directory, then writes something there. @throws {ConfigError} */
 async function inState<Result>(directory: string, write: () => Promise<Result>): Promise<Result> {
   try {
-    await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
+    await makeStateDirectory(directory);
     return await write();
   } catch (error) {
     // The runtime says "run again with --allow-all" of some places that nobody may write to.

@@ -17,6 +17,14 @@ export interface RunningBrokerInfo {
   readonly pid: number;
 }
 
+const FROM_CHECKOUT = "deno task felix";
+
+/** How the user runs the command line here. npm's launcher knows how it was installed. */
+export function felixCommand(): string {
+  if (import.meta.url.endsWith(".ts")) return FROM_CHECKOUT;
+  return Deno.env.get("NPM_FELIX_COMMAND") ?? "felix";
+}
+
 /** What is printed when the console's one-time link was used. */
 export function nextLinkLine(link: string): string {
   return `A browser signed in to the console. For another one: ${link}\n`;
@@ -27,6 +35,7 @@ export function greeting(
   running: RunningBrokerInfo,
   state: DevelopmentState,
   consoleLink: string,
+  felix: string = FROM_CHECKOUT,
 ): string {
   const stream = state.streams[0] ?? "events";
   const { dataDirectory } = state;
@@ -49,9 +58,9 @@ ${elsewhere}${browsers}  metrics   ${running.metrics}/metrics
 
 Publish and receive, from a second terminal in this folder:
 
-  deno task felix pub ${stream} hello
-  deno task felix sub ${stream} --from earliest
-  deno task felix stream create orders
+  ${felix} pub ${stream} hello
+  ${felix} sub ${stream} --from earliest
+  ${felix} stream create orders
 
 or from Python (pip install felix-client):
 

@@ -24,3 +24,7 @@ Deno.test("the greeting says where data is kept", () => {
   const inMemory = greeting(RUNNING, { ...STATE, dataDirectory: null }, LINK);
   assertStringIncludes(inMemory, "development, data in memory\n");
 });
+
+Deno.test("the greeting's commands begin as the user runs felix", () => {
+  assertStringIncludes(greeting(RUNNING, STATE, LINK, "npx felix"), "\n  npx felix pub events");
+});

@@ -4,7 +4,8 @@
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
-import { join, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { parse, stringify } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { catalogOf, parseCatalog } from "../catalog/parse_catalog.ts";
@@ -67,6 +68,14 @@ export function developmentPermissions(tenant: string): string[] {
   ];
 }
 
+/** Makes a state directory that git ignores. An existing one may hold the user's files too. */
+export async function makeStateDirectory(directory: string): Promise<void> {
+  const isOurs = !existsSync(directory) || basename(resolve(directory)) === ".felix";
+  await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
+  const ignore = join(directory, ".gitignore");
+  if (isOurs && !existsSync(ignore)) await Deno.writeTextFile(ignore, "*\n");
+}
+
 /** Where the certificates of a broker are. */
 type CertificateFiles = Pick<DevelopmentCertificates, "caFile" | "certFile" | "keyFile">;
 
@@ -83,7 +92,7 @@ export async function prepareState(
   created: Named = {},
 ): Promise<DevelopmentState> {
   const root = resolve(directory);
-  await Deno.mkdir(root, { recursive: true, mode: 0o700 });
+  await makeStateDirectory(root);
   const file = await writeCatalog(root, extraCatalog, memory, created);
   const certificates = await certify(root);
   const key = await ensureDevelopmentKey(root);

@@ -6,7 +6,7 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join, sep } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 
@@ -36,6 +36,16 @@ function findDeno(): string {
   }
 }
 
+/** What runs this installation from another terminal in the same folder. */
+function commandLine(): string {
+  const byPath = `node "${join(HERE, "launcher.js")}"`;
+  // After `npx URL` nothing is installed, and `npx felix` would fetch an unrelated package.
+  if (HERE.split(sep).includes("_npx")) return byPath;
+  if (process.env["npm_command"] !== undefined) return "npx felix";
+  const isOnPath = process.env["PATH"]?.split(delimiter).includes(dirname(process.argv[1]!));
+  return isOnPath ? "felix" : byPath;
+}
+
 function start(args: readonly string[]): ChildProcess {
   const [name = "", ...rest] = args;
   const { deno, programs } = JSON.parse(
@@ -43,7 +53,7 @@ function start(args: readonly string[]): ChildProcess {
   ) as Programs;
   const isProgram = Object.hasOwn(programs, name);
   const before = programs[isProgram ? name : "felix"]!;
-  const env = { ...process.env };
+  const env = { ...process.env, NPM_FELIX_COMMAND: commandLine() } as NodeJS.ProcessEnv;
   // npm says with it where a script was called; this is no script of a project.
   delete env["INIT_CWD"];
   const child = spawn(findDeno(), [
