@@ -1,5 +1,5 @@
 /**
- * A throwaway broker for tests in vitest, `node:test`, Bun or Deno.
+ * A throwaway broker for tests in Jest, Vitest, `node:test`, Bun or Deno.
  *
  * @example
  * ```ts ignore

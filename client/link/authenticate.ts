@@ -214,7 +214,9 @@ export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number
 /** A provider ends the client's readers and workers only by throwing an `AuthError` itself. */
 async function askForToken(core: ClientCore): Promise<string> {
   const late = new AbortController();
-  const { promise: timedOut, reject } = Promise.withResolvers<never>();
+  // Node 20 has no `Promise.withResolvers`.
+  let reject: (reason: unknown) => void;
+  const timedOut = new Promise<never>((_, rejectIt) => reject = rejectIt);
   const stopTimer = backgroundTimeout(() => {
     late.abort(new Error(`no response within ${TOKEN_TIMEOUT_MS} ms`));
     reject(late.signal.reason);

@@ -92,10 +92,10 @@ export function backgroundInterval(run: () => void, periodMs: number): () => voi
   return () => clearInterval(id);
 }
 
-/** A timer is a number in Deno and an object elsewhere. */
+/** A timer is an object in Node and a number in Deno; under jsdom it cannot be unreferenced. */
 function unref(timer: number | { unref(): unknown }): void {
-  if (typeof timer === "number") Deno.unrefTimer(timer);
-  else timer.unref();
+  if (typeof timer !== "number") timer.unref();
+  else if (isDeno) Deno.unrefTimer(timer);
 }
 
 /** Calls `run` once transports have had their turn to send what was written in this one. */

@@ -21,6 +21,23 @@ const COMPUTED_IMPORT = /\bimport\((?=\w+\))/g;
 const BUNDLER_HINTS = "/* @vite-ignore */ /* webpackIgnore: true */";
 /** For projects without TypeScript's `dom` library; with it, this merges into the real type. */
 const WEB_KEY = "\ndeclare global { interface JsonWebKey {} }\n";
+/**
+ * Jest's jsdom hides these globals, so the CommonJS bundle takes them from Node's own context.
+ * Node's `fetch` does not accept jsdom's `AbortSignal`.
+ */
+const WEB_GLOBALS = `const nodeGlobal = (name) => require("node:vm").runInThisContext(name);
+const [TextEncoder, TextDecoder, ReadableStream, Headers, Response] =
+  ["TextEncoder", "TextDecoder", "ReadableStream", "Headers", "Response"]
+    .map((name) => globalThis[name] ?? nodeGlobal(name));
+const fetch = (input, init) => {
+  if (globalThis.fetch) return globalThis.fetch(input, init);
+  const abort = new (nodeGlobal("AbortController"))();
+  const signal = init?.signal;
+  if (signal?.aborted) abort.abort(signal.reason);
+  signal?.addEventListener("abort", () => abort.abort(signal.reason), { once: true });
+  return nodeGlobal("fetch")(String(input), { ...init, signal: abort.signal });
+};
+`;
 
 /** The fields of a `package.json` that say how the folder is loaded. */
 interface ClientManifest {
@@ -131,7 +148,7 @@ async function writeCommonJs(folder: string, paths: readonly string[]): Promise<
   const output = ["--keep-names", "--output", "cjs/bundle.js"];
   await run(Deno.execPath(), [...bundle, ...output, "index.js"], folder);
   await Deno.remove(join(folder, "index.js"));
-  await rewrite(folder, ["cjs/bundle.js"], (text) => `"use strict";\n${text}`);
+  await rewrite(folder, ["cjs/bundle.js"], (text) => `"use strict";\n${WEB_GLOBALS}{${text}\n}`);
   await write(join(folder, "cjs", "package.json"), '{ "type": "commonjs" }');
   for (const [at, path] of paths.entries()) {
     const entry = `require("${upFrom(path)}/bundle.js").entry${at}`;

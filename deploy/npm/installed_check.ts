@@ -10,7 +10,7 @@ import { foundAndReplace, Machines } from "../../tests/support/machines.ts";
 import { poll } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { run } from "./run.ts";
-import { checkTools } from "./tools_check.ts";
+import { checkTestRunners, checkTools } from "./tools_check.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const { version: VERSION } = JSON.parse(await Deno.readTextFile(`${ROOT}package.json`));
@@ -200,6 +200,27 @@ Deno.test("the package made here, in an empty folder: the README's tour", async 
       "@felix/felix/client": folder.path,
     });
   });
+});
+
+Deno.test("the package made here, in test runners", async (context) => {
+  await using folder = await temporaryFolder();
+  await run("npm", ["install", `${ROOT}dist/felix-${VERSION}.tgz`], folder.path);
+  await checkTestRunners(context, folder.path);
+});
+
+Deno.test("the package made here: the commands of dev's greeting work", async () => {
+  const tarball = `${ROOT}dist/felix-${VERSION}.tgz`;
+  for (const start of [`npx -y "file:${tarball}"`, "npx felix"]) {
+    await using folder = await temporaryFolder();
+    const { path } = folder;
+    if (start === "npx felix") await run("npm", ["install", tarball], path);
+    const script = `${start} dev --port 0 --metrics-port 0 > greeting\n`;
+    const command = async () =>
+      /^ +(.* pub .*)$/m.exec(await Deno.readTextFile(`${path}/greeting`));
+    await serve(script, path, command, async () => {
+      await run("bash", ["-c", (await command())![1]!], path);
+    });
+  }
 });
 
 const WITH_CREDENTIALS = `

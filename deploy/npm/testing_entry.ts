@@ -15,12 +15,14 @@ export declare class TestBrokerError extends Error {
 export declare function startFelix(options?: TestBrokerOptions): Promise<TestBroker>;
 `;
 
-/** Writes `testing.js` and `testing.d.ts` to `folder`, which holds the client in `lib/`. */
+/** Writes `testing.js`, `.cjs` and `.d.ts` to `folder`, which holds the client in `lib/`. */
 export async function writeTestingEntry(root: string, folder: string): Promise<void> {
   const script = join(folder, "testing.js");
   const flags = ["--quiet", "--source-map", "none", "--output", script];
   await run(Deno.execPath(), ["transpile", ...flags, "testing.ts"], root);
-  await Deno.writeTextFile(script, linked(await Deno.readTextFile(script), "lib"));
+  const text = await Deno.readTextFile(script);
+  await Deno.writeTextFile(script, linked(text, "lib"));
+  await Deno.writeTextFile(join(folder, "testing.cjs"), asCommonJs(linked(text, "lib/cjs")));
   const types = (await Deno.readTextFile(join(root, "testing.ts"))).match(TYPES)!;
   const declarations = linked([...types, VALUES].join("\n"), "lib/cjs");
   await Deno.writeTextFile(join(folder, "testing.d.ts"), declarations);
@@ -28,4 +30,13 @@ export async function writeTestingEntry(root: string, folder: string): Promise<v
 
 function linked(text: string, client: string): string {
   return text.replace(/"@felix\/(client(?:\/admin)?)"/g, `"./${client}/$1/mod.js"`);
+}
+
+/** For Jest, which does not load ES modules by default. */
+function asCommonJs(text: string): string {
+  const body = text
+    .replace(/^import (.*) from (".*");$/gm, "const $1 = require($2);")
+    .replace(/\bexport (?=class|async function)/g, "")
+    .replaceAll("import.meta.url", 'require("node:url").pathToFileURL(__filename).href');
+  return `"use strict";\n${body}\nmodule.exports = { startFelix, TestBrokerError };\n`;
 }

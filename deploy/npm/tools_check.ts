@@ -1,5 +1,5 @@
-// Part of `installed_check.ts`: the installed client in Jest, TypeScript, esbuild and Vite, each
-// with its default configuration, against a development broker.
+// Part of `installed_check.ts`: the installed client in Jest, Vitest, TypeScript, esbuild and Vite,
+// each with its default configuration, against a development broker.
 
 import { assertEquals } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -153,5 +153,54 @@ class Project {
 
   tool(name: string, ...args: string[]): Promise<string> {
     return run(`${this.tools}/node_modules/.bin/${name}`, args, this.path);
+  }
+}
+
+const RUNNERS = ["jest@30", "jest-environment-jsdom@30", "vitest@4"];
+const WITH_TEST_BROKER = `
+test("a broker of its own", async () => {
+  const felix = await startFelix();
+  try {
+    const mail = felix.client.queue("mail", { create: true });
+    mail.work(() => "sent");
+    expect(await (await mail.add({ to: "ada" })).result()).toBe("sent");
+    const allow = ["stream.read:events", "stream.append:events", "cache.read:sessions"];
+    const token = await felix.client.createToken({ subject: "ada", allow });
+    const user = await connect({ ...felix.options, token });
+    const { signal } = new AbortController();
+    const events = await user.stream("events").subscribe({ signal });
+    await user.stream("events").publish(Buffer.from("hello"));
+    const event = await events.next();
+    await felix.client.cache("sessions").put("ada", event.payload);
+    expect(await user.cache("sessions").getText("ada")).toBe("hello");
+    await expect(user.cache("sessions").put("ada", "x")).rejects.toBeInstanceOf(AuthError);
+    await expect(felix.admin.streams.get("none")).rejects.toMatchObject({ status: 404 });
+    await user.close();
+  } finally {
+    await felix.stop();
+  }
+}, 60_000);
+`;
+
+/** The `testing` entry and the client in test runners; `folder` has `@felix/felix` installed. */
+export async function checkTestRunners(context: Deno.TestContext, folder: string): Promise<void> {
+  await run("npm", ["install", ...RUNNERS], folder);
+  const names = { startFelix: "testing", connect: "client", AuthError: "client/errors" };
+  const lines = (line: (name: string, entry: string) => string) =>
+    Object.entries(names).map(([name, path]) => line(name, `"@felix/felix/${path}"`)).join("\n");
+  const requires = lines((name, entry) => `const { ${name} } = require(${entry});`);
+  const imports = lines((name, entry) => `import { ${name} } from ${entry};`);
+  await Deno.writeTextFile(`${folder}/in_jest.test.js`, requires + WITH_TEST_BROKER);
+  await Deno.writeTextFile(`${folder}/in_vitest.test.mjs`, imports + WITH_TEST_BROKER);
+  for (
+    const [tool, ...args] of [
+      ["jest", "in_jest"],
+      ["jest", "in_jest", "--env=jsdom"],
+      ["vitest", "run", "in_vitest", "--globals", "--environment=jsdom"],
+    ]
+  ) {
+    await context.step(`the testing entry in ${tool} ${args.join(" ")}`, async () => {
+      await run(`${folder}/node_modules/.bin/${tool}`, args, folder);
+    });
   }
 }
