@@ -217,10 +217,12 @@ async function askForToken(core: ClientCore): Promise<string> {
   // Node 20 has no `Promise.withResolvers`.
   let reject: (reason: unknown) => void;
   const timedOut = new Promise<never>((_, rejectIt) => reject = rejectIt);
-  const stopTimer = backgroundTimeout(() => {
-    late.abort(new Error(`no response within ${TOKEN_TIMEOUT_MS} ms`));
+  const cancel = (): void => {
+    late.abort(new Error(core.closed ? "the client is closed" : "it did not respond in time"));
     reject(late.signal.reason);
-  }, TOKEN_TIMEOUT_MS);
+  };
+  const stopTimer = backgroundTimeout(cancel, TOKEN_TIMEOUT_MS);
+  core.tokenWaits.add(cancel);
   try {
     const token = await Promise.race([core.tokens.token({ signal: late.signal }), timedOut]);
     if (typeof token === "string") return token;
@@ -230,5 +232,6 @@ async function askForToken(core: ClientCore): Promise<string> {
     throw awaitingToken("the token provider gave no token", cause);
   } finally {
     stopTimer();
+    core.tokenWaits.delete(cancel);
   }
 }
