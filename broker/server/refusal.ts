@@ -95,7 +95,8 @@ export const REFUSAL = {
   },
   valueTooLarge: {
     code: "limit_exceeded",
-    message: "cache put not served: the value is too large",
+    message:
+      "cache put not served: the value is too large (over 8 MiB or FELIX_CACHE_MEMORY_BYTES)",
   },
   staleWidth: {
     code: "stale_width",

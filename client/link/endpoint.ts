@@ -6,7 +6,7 @@ import { type BrokerAddress, isLocal, parseAddress, parseWebSocketUrl } from "..
 import { InvalidArgumentError } from "../failure/classes.ts";
 import type { Settings } from "../settings.ts";
 
-/** The address to dial for `broker`; `listenerPort` is the one of its listeners whose turn it is. */
+/** The address to dial for `broker`; `listenerPort` is that of the listener whose turn it is. */
 export function endpointFor(
   { addresses, webSocketUrl, mapAddress }:
     & Pick<Settings, "addresses" | "webSocketUrl">

@@ -90,3 +90,12 @@ networkTest("mapAddress translates advertised addresses, but not the seeds", asy
   assertEquals(leader.of("subscribe").length, 1);
   assertEquals([...asked], [ADVERTISED]);
 });
+
+networkTest("a put that no broker received has no unknown outcome", async () => {
+  const broker = await ScriptedBroker.start();
+  const reconnect = { attempts: 2, backoffMs: 1 };
+  await using client = await connectTo(broker, { dialTimeoutMs: 300, reconnect });
+  await broker.stop();
+  await until(() => client.connections().length === 0);
+  await assertRejects(() => client.cache("sessions").put("k", "v"), ConnectionError);
+});

@@ -128,3 +128,10 @@ Deno.test("the client's error names the limit of all connections", async () => {
     await assertRejects(connecting, Error, "FELIX_MAX_CLIENT_CONNECTIONS");
   }
 });
+
+Deno.test("a value that the caches' memory cannot hold is refused with the setting", async () => {
+  await using broker = await DevBroker.start({ env: { FELIX_CACHE_MEMORY_BYTES: "1048576" } });
+  await using client = await connectTo(broker);
+  const put = () => client.cache("sessions").put("k", new Uint8Array(2 * 1024 * 1024));
+  await assertRejects(put, Error, "FELIX_CACHE_MEMORY_BYTES");
+});

@@ -131,7 +131,10 @@ async function serveCache(
   }
 }
 
-const TOO_LARGE = refused("malformed", "limit_exceeded: the value is too large");
+const TOO_LARGE = refused(
+  "malformed",
+  "limit_exceeded: the value is too large (over 8 MiB or FELIX_CACHE_MEMORY_BYTES)",
+);
 
 function done(
   value: Uint8Array | null,

@@ -15,6 +15,7 @@ Deno.test("init gives no machine an administrator secret, and overwrites nothing
   const files = [...Deno.readDirSync(`${folder.path}/prod/node-2`)];
   const given = printed + files.map(({ name }) => read(`node-2/${name}`)).join("");
   assertEquals(secrets.filter((secret) => given.includes(secret)), []);
+  for (const name of ["admin", "node-2"]) assertEquals(read(`${name}/.gitignore`), "*\n");
   for (
     const [line, advice] of [
       ["init --hosts 127.0.0.9 --out prod", "holds a cluster already"],
