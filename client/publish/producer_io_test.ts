@@ -342,3 +342,15 @@ networkTest("closing waits for what is under way, and then takes nothing", async
   await client.close({ drainMs: 20 });
   await lost;
 });
+
+networkTest("a leader that is out of reach fails a producer with the remedy", async () => {
+  const world = new World();
+  await using entry = await world.start();
+  const gone = await world.start();
+  await gone.stop();
+  const reconnect = { attempts: 3, backoffMs: 1 };
+  await using client = await connectTo(entry, { dialTimeoutMs: 300, reconnect });
+  await using producer = await client.stream("orders").producer();
+  world.next.push(...Array(3).fill({ not_leader: { node_id: "n2", addr: gone.address } }));
+  await assertRejects(() => producer.publish("a"), Error, "mapAddress");
+});
