@@ -214,7 +214,9 @@ export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number
 /** A provider ends the client's readers and workers only by throwing an `AuthError` itself. */
 async function askForToken(core: ClientCore): Promise<string> {
   const late = new AbortController();
-  const { promise: timedOut, reject } = Promise.withResolvers<never>();
+  // Node 20 has no `Promise.withResolvers`.
+  let reject: (reason: unknown) => void;
+  const timedOut = new Promise<never>((_, rejectIt) => reject = rejectIt);
   const cancel = (): void => {
     late.abort(new Error(core.closed ? "the client is closed" : "it did not respond in time"));
     reject(late.signal.reason);
