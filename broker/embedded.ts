@@ -2,6 +2,7 @@
 // existed: settings, parts of a catalog and of grants. Rule: what is absent behaves as it did then.
 
 import type { Grants as AllGrants, TokenVerifier as VerifierOfAllGrants } from "./auth/grants.ts";
+import { TokenGrants } from "./auth/permissions.ts";
 import type { Catalog as WholeCatalog } from "./catalog/catalog.ts";
 import { defaultSettings } from "./config/load.ts";
 import type { BrokerSettings as AllSettings } from "./config/settings.ts";
@@ -149,10 +150,10 @@ export function allGrants(grants: Grants): AllGrants {
     subject,
     expiresAtSeconds,
     viewsCluster: grants.viewsCluster ?? false,
-    // A verifier that predates the narrower actions is asked for those that include them.
+    managesCluster: grants.managesCluster ?? false,
+    // A program's own grants predate the narrower actions, and might allow what they do not know.
     allows: (action, object) =>
-      grants.allows(action, object) ||
-      Object.hasOwn(BROADER, action) && grants.allows(BROADER[action]!, object),
+      grants.allows(grants instanceof TokenGrants ? action : BROADER[action] ?? action, object),
     allowsGroup: (action, stream, group) =>
       grants.allowsGroup?.(action, stream, group) ??
         grants.allows(ON_STREAM[action], `stream:${stream}`),

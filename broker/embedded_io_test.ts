@@ -2,6 +2,7 @@
 // grants go by what a token may do with the stream.
 
 import { assertEquals } from "@std/assert";
+import { grantsFrom } from "./auth/permissions.ts";
 import { load } from "./config/config_fixture.ts";
 import { nativeTransport } from "@felix/transport";
 import { testCertificates } from "../tests/support/certificates.ts";
@@ -28,6 +29,16 @@ Deno.test("grants that know no groups allow them to who may use or manage the st
   assertEquals(grants.allowsGroup("group.manage", "t1/ns/jobs", "g"), false);
   assertEquals(grants.allowsGroup("group.consume", "t1/ns/others", "g"), false);
   assertEquals(grants.sees("stream", "t1/ns/others"), true);
+});
+
+Deno.test("a program's grants are asked only about the actions that they know", () => {
+  const who = { tenant: "t1", subject: "s", expiresAtSeconds: 1 };
+  const own = allGrants({ ...who, allows: (action) => action !== "stream.publish" });
+  const { grants } = grantsFrom({ ...who, permissions: ["stream.read:stream:t1/ns/a"] });
+  for (const each of [own, allGrants(grants)]) {
+    const allowed = ["stream.read", "stream.append"].map((it) => each.allows(it, "stream:t1/ns/a"));
+    assertEquals(allowed, [true, false]);
+  }
 });
 
 Deno.test("grants that know groups decide about them", () => {

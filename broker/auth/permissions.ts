@@ -50,7 +50,8 @@ export function grantsFrom(claims: GrantClaims): ParsedGrants {
   return { grants: new TokenGrants(claims, patterns), unknown };
 }
 
-class TokenGrants implements Grants {
+/** What a token's own permissions allow. */
+export class TokenGrants implements Grants {
   readonly tenant: string;
   readonly subject: string;
   readonly expiresAtSeconds: number;
