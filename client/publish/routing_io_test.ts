@@ -107,6 +107,8 @@ networkTest("of an owner that was lost others are asked before it is dialled aga
   while (lost.connections.length === 0) await orders.publish("x");
   owner = entry.address;
   await lost.stop();
+  // A publish that is written before the client learns of the close has an unknown outcome.
+  await until(() => client.metrics().connections.closed >= lost.connections.length);
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 

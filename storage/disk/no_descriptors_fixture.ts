@@ -5,6 +5,11 @@ import type { StorageError } from "../storage_error.ts";
 import type { DiskFile } from "./disk.ts";
 import { RealDisk } from "./real_disk.ts";
 
+// Deno sets up its signal handling late, and panics if no descriptor is free by then.
+const ignore = (): void => {};
+Deno.addSignalListener("SIGTERM", ignore);
+Deno.removeSignalListener("SIGTERM", ignore);
+
 const [root] = Deno.args;
 const disk = new RealDisk();
 const file = disk.open(`${root}/file`, "create");
