@@ -8,11 +8,32 @@ import { posix } from "node:path";
 const IMAGE = /!\[[^\][]*\]\((?![a-z]+:)[^)\s]+\)\n*/g;
 const RELATIVE_LINK = /\[([^\][]+)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/g;
 
+/** Pages about the servers and the command, which the client's package does without. */
+export const SERVER_PAGES: readonly string[] = [
+  "architecture",
+  "benchmarks",
+  "cluster-manual",
+  "commands",
+  "configuration",
+  "dependencies",
+  "deployment",
+  "metrics",
+  "operations",
+  "performance",
+].map((name) => `${name}.md`);
+
 /** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */
-export async function writeGuides(root: string, readme: string, folder: string): Promise<void> {
+export async function writeGuides(
+  root: string,
+  readme: string,
+  folder: string,
+  leftOut: readonly string[] = [],
+): Promise<void> {
   const shipped = new Map([[readme, "README.md"]]);
   for await (const { name } of Deno.readDir(join(root, "docs"))) {
-    if (name.endsWith(".md")) shipped.set(`docs/${name}`, `docs/${name}`);
+    if (name.endsWith(".md") && !leftOut.includes(name)) {
+      shipped.set(`docs/${name}`, `docs/${name}`);
+    }
   }
   await Deno.mkdir(join(folder, "docs"), { recursive: true });
   for (const [source, target] of shipped) {

@@ -2,7 +2,7 @@
 // and `wire` have no dependencies; `transport` pins the versions that it was tested with.
 
 import { join } from "@std/path";
-import { writeGuides } from "./guides.ts";
+import { SERVER_PAGES, writeGuides } from "./guides.ts";
 import { writeLibrary } from "./library.ts";
 import { run } from "./run.ts";
 
@@ -73,7 +73,7 @@ export async function packClient(root: string, dist: string, built: string): Pro
   return await pack(join(dist, `felix-client-${version}.tgz`), async (folder) => {
     await run("cp", ["-r", `${built}/.`, folder], root);
     await Deno.copyFile(join(root, "LICENSE"), join(folder, "LICENSE"));
-    await writeGuides(root, "client/README.md", folder);
+    await writeGuides(root, "client/README.md", folder, SERVER_PAGES);
     await Deno.writeTextFile(join(folder, "package.json"), JSON.stringify(manifest, null, 2));
   });
 }

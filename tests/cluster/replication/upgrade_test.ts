@@ -106,7 +106,10 @@ async function upgrade(cluster: ReplicatedCluster, loads: readonly Load[]): Prom
   assertEquals(code, 0);
   assertMatch(err, /^warning: values: .* until the fleet feature replicated_caches .*\n$/);
   const listed = await done(felix, "placement replication");
-  assertMatch(listed, /\nt1\/made-up\/values\/0 +cache +broker-2 +1 +1 +- +replicated_caches\n/);
+  assertMatch(
+    listed,
+    /\nt1\/made-up\/values\/0 +cache +broker-2 +1 +1( +-){2} +replicated_caches\n/,
+  );
   await setCopies(cluster, loads, 3);
   await loseLeader(cluster, loads);
   await setCopies(cluster, loads, 1);
