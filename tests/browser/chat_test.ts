@@ -1,7 +1,7 @@
 // The chat example in Chromium, behind nginx, against three servers with their default settings.
 
 import { assert, assertEquals } from "@std/assert";
-import { chromium } from "playwright-core";
+import { chromium, type WebSocket } from "playwright-core";
 import { CuttableLink } from "../cluster/replication/cuttable_link.ts";
 import { locate, testWith } from "../deploy/program.ts";
 import { freePorts } from "../support/free_ports.ts";
@@ -56,8 +56,8 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   await using browser = await chromium.launch({ executablePath: locate("chromium")!, args });
   const page = await browser.newPage();
   page.setDefaultTimeout(PATIENT.deadlineMs);
-  const sockets: string[] = [];
-  page.on("websocket", (socket) => sockets.push(socket.url()));
+  const sockets: WebSocket[] = [];
+  page.on("websocket", (socket) => sockets.push(socket));
   await page.goto(`${origin}/?room=7&user=ada`);
   await page.getByText("connected", { exact: true }).waitFor();
   await poll(() => page.evaluate("document.forms[0].onsubmit !== null"));
@@ -66,10 +66,17 @@ testWith(needed, "a chat user reaches one room, and outlasts being offline", asy
   await page.getByText("hello").waitFor();
   const other = `Promise.all(["publish", "read"].map((call) =>
     client.stream("room-8")[call](call === "read" ? {} : "x").then(() => "done", (e) => e.code)))`;
-  const codes: string[] = await page.evaluate(other);
+  const codes = await poll(async () => {
+    const seen: string[] = await page.evaluate(other);
+    return !seen.some((code) => ["timeout", "connection"].includes(code)) && seen;
+  }, PATIENT);
   assert(codes.every((code) => ["forbidden", "not_found"].includes(code)), `${codes}`);
-  assertEquals(sockets, [...new Set(sockets)], "one socket a broker");
-  assertEquals(sockets.filter((url) => !urls.includes(url)), []);
+  // A slow dial is repeated, so only the sockets that stay open count.
+  await poll(() => {
+    const open = sockets.filter((socket) => !socket.isClosed()).map((socket) => socket.url());
+    return new Set(open).size === open.length;
+  }, { what: "one socket a broker" });
+  assertEquals(sockets.map((socket) => socket.url()).filter((url) => !urls.includes(url)), []);
 
   link.cut();
   await page.context().setOffline(true);
