@@ -32,7 +32,7 @@ export const APPEND_FAILED: PublishOutcome = Object.freeze({
   message: "the append failed",
 });
 
-/** What a client is told of a write that a full disk has refused. */
+/** The error message for a write that was refused because the disk is full. */
 export const DISK_FULL_MESSAGE: string =
   "the broker's disk is full and nothing was written; retry when an operator has freed space";
 const DISK_FULL: PublishOutcome = Object.freeze({

@@ -14,7 +14,7 @@ Deno.test("a log shares the records of an earlier generation up to where the nex
   assertEquals(identity.refusal("7.2.3", 8n, true), null);
 });
 
-Deno.test("a reader that went past the end of a restored log is told where it diverges", () => {
+Deno.test("a reader that went past the end of a restored log learns where it diverges", () => {
   const history = [{ generation: 0, start: 0 }, { generation: 1_800_000_000, start: 10 }];
   const restored = new LogIdentity(undefined, { history, latest: history[1] });
   const divergence = (id: string, next: bigint) => {

@@ -110,7 +110,7 @@ export const REFUSAL = {
 } as const satisfies Record<string, Refusal>;
 
 /**
- * A missing permission. Only a client that reads codes and record headers is told which: an older
+ * A missing permission. It is named only to clients that read codes and record headers: an older
  * one may match on the text (spec/wire.md §7.3).
  */
 export function forbidden(

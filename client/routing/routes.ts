@@ -69,9 +69,9 @@ export class Routes {
   }
 
   /**
-   * The broker for a shard: its remembered owner, else `null` for the entry. One that was lost
-   * since that was told, or goes, may have been replaced: others know that sooner than a dial
-   * fails. Where they know of nobody it counts again: it may be back. One that is out of reach
+   * The broker for a shard: its cached owner, or `null` for the entry broker. A disconnected or
+   * draining owner may have been replaced, which other brokers report sooner than a dial fails.
+   * If they report no owner, it is tried again, since it may be back. An unreachable owner
    * may be the entry itself, under its advertised address.
    */
   ownerOf(route: Route, shard: number | null): Broker | null {

@@ -189,7 +189,7 @@ const CLUSTER: readonly ContractRow[] = [
   {
     route: "POST /v1/nodes/{node}/evict",
     rights: MANAGER,
-    missing: { node: "nobody" },
+    missing: { node: "unknown" },
     status: 200,
   },
   {

@@ -46,7 +46,7 @@ export function answerRemovals(desk: LeaderDesk, store: MetadataStore): RemoveMe
   });
 }
 
-/** Lets the leader create administrators for whoever reaches it on the peer port. */
+/** Lets the leader create administrators for callers that have the peer token. */
 export function answerAdministrators(
   desk: LeaderDesk,
   store: MetadataStore,

@@ -34,7 +34,7 @@ export async function currentCluster(
   cluster: Cluster,
 ): Promise<{ readonly cluster: Cluster; readonly lastId: number }> {
   const { clusterId, removed } = await admin.members.group().catch((error) => {
-    // An earlier release has no such route, and has removed nobody.
+    // An earlier release has no such route, and no removed members.
     if (!(error instanceof AdminError) || error.status !== 404) throw error;
     return { clusterId: null, removed: [] as readonly number[] };
   });
