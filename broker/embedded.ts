@@ -149,6 +149,7 @@ export function allGrants(grants: Grants): AllGrants {
     tenant,
     subject,
     expiresAtSeconds,
+    credentialIds: grants.credentialIds,
     viewsCluster: grants.viewsCluster ?? false,
     managesCluster: grants.managesCluster ?? false,
     // A program's own grants predate the narrower actions, and might allow what they do not know.

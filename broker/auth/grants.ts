@@ -1,7 +1,7 @@
 // What a verified token allows, as an interface: the only thing that the server knows of tokens.
 // One rule: a refusal carries a reason out of a fixed list and never a part of the token.
 
-/** Why a token was refused. A log field and a metric label; clients see `auth failed` only. */
+/** Why a token was refused. A log field and a metric label; clients learn only `revoked`. */
 export type AuthRefusal =
   | "bad_algorithm"
   | "bad_claims"
@@ -12,6 +12,7 @@ export type AuthRefusal =
   | "malformed_token"
   | "no_usable_keys"
   | "not_yet_valid"
+  | "revoked"
   | "tenant_mismatch"
   | "token_too_large"
   | "unknown_tenant"
@@ -29,6 +30,7 @@ export const AUTH_REFUSALS: readonly AuthRefusal[] = [
   "malformed_token",
   "no_usable_keys",
   "not_yet_valid",
+  "revoked",
   "tenant_mismatch",
   "token_too_large",
   "unknown_tenant",
@@ -67,6 +69,8 @@ export interface Grants {
   readonly subject: string;
   /** `exp` of the token, in seconds since the epoch. */
   readonly expiresAtSeconds: number;
+  /** Ids of the credentials that the token was made from (`cids`); absent: none. */
+  readonly credentialIds?: readonly string[] | undefined;
   /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
   readonly viewsCluster?: boolean;
   /** Whether every tenant's logs may be backed up and restored; absent: they may not. */

@@ -24,6 +24,7 @@ export interface GrantClaims {
   readonly subject: string;
   readonly expiresAtSeconds: number;
   readonly permissions: readonly string[];
+  readonly credentialIds?: readonly string[];
 }
 
 /** Grants, and how many permissions meant nothing to this broker. */
@@ -55,6 +56,7 @@ export class TokenGrants implements Grants {
   readonly tenant: string;
   readonly subject: string;
   readonly expiresAtSeconds: number;
+  readonly credentialIds: readonly string[] | undefined;
   readonly viewsCluster: boolean;
   readonly managesCluster: boolean;
   readonly #patterns: ReadonlyMap<string, ObjectPatterns>;
@@ -64,6 +66,7 @@ export class TokenGrants implements Grants {
     this.tenant = claims.tenant;
     this.subject = claims.subject;
     this.expiresAtSeconds = claims.expiresAtSeconds;
+    this.credentialIds = claims.credentialIds;
     this.viewsCluster = claims.permissions.includes(VIEW_CLUSTER);
     this.managesCluster = claims.permissions.includes(MANAGE_CLUSTER);
     this.#patterns = patterns;

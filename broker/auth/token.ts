@@ -23,6 +23,7 @@ export interface TokenClaims {
   readonly subject: string;
   readonly expiresAtSeconds: number;
   readonly permissions: readonly string[];
+  readonly credentialIds?: readonly string[];
 }
 
 /** @throws {AuthRefused} `token_too_large`, `malformed_token`, `bad_algorithm` */
@@ -70,7 +71,7 @@ export function checkClaims(
   tenant: string,
   nowSeconds: number,
 ): TokenClaims {
-  const { iss, aud, exp, nbf, iat, sub, tid, perms } = payload;
+  const { iss, aud, exp, nbf, iat, sub, tid, perms, cids } = payload;
   if (iss !== ISSUER) throw new AuthRefused("wrong_issuer", "the issuer is not felix-auth");
   if (![aud].flat().includes(AUDIENCE)) {
     throw new AuthRefused("wrong_audience", "the audience is not this broker");
@@ -89,10 +90,12 @@ export function checkClaims(
   if (typeof sub !== "string" || sub === "") throw claims("sub");
   if (typeof tid !== "string") throw claims("tid");
   if (!isStrings(perms)) throw claims("perms");
+  if (cids !== undefined && !isStrings(cids)) throw claims("cids");
   if (tid !== tenant) {
     throw new AuthRefused("tenant_mismatch", "the token belongs to another tenant");
   }
-  return { tenant, subject: sub, expiresAtSeconds: exp, permissions: perms };
+  const origin = cids && { credentialIds: cids };
+  return { tenant, subject: sub, expiresAtSeconds: exp, permissions: perms, ...origin };
 }
 
 /** @throws {AuthRefused} `bad_tenant_id` (spec/auth.md §9.2) */

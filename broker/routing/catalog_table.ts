@@ -1,9 +1,10 @@
-// One kind of thing in the control plane's catalog: tenants, streams or caches, by name.
+// One kind of thing in the control plane's catalog: tenants, streams, caches or revocations.
 
 import { judgePage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 import type { FollowedTable } from "./follow_feed.ts";
 
+type Kind = "tenant" | "stream" | "cache" | "revocation";
 type Names = Readonly<Record<string, string>>;
 
 /** A change of a feed; the member named after the table holds the record, or `null`: it is gone. */
@@ -17,7 +18,7 @@ export interface CatalogChange {
 export class CatalogTable<Item extends object> implements FollowedTable<Item, CatalogChange> {
   /** Whether there was a change since this was last set to `false`. */
   changed = false;
-  readonly #kind: "tenant" | "stream" | "cache";
+  readonly #kind: Kind;
   /** Records that the control plane deleted, since this was last taken. */
   #deleted: Item[] = [];
   /** Names that changed since this was last taken, each with the record that it had then. */
@@ -25,7 +26,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   #items = new Map<string, Item>();
   #next: number | null = null;
 
-  constructor(kind: "tenant" | "stream" | "cache") {
+  constructor(kind: Kind) {
     this.#kind = kind;
   }
 
@@ -106,6 +107,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
 
   /** Names hold no `/`. */
   #nameOf(names: object): string {
+    if (this.#kind === "revocation") return (names as Names)["id"]!;
     const { tenant_id, namespace, [this.#kind]: name } = names as Names;
     return this.#kind === "tenant" ? tenant_id! : `${tenant_id}/${namespace}/${name}`;
   }

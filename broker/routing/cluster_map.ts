@@ -75,6 +75,8 @@ export interface SavedMap {
   readonly brokers: readonly KnownBroker[];
   /** Absent in what earlier releases kept. */
   readonly features?: readonly string[];
+  /** Ids of deleted credentials; absent in the files of earlier releases. */
+  readonly revocations?: readonly string[];
 }
 
 /** Copies that this broker has of shards with several. */
@@ -92,6 +94,7 @@ export class ClusterMap implements ClusterView {
   readonly tenants = new CatalogTable<{ readonly tenant_id: string }>("tenant");
   readonly streams = new CatalogTable<ListedByControlPlane>("stream");
   readonly caches = new CatalogTable<CacheOfControlPlane>("cache");
+  readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
   /** `null`: this broker keeps no copies with others. */
   copies: LocalCopies | null = null;
@@ -141,6 +144,10 @@ export class ClusterMap implements ClusterView {
   /** The control plane is away: who was gone may be back, and nobody can tell. */
   trustAll(): void {
     this.setBrokers([...this.#brokers.values()].map((each) => ({ ...each, isRoutable: true })));
+  }
+
+  isRevoked(id: string): boolean {
+    return this.revocations.get({ id }) !== undefined;
   }
 
   /** Whether this broker serves a shard. */
@@ -302,6 +309,7 @@ export class ClusterMap implements ClusterView {
       assignments: [...this.assignments.values()],
       brokers: [...this.#brokers.values()],
       features: [...this.features],
+      revocations: Array.from(this.revocations.values(), ({ id }) => id),
     };
   }
 

@@ -80,6 +80,7 @@ export class ClusterMember {
     const { map, memory, log, sleep, syncIntervalMs } = this.#options;
     // A control plane without a leader answers reads, but only a registration brings the features.
     if (memory.map !== null) map.features = new Set(memory.map.features);
+    map.revocations.restore(memory.map?.revocations?.map((id) => ({ id })) ?? []);
     while (!signal.aborted) {
       if (await this.#round(0, signal)) return;
       if (memory.map !== null) {
@@ -123,6 +124,10 @@ export class ClusterMember {
       await follow("tenants", map.tenants);
       await follow("streams", map.streams);
       await follow("caches", map.caches);
+      await follow("revocations", map.revocations).catch((error) => {
+        // A control plane of an earlier release has no such feed.
+        if (!(error instanceof ControlPlaneError && error.status === 404)) throw error;
+      });
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
       if (!this.#isAway && !signal.aborted) {
@@ -143,7 +148,13 @@ export class ClusterMember {
 
   async #apply(): Promise<void> {
     const { map, apply, place, log } = this.#options;
-    const { tenants, streams, caches, assignments } = map;
+    const { tenants, streams, caches, assignments, revocations } = map;
+    revocations.takeDeleted();
+    if (revocations.takeChanged().now.length > 0) {
+      // Saved in this round: a restart without the control plane must not accept these tokens.
+      this.#isUnsaved = true;
+      this.#savedMs = -Infinity;
+    }
     if ([tenants, streams, caches].some(({ changed }) => changed)) {
       tenants.changed = streams.changed = caches.changed = false;
       this.#isUnsaved = true;

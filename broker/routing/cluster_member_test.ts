@@ -38,6 +38,7 @@ function world() {
     tenants: [{ tenant_id: "t1" }],
     streams: [STREAM],
     caches: [],
+    revocations: [],
   };
   const nodes: unknown[] = [node("me"), node("other")];
   const state = { isAway: false, isDiskFull: false, saved: null as string | null, nodes, answers };
@@ -49,6 +50,9 @@ function world() {
     if (state.isAway) return Promise.reject(new TypeError("away"));
     const { pathname, searchParams } = new URL(String(input));
     const [, , name, kind] = pathname.split("/");
+    if (name !== "nodes" && !(name! in answers)) {
+      return Promise.resolve(new Response("", { status: 404 }));
+    }
     if (name === "nodes") return Promise.resolve(Response.json({ items: state.nodes }));
     if (name === "streams" && kind === "changes") {
       const items = changes.slice(Number(searchParams.get("since")) - 2);
@@ -234,4 +238,20 @@ Deno.test("member: the shards of a stream that is raised to Quorum are placed an
     await follow();
     assertEquals(placed, expected);
   }
+});
+
+Deno.test("member: revocations are known after a restart without the control plane", async () => {
+  const { start, state } = world();
+  state.answers["revocations"] = [{ id: "a" }];
+  await start();
+  state.isAway = true;
+  const { map } = await start();
+  assertEquals([map.isRevoked("a"), map.isRevoked("b")], [true, false]);
+});
+
+Deno.test("member: it follows a control plane that has no feed of revocations", async () => {
+  const { start, state } = world();
+  delete state.answers["revocations"];
+  const { map, isStopped } = await start();
+  assertEquals([map.serves(shard(0)), isStopped()], [true, false]);
 });

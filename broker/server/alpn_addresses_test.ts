@@ -39,3 +39,8 @@ Deno.test("fleet features apply on the ALPN port, including those enabled later"
   cluster.features = new Set(["publisher_principal"]);
   assertEquals(context.cluster!.features, cluster.features);
 });
+
+Deno.test("revocations apply on the ALPN port", () => {
+  const context = atDistance(contextOf({ isRevoked: (id) => id === "a" }), 1);
+  assertEquals(context.cluster!.isRevoked!("a"), true);
+});

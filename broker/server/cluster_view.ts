@@ -32,6 +32,8 @@ export interface ClusterView {
   readonly nodeId?: string;
   /** What an operator is told of a shard's assignment and copies; absent: there are none. */
   inspect?(shard: NamedShard): Partial<ShardView>;
+  /** Whether the credential with this id was deleted; absent: there is no control plane. */
+  isRevoked?(credentialId: string): boolean;
   /** Whether this broker serves a shard. */
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */

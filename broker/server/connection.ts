@@ -20,6 +20,7 @@ import { PreauthGate } from "./preauth_gate.ts";
 import type { PreauthExcess } from "./preauth_gate.ts";
 import { errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
+import { CREDENTIAL_DELETED, isRevoked, verifyUnrevoked } from "./revocation.ts";
 import { within } from "./within.ts";
 
 /** Application close codes (spec/wire.md §1.6). */
@@ -28,9 +29,15 @@ export const CLOSE_SHUTDOWN = 0;
 const CLOSE_UNAUTHENTICATED = 1;
 
 const EXPIRED: Refusal = { code: "revoked", message: "the token has expired" };
+const REVOKED: Refusal = { code: "revoked", message: CREDENTIAL_DELETED };
+/** With this code a client asks its token source once more, and then gives up. */
+const REVOKED_AT_AUTH: Refusal = { code: "unauthenticated", message: CREDENTIAL_DELETED };
 
 /** How long the answer to the last refused token gets to arrive before the connection closes. */
 const REFUSED_MS = 200;
+
+/** How long a connection with only revoked tokens has to read why, and to bring a valid one. */
+const REVOKED_MS = 2000;
 
 /** How long a client may take to grant the credit for an event stream. */
 const OPEN_STREAM_MS = 5_000;
@@ -100,6 +107,8 @@ export class ClientConnection {
   readonly #sessions = new Set<StreamSession>();
   readonly #reserved = new Set<bigint>();
   readonly #peers = new Map<string, Peer>();
+  /** Whether `#peers` has dropped any, and so no longer lists every user of the connection. */
+  #hasDroppedPeers = false;
   #isGone = false;
   /** The last look at all readers, and when it began. */
   #look: Promise<void> | null = null;
@@ -159,18 +168,22 @@ export class ClientConnection {
       `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext}`;
     const key = `${offer}\n${auth.tenant_id}\n${auth.token}`;
     const known = this.#peers.get(key);
-    if (known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs()) {
+    if (
+      known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs() &&
+      !isRevoked(this.#context, known.grants)
+    ) {
       this.#context.metrics.auth.ok++;
       return known;
     }
     if (this.preauth.isShut) return REFUSAL.authFailed;
     let grants: Grants;
     try {
-      grants = await this.#context.tokens.verify(auth.tenant_id, auth.token);
+      grants = await verifyUnrevoked(this.#context, auth.tenant_id, auth.token);
     } catch (error) {
       if (!(error instanceof AuthRefused)) throw error;
       this.#context.onAuthRefused(error.reason, this.remoteAddress);
       this.preauth.refused();
+      if (error.reason === "revoked") return REVOKED_AT_AUTH;
       const { cluster } = this.#context;
       const isUndecided = error.reason === "keys_unavailable"
         ? cluster?.isStale !== undefined
@@ -179,9 +192,13 @@ export class ClientConnection {
     }
     this.preauth.accepted();
     clearTimeout(this.#authTimer);
+    this.#authTimer = undefined;
     this.#context.metrics.auth.ok++;
     const peer = peerOf(auth, grants, this.#context.settings);
-    if (this.#peers.size >= MAX_PEERS) this.#peers.clear();
+    if (this.#peers.size >= MAX_PEERS) {
+      this.#peers.clear();
+      this.#hasDroppedPeers = true;
+    }
     this.#peers.set(key, peer);
     return peer;
   }
@@ -256,14 +273,24 @@ export class ClientConnection {
     this.subscriptions.delete(id);
   }
 
-  /** Ends what was opened with a token whose time is over (spec/wire-next.md §6.2). */
+  /** Ends what was opened with a token that has expired or is revoked (spec/wire-next.md §6.2). */
   endExpired(): void {
     const nowSeconds = this.#context.wallMs() / 1000;
-    const isOver = (peer: Peer | null) => peer !== null && hasExpired(peer.grants, nowSeconds);
-    for (const session of this.#sessions) if (isOver(session.peer)) session.endWith(EXPIRED);
-    for (const events of this.subscriptions.values()) {
-      if (isOver(events.peer)) events.endWith(errorMessage(EXPIRED, events.peer.readsCodes));
+    const endOf = ({ grants }: Peer): Refusal | null =>
+      isRevoked(this.#context, grants) ? REVOKED : hasExpired(grants, nowSeconds) ? EXPIRED : null;
+    for (const session of this.#sessions) {
+      const end = session.peer && endOf(session.peer);
+      if (end !== null) session.endWith(end);
     }
+    for (const events of this.subscriptions.values()) {
+      const end = endOf(events.peer);
+      if (end !== null) events.endWith(errorMessage(end, events.peer.readsCodes));
+    }
+    if (this.#authTimer !== undefined || this.#hasDroppedPeers || this.#isGone) return;
+    const ends = Array.from(this.#peers.values(), endOf);
+    if (!ends.includes(REVOKED) || ends.includes(null)) return;
+    const close = () => this.close(CLOSE_UNAUTHENTICATED, CREDENTIAL_DELETED);
+    this.#authTimer = setTimeout(close, REVOKED_MS);
   }
 
   /** Logs which subscribers lost events since the last time, as far as they may log again. */

@@ -44,7 +44,7 @@ export interface CredentialAdmin {
   ): Promise<IssuedCredential>;
   /** Replaces the secret. The old one works for `graceSeconds` more; default 0. */
   rotate(name: string, options?: { readonly graceSeconds?: number }): Promise<IssuedCredential>;
-  /** Revokes a credential. Its tokens last until they expire. @throws {AdminError} `not_found` */
+  /** Revokes a credential and its tokens. @throws {AdminError} `not_found` */
   delete(name: string): Promise<void>;
 }
 

@@ -83,6 +83,7 @@ export class TestApi {
       store,
       callers: new Callers({
         keysOf,
+        isRevoked: (id) => store.state.revocations.has(id),
         isReady: () => store.notReady === null,
         nowSeconds,
         acceptBrokerAudience: false,

@@ -150,7 +150,9 @@ const CATALOG: readonly ContractRow[] = [
 ];
 
 const CLUSTER: readonly ContractRow[] = [
-  ...["tenants", "namespaces", "streams", "caches", "shard-assignments"].flatMap((feed) => [
+  ...["tenants", "namespaces", "streams", "caches", "revocations", "shard-assignments"].flatMap((
+    feed,
+  ) => [
     { route: `GET /v1/${feed}/snapshot`, rights: VIEWER, status: 200 },
     { route: `GET /v1/${feed}/changes`, rights: VIEWER, status: 200 },
   ]),

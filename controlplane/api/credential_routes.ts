@@ -7,6 +7,7 @@ import { randomBytes } from "node:crypto";
 import type { Caller } from "../auth/caller.ts";
 import {
   coversCredential,
+  credentialId,
   credentialPermissions,
   credentialSubject,
   validHashes,
@@ -136,7 +137,7 @@ function addWriting(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
     );
   });
   route(`DELETE ${ONE}`, {
-    summary: "Revoke a credential; its tokens last until they expire",
+    summary: "Revoke a credential and its tokens",
     guard,
     audit: "credential.delete",
   }, async ({ path: { credential: name }, caller, request }) => {
@@ -154,7 +155,7 @@ function brokerWarnings({ state }: MetadataStore, { permissions }: Credential): 
       status.lifecycle !== "left" && permissions.includes(`node.manage:node:${node_id}`)
     )
     .map(({ node_id }) =>
-      `broker ${node_id} drops out of the cluster when its token expires, unless it gets a new ` +
+      `broker ${node_id} drops out of the cluster unless it gets a new ` +
       `credential: felix cluster add --replace, or felix credential create --node ${node_id}`
     );
 }
@@ -175,7 +176,8 @@ function addExchange(app: OpenAPIHono<ApiVariables>, context: ApiContext): void 
     const hashes = credential === undefined ? [] : validHashes(credential, nowMs());
     if (isOneOfSecrets(hashSecret(secret), hashes)) {
       const permissions = credentialPermissions(credential!);
-      return await tokens.grant(tenant, credentialSubject(name), permissions, narrowing);
+      const holder = { subject: credentialSubject(name), credentialId: credentialId(credential!) };
+      return await tokens.grant(tenant, holder, permissions, narrowing);
     }
     if (!isCurrent) throw new Refused("cannot_verify", "this instance is not ready yet");
     const advice = "it may have been rotated or deleted; ask an administrator for a new file";

@@ -166,3 +166,26 @@ Deno.test("a user's token names its creator, and is not stored", async () => {
   ];
   assertEquals((await Promise.all(refused)).map(({ status }) => status), [400, 400, 403, 401]);
 });
+
+Deno.test("deleting a credential revokes its tokens, but not those of its successor", async () => {
+  const { api, admin, create, exchange } = await open();
+  const viewer = await api.token("ops", "node.view:cluster:*");
+  const revoked = async () => (await api.ask("GET /v1/revocations/snapshot", viewer)).body.items;
+  const login = async (): Promise<string> => {
+    const { secret } = (await create("shop", [PUBLISH])).body;
+    return (await exchange("shop", secret, "felix-controlplane")).body.felix_token;
+  };
+  const forUser = (token: string) =>
+    api.ask("POST /v1/tenants/t1/token/user", token, { subject: "ada", permissions: [PUBLISH] });
+  const old = await login();
+  await api.ask(`POST ${ALL}/shop/rotate`, admin);
+  const [id] = readUnverified((await forUser(old)).body.felix_token).payload["cids"] as string[];
+  await api.ask(`DELETE ${ALL}/shop`, admin);
+  assertEquals(await revoked(), [{ id }]);
+  // The clock stands still, so the successor has the same name and creation time.
+  assertEquals((await forUser(await login())).status, 200);
+  const { status, body } = await forUser(old);
+  assertEquals([status, body.message], [401, "the token's credential was deleted"]);
+  await api.store.write({ op: "delete_tenant", tenant_id: "t1" });
+  assertEquals((await revoked()).length, 2);
+});

@@ -7,7 +7,7 @@ import type { FeedItem } from "../state/feed.ts";
 import type { Metadata } from "../state/metadata.ts";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
 import { reported, routed, routedChange } from "./assignment_routes.ts";
-import { AssignmentBody, CHANGES } from "../model/feed_schemas.ts";
+import { AssignmentBody, CHANGES, RevocationBody } from "../model/feed_schemas.ts";
 import { Feeds } from "./feeds.ts";
 import type { FeedOf } from "./feeds.ts";
 import { overCluster } from "./guards.ts";
@@ -68,6 +68,13 @@ export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContex
     change: CHANGES.caches,
     rows: ({ caches }) => caches.values(),
     feed: ({ cacheFeed }) => cacheFeed,
+  });
+  add({
+    name: "revocations",
+    item: RevocationBody,
+    change: CHANGES.revocations,
+    rows: ({ revocations }) => revocations.values().map(({ id }) => ({ id })),
+    feed: ({ revocationFeed }) => revocationFeed,
   });
   add({
     name: "shard-assignments",

@@ -117,7 +117,7 @@ export function addMembershipRoutes(app: OpenAPIHono<ApiVariables>, context: Api
   });
 }
 
-/** A token outlives its credential, but must not bring a removed broker back. */
+/** A removed broker must not return, even through a member that lacks its revocation. */
 async function refuseRevoked(store: ApiContext["store"], caller: Caller): Promise<void> {
   const prefix = credentialSubject("");
   if (!caller.subject.startsWith(prefix)) return;

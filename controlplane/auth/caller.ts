@@ -22,12 +22,16 @@ export interface Caller {
   readonly permissions: readonly Permission[];
   /** Who acts with the token for the subject; `null`: the subject himself. */
   readonly actor: string | null;
+  /** Ids of the credentials that the token was made from; absent: none. */
+  readonly credentialIds?: readonly string[];
 }
 
 /** What callers are judged by. */
 export interface CallerOptions {
   /** A tenant's keys; `null`: none are known here. */
   readonly keysOf: (tenant: string) => TenantKeys | null;
+  /** Whether the credential with this id was deleted. */
+  readonly isRevoked: (credentialId: string) => boolean;
   /** Whether this instance has the state: without it, unknown keys prove nothing. */
   readonly isReady: () => boolean;
   readonly nowSeconds: () => number;
@@ -73,7 +77,7 @@ export class Callers {
   }
 
   async #verify(tenant: string, token: string): Promise<Caller> {
-    const { keysOf, isReady, nowSeconds } = this.#options;
+    const { keysOf, isRevoked, isReady, nowSeconds } = this.#options;
     const keys = keysOf(tenant);
     if (keys === null && !isReady()) {
       throw new Refused("cannot_verify", "this instance cannot verify tokens yet");
@@ -86,8 +90,12 @@ export class Callers {
       nowSeconds: nowSeconds(),
       leewaySeconds: LEEWAY_SECONDS,
     });
+    const { subject, actor, credentialIds } = claims;
+    if (credentialIds?.some(isRevoked)) {
+      throw new Refused("invalid_token", "the token's credential was deleted");
+    }
     const permissions = claims.permissions.flatMap((text) => parsePermission(tenant, text) ?? []);
-    return { tenant, subject: claims.subject, permissions, actor: claims.actor };
+    return { tenant, subject, permissions, actor, ...credentialIds && { credentialIds } };
   }
 }
 

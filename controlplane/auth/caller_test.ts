@@ -20,6 +20,7 @@ function callers(changes: Partial<CallerOptions> = {}): Callers {
   ]);
   return new Callers({
     keysOf: (tenant) => keys.get(tenant) ?? null,
+    isRevoked: () => false,
     isReady: () => true,
     nowSeconds: () => NOW,
     acceptBrokerAudience: false,

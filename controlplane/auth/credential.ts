@@ -8,12 +8,18 @@ import type { Permission } from "./permissions.ts";
 import { mayWritePolicy } from "./rbac_administration.ts";
 import { formatObject } from "./rbac_object.ts";
 import type { RbacObject } from "./rbac_object.ts";
+import { hashSecret } from "./refresh_secret.ts";
 
 type Grant = Pick<Credential, "tenant_id" | "permissions">;
 
 /** The `sub` of a credential's tokens. */
 export function credentialSubject(name: string): string {
   return `credential:${name}`;
+}
+
+/** Identifies a credential in its tokens. It survives a rotation, but not a deletion. */
+export function credentialId({ tenant_id, name, created_at_millis }: Credential): string {
+  return hashSecret(JSON.stringify([tenant_id, name, created_at_millis])).slice(0, 32);
 }
 
 /** Whether every permission of a credential is valid and lies within `scopes`. */

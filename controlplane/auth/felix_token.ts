@@ -30,6 +30,8 @@ export interface TokenContent {
   readonly actor?: string;
   /** Who may ask for a token to act for the subject. */
   readonly mayAct?: string;
+  /** Ids of the credentials that it is made from. */
+  readonly credentialIds?: readonly string[];
 }
 
 /** What a token that holds says. */
@@ -45,6 +47,8 @@ export interface TokenClaims {
   readonly actor: string | null;
   /** Who may ask for a token to act for the subject. */
   readonly mayAct: string | null;
+  /** Ids of the credentials that it was made from; absent: none. */
+  readonly credentialIds?: readonly string[];
 }
 
 /** What a token is judged by. */
@@ -80,6 +84,7 @@ export async function mintToken(key: SigningKey, content: TokenContent): Promise
     iat: issuedAtSeconds,
     ...(actor === undefined ? {} : { act: { sub: actor } }),
     ...(mayAct === undefined ? {} : { may_act: { sub: mayAct } }),
+    ...(content.credentialIds?.length ? { cids: content.credentialIds } : {}),
     perms: [] as string[],
   };
   const encoder = new TextEncoder();
@@ -122,7 +127,7 @@ async function signed(token: string, key: PublishedKey): Promise<boolean> {
 }
 
 function checkClaims(payload: Readonly<Record<string, unknown>>, rules: TokenRules): TokenClaims {
-  const { iss, aud, exp, nbf, iat, sub, tid, perms, act, may_act } = payload;
+  const { iss, aud, exp, nbf, iat, sub, tid, perms, act, may_act, cids } = payload;
   const { nowSeconds, leewaySeconds, tenant } = rules;
   if (iss !== ISSUER) throw invalid("its issuer is not felix-auth");
   if (!isAudience(aud) || !rules.audiences.includes(aud)) {
@@ -135,13 +140,25 @@ function checkClaims(payload: Readonly<Record<string, unknown>>, rules: TokenRul
   if (nbf !== undefined && nbf > nowSeconds + leewaySeconds) throw invalid("it is not valid yet");
   if (typeof sub !== "string" || sub === "") throw claim("sub");
   if (typeof tid !== "string") throw claim("tid");
-  if (!Array.isArray(perms) || !perms.every((each) => typeof each === "string")) {
-    throw claim("perms");
-  }
+  if (!isStrings(perms)) throw claim("perms");
+  if (cids !== undefined && !isStrings(cids)) throw claim("cids");
   if (tid !== tenant) throw new Refused("tenant_mismatch", "the token belongs to another tenant");
   const times = { issuedAtSeconds: iat, expiresAtSeconds: exp };
   const others = { actor: subjectIn("act", act), mayAct: subjectIn("may_act", may_act) };
-  return { audience: aud, tenant, subject: sub, permissions: perms, ...times, ...others };
+  const origin = cids && { credentialIds: cids };
+  return {
+    audience: aud,
+    tenant,
+    subject: sub,
+    permissions: perms,
+    ...times,
+    ...others,
+    ...origin,
+  };
+}
+
+function isStrings(value: unknown): value is string[] {
+  return Array.isArray(value) && value.every((each) => typeof each === "string");
 }
 
 /** Whom a claim of this name is about. */

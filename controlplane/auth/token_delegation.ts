@@ -80,6 +80,7 @@ export class TokenDelegation {
       issuedAtSeconds: now,
       ttlSeconds: expires_in,
       actor,
+      credentialIds: [gateway, claims].flatMap(({ credentialIds }) => credentialIds ?? []),
     });
     return { access_token, issued_token_type: JWT, token_type: "Bearer", expires_in };
   }

@@ -4,6 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Caller } from "./caller.ts";
 import { requireDelegate } from "./caller.ts";
 import { verifyToken } from "./felix_token.ts";
+import { readUnverified } from "./jws.ts";
 import { parsePermission } from "./permissions.ts";
 import { labToken, NOW, refusalOf, RFC_KEY } from "./testing/token_lab.ts";
 import { createSigningKey } from "./signing_keys.ts";
@@ -97,4 +98,12 @@ Deno.test("a migration takes tokens that name nobody", async () => {
     subject_token,
   });
   assertEquals(expires_in, 300);
+});
+
+Deno.test("a delegated token is revoked with the gateway's or the client's credential", async () => {
+  const { access_token } = await delegation().delegate({ ...GATEWAY, credentialIds: ["a"] }, {
+    grant_type: GRANT,
+    subject_token: await labToken(RFC_KEY, { ...CLIENT, cids: ["b"] }),
+  });
+  assertEquals(readUnverified(access_token).payload["cids"], ["a", "b"]);
 });

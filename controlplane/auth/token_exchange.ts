@@ -149,7 +149,7 @@ export class TokenExchange {
    */
   async grant(
     tenant: string,
-    subject: string,
+    { subject, credentialId }: { readonly subject: string; readonly credentialId: string },
     granted: readonly Permission[],
     request: Omit<Narrowing, "may_act">,
   ): Promise<Pick<IssuedTokens, "felix_token" | "expires_in" | "token_type">> {
@@ -157,7 +157,9 @@ export class TokenExchange {
     const narrowed = withGroupLimits(granted, narrow(tenant, granted, request));
     const permissions = audience === "felix-broker" ? forBrokers(narrowed) : narrowed;
     if (permissions.length === 0) throw nothingLeft();
-    const felix_token = await this.#mint(tenant, subject, { audience }, permissions);
+    const felix_token = await this.#mint(tenant, subject, { audience }, permissions, [
+      credentialId,
+    ]);
     return { felix_token, expires_in: this.#options.accessTtlSeconds, token_type: "Bearer" };
   }
 
@@ -168,7 +170,7 @@ export class TokenExchange {
    * @throws {Refused}
    */
   async grantToUser(
-    { tenant, subject: actor, permissions: held, actor: delegate }: Caller,
+    { tenant, subject: actor, permissions: held, actor: delegate, credentialIds = [] }: Caller,
     user: string,
     wanted: readonly string[],
     ttlSeconds: number = this.#options.accessTtlSeconds,
@@ -181,7 +183,7 @@ export class TokenExchange {
     const keys = state.signingKeys(tenant);
     if (keys === null) throw notReady();
     // The prefix keeps a caller from posing as a credential or an identity provider's principal.
-    const names = { tenant, subject: `user:${user}`, actor };
+    const names = { tenant, subject: `user:${user}`, actor, credentialIds };
     const times = { issuedAtSeconds: nowSeconds(), ttlSeconds };
     const content = { audience: "felix-broker", ...names, permissions, ...times } as const;
     const felix_token = await mintToken(keys.current, content);
@@ -237,6 +239,7 @@ export class TokenExchange {
     subject: string,
     narrowing: Narrowing,
     permissions: readonly Permission[],
+    credentialIds: readonly string[] = [],
   ): Promise<string> {
     const { state, nowSeconds, accessTtlSeconds } = this.#options;
     const keys = state.signingKeys(tenant);
@@ -248,6 +251,7 @@ export class TokenExchange {
       tenant,
       subject,
       permissions,
+      credentialIds,
       ...times,
       ...(mayAct === undefined ? {} : { mayAct }),
     });

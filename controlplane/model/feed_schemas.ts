@@ -58,6 +58,9 @@ export const AssignmentBody = ShardKeyBody.extend({
   }),
 }).openapi("ShardAssignment");
 
+/** A deleted credential, by the id that its tokens carry in `cids`. */
+export const RevocationBody = z.object({ id: z.string() }).openapi("Revocation");
+
 /** A change of each feed; the record is `null` when it is gone. */
 export const CHANGES = {
   tenants: z.object({
@@ -85,6 +88,12 @@ export const CHANGES = {
     key: CacheBody.pick({ tenant_id: true, namespace: true, cache: true }),
     cache: CacheBody.nullable(),
     deleted: Deleted,
+  }),
+  revocations: z.object({
+    seq: Seq,
+    op: Created,
+    key: RevocationBody,
+    revocation: RevocationBody.nullable(),
   }),
   assignments: z.object({
     seq: Seq,

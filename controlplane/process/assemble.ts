@@ -238,6 +238,7 @@ function authOf(
   });
   const callers = new Callers({
     keysOf,
+    isRevoked: (id) => store.state.revocations.has(id),
     isReady: () => store.notReady === null,
     nowSeconds,
     acceptBrokerAudience: settings.acceptBrokerAudience,

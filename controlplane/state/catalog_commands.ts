@@ -7,6 +7,7 @@ import type { CatalogCommand, Moment, NewStream, ResourceKey } from "./command.t
 import type { Metadata } from "./metadata.ts";
 import { keepAdministrator } from "./administrators.ts";
 import { CommandRefused } from "./command_refused.ts";
+import { revoke } from "./revocations.ts";
 import { keyOf } from "./table.ts";
 
 /** Feature of the fleet that lets new streams map keys by jump hash. */
@@ -44,7 +45,7 @@ export function applyCatalog(
     }
     case "delete_tenant":
       if (level >= 6) keepAdministrator(state, command.tenant_id);
-      return deleteTenant(state, command.tenant_id);
+      return deleteTenant(state, command.tenant_id, level);
     case "create_namespace": {
       const { tenant_id, namespace: name } = command.namespace;
       if (!state.tenants.has(tenant_id)) throw missing(`tenant ${tenant_id}`);
@@ -115,7 +116,7 @@ function cacheOf(state: Metadata, key: ResourceKey & { readonly cache: string })
   return found;
 }
 
-function deleteTenant(state: Metadata, tenant_id: string): null {
+function deleteTenant(state: Metadata, tenant_id: string, level: number): null {
   if (!state.tenants.has(tenant_id)) throw missing(`tenant ${tenant_id}`);
   for (const { namespace: name } of [...state.namespaces.under([tenant_id])]) {
     const key = { tenant_id, namespace: name };
@@ -124,6 +125,7 @@ function deleteTenant(state: Metadata, tenant_id: string): null {
   }
   dropResources(state, tenant_id);
   const { issuers, policies, groupings, refreshTokens, credentials } = state;
+  revoke(state, [...credentials.under([tenant_id])], level);
   for (const table of [issuers, policies, groupings, refreshTokens, credentials]) {
     for (const [key] of [...table.entries()]) {
       if (key.startsWith(keyOf(tenant_id, ""))) table.delete(key);

@@ -8,6 +8,7 @@ import { keepAdministrator } from "./administrators.ts";
 import type { CredentialCommand, Moment, NewCredential } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { Metadata } from "./metadata.ts";
+import { revoke, storeCredential } from "./revocations.ts";
 import { keyOf } from "./table.ts";
 
 /** Applies a command and returns the credential. @throws {CommandRefused} nothing has changed */
@@ -34,6 +35,7 @@ export function applyCredential(
   requireScopes(command, existing.permissions);
   if (command.op === "delete_credential") {
     if (level >= 6) keepAdministrator(state, tenant_id, name);
+    revoke(state, [existing], level);
     return state.credentials.delete(key)!;
   }
   const { previous: _, ...current } = existing;
@@ -58,16 +60,14 @@ export function addCredential(
   { tenant_id, name, permissions, secret_hash, created_by }: NewCredential,
   nowMs: number,
 ): Credential {
-  const credential = {
+  return storeCredential(state, {
     tenant_id,
     name,
     permissions,
     secret_hash,
     created_by,
     created_at_millis: nowMs,
-  };
-  state.credentials.set(keyOf(tenant_id, name), credential);
-  return credential;
+  });
 }
 
 function requireScopes(

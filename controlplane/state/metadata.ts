@@ -67,6 +67,21 @@ export interface AssignmentChange extends FeedItem {
   readonly assignment: ShardAssignment | null;
 }
 
+/** A deleted credential, whose tokens are refused. */
+export interface Revocation {
+  readonly id: string;
+  readonly tenant_id: string;
+  /** Number of the change that added it. */
+  readonly seq: number;
+}
+
+/** A revocation was added, or dropped from a full list. */
+export interface RevocationChange extends FeedItem {
+  readonly op: "created" | "deleted";
+  readonly key: Pick<Revocation, "id">;
+  readonly revocation: Pick<Revocation, "id"> | null;
+}
+
 /** What a tenant's tokens rest on. */
 export interface TenantAuth extends TenantKeys {
   /** Whether its first administrators have been named. */
@@ -115,6 +130,7 @@ export class Metadata {
   readonly groupings: Table<Grouping> = new Table();
   readonly refreshTokens: Table<RefreshToken> = new Table();
   readonly credentials: Table<Credential> = new Table();
+  readonly revocations: Table<Revocation> = new Table();
   /** Features of the fleet that are in use for good. */
   readonly features: Table<true> = new Table();
   /** Cluster-wide settings that an operator has stored, by name. */
@@ -130,6 +146,7 @@ export class Metadata {
   readonly cacheFeed: Feed<CacheChange>;
   readonly nodeFeed: Feed<NodeChange>;
   readonly assignmentFeed: Feed<AssignmentChange>;
+  readonly revocationFeed: Feed<RevocationChange>;
 
   /** An empty state. `changesKept`: another number of changes, for tests. */
   constructor(changesKept: number = CHANGES_KEPT) {
@@ -139,6 +156,7 @@ export class Metadata {
     this.cacheFeed = new Feed(changesKept);
     this.nodeFeed = new Feed(changesKept);
     this.assignmentFeed = new Feed(changesKept);
+    this.revocationFeed = new Feed(changesKept);
   }
 
   /** Stores a stream and tells. */

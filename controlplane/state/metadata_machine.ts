@@ -88,7 +88,7 @@ export class MetadataMachine implements StateMachine {
    * 2: streams and caches have incarnations. 3: a tenant can be initialized again until one of its
    * administrators has had a token. 4: policies may name keys of a cache. 5: credentials and
    * cluster-wide settings. 6: restores; the last administrator cannot be deleted; permissions
-   * on name prefixes, and that only read or append.
+   * on name prefixes, and that only read or append; revocations.
    */
   readonly level = 6;
   /** What has been applied. Another object after a snapshot was restored. */

@@ -8,6 +8,7 @@ import type { Moment, RestoreCommand, RestoredEntry } from "./command.ts";
 import { CommandRefused } from "./command_refused.ts";
 import { shardKey } from "./metadata.ts";
 import type { Metadata } from "./metadata.ts";
+import { storeCredential } from "./revocations.ts";
 import { putAssignment } from "./shard_commands.ts";
 import { keyOf } from "./table.ts";
 import type { Table } from "./table.ts";
@@ -58,7 +59,8 @@ function restoreEntry(state: Metadata, given: RestoredEntry, moment: Moment): vo
       return add(state.groupings, groupingKey(tenant_id, given.grouping), given.grouping);
     case "credential": {
       const { type: _, ...credential } = given;
-      return add(state.credentials, keyOf(tenant_id, credential.name), credential);
+      if (state.credentials.has(keyOf(tenant_id, credential.name))) return;
+      return void storeCredential(state, credential);
     }
   }
 }

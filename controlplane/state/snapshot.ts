@@ -25,6 +25,7 @@ const TABLES: Readonly<Tables> = {
   policies: 1,
   refreshTokens: 1,
   reports: 1,
+  revocations: 1,
   settings: 1,
   streams: 1,
   tenants: 1,
@@ -34,6 +35,7 @@ const FEEDS: Readonly<Feeds> = {
   cacheFeed: 1,
   namespaceFeed: 1,
   nodeFeed: 1,
+  revocationFeed: 1,
   streamFeed: 1,
   tenantFeed: 1,
 };
@@ -69,6 +71,8 @@ function* lines(state: Metadata): Generator<Line> {
   }
   for (const name of FEED_NAMES) {
     const feed: Feed<FeedItem> = state[name] as unknown as Feed<FeedItem>;
+    // Members below level 6 cannot read this feed, and it is empty until they are gone.
+    if (name === "revocationFeed" && feed.nextSeq === 0) continue;
     yield { feed: name, next_seq: feed.nextSeq, items: [...feed.kept()] };
   }
 }

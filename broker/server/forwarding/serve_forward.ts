@@ -22,6 +22,7 @@ import type {
 import { submitAlone } from "../streams/publish_request.ts";
 import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "../record_forms.ts";
 import { retryOf } from "../refusal.ts";
+import { verifyUnrevoked } from "../revocation.ts";
 import { storageRefusal } from "../storage_refusal.ts";
 
 type Served = ForwardDone | ForwardRefused;
@@ -31,7 +32,7 @@ export function forwardServer(context: BrokerContext): ServeForward {
   return async (shard, token, request) => {
     let grants: Grants;
     try {
-      grants = await context.tokens.verify(shard.tenant, token);
+      grants = await verifyUnrevoked(context, shard.tenant, token);
     } catch (error) {
       if (!(error instanceof AuthRefused)) throw error;
       context.onAuthRefused(error.reason, "another broker");

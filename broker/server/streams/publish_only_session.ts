@@ -15,6 +15,7 @@ import type { ReceiveStream } from "@felix/transport";
 import { hasExpired } from "../../auth/grants.ts";
 import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
+import { isRevoked } from "../revocation.ts";
 import { Publisher } from "./publisher.ts";
 
 /** Flags of a publish that needs no answer. */
@@ -61,6 +62,7 @@ export class PublishOnlySession {
     let pause: Promise<void> | null = null;
     const grants = this.#publisher?.peer.grants;
     if (grants && hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
+    if (grants && isRevoked(this.#context, grants)) this.#ended = true;
     while (!this.#ended && pause === null) {
       const frame = this.#reader.next();
       if (frame === null) break;

@@ -181,7 +181,7 @@ export const CREDENTIAL_COMMANDS: readonly Command[] = [
   doing({
     name: "credential delete",
     takes: "NAME",
-    summary: "revoke a credential; its tokens last until they expire",
+    summary: "revoke a credential and its tokens",
     examples: ["credential delete shop --yes"],
     question: ({ args }) => `Revoke the credential ${args[0]}?`,
     done: "deleted",

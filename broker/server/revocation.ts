@@ -1,0 +1,25 @@
+// Whether a token was made from a credential that has since been deleted (spec/auth.md §15.1).
+// Rule: the answer is never cached with a token's verdict.
+
+import { AuthRefused } from "../auth/grants.ts";
+import type { Grants } from "../auth/grants.ts";
+import type { BrokerContext } from "./context.ts";
+
+/** What the client and the log say about such a token. */
+export const CREDENTIAL_DELETED = "the token's credential was deleted";
+
+/** Whether the control plane has revoked the token of `grants`. */
+export function isRevoked({ cluster }: BrokerContext, { credentialIds }: Grants): boolean {
+  return credentialIds?.some((id) => cluster?.isRevoked?.(id)) ?? false;
+}
+
+/** The grants of a token that is valid and not revoked. @throws {AuthRefused} */
+export async function verifyUnrevoked(
+  context: BrokerContext,
+  tenant: string,
+  token: string,
+): Promise<Grants> {
+  const grants = await context.tokens.verify(tenant, token);
+  if (isRevoked(context, grants)) throw new AuthRefused("revoked", CREDENTIAL_DELETED);
+  return grants;
+}

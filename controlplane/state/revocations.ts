@@ -1,0 +1,50 @@
+// The ids of deleted credentials, whose tokens are refused (spec/auth.md §15.1). Rules: the list is
+// bounded by count, so no clock decides when a token is valid again; no stored credential has an id
+// that is in it.
+
+import { credentialId } from "../auth/credential.ts";
+import type { Credential } from "../model/records.ts";
+import type { Metadata } from "./metadata.ts";
+import { keyOf } from "./table.ts";
+
+/** Not a setting: every member must drop the same entries. */
+export const MAX_REVOCATIONS = 10_000;
+
+/** Revokes the tokens of deleted credentials. Below level 6 a member could not read the list. */
+export function revoke(state: Metadata, credentials: readonly Credential[], level: number): void {
+  if (level < 6) return;
+  const { revocations, revocationFeed: feed } = state;
+  for (const credential of credentials) {
+    const id = credentialId(credential);
+    revocations.set(id, { id, tenant_id: credential.tenant_id, seq: feed.nextSeq });
+    feed.add((seq) => ({ seq, op: "created", key: { id }, revocation: { id } }));
+  }
+  if (revocations.size > MAX_REVOCATIONS) dropExcess(state);
+}
+
+/** Drops the oldest entries of the tenants with the most, so one tenant cannot flush the others. */
+function dropExcess({ revocations, revocationFeed: feed }: Metadata): void {
+  const counts = new Map<string, number>();
+  const ranked = [...revocations.values()].sort((a, b) => b.seq - a.seq).map((entry) => {
+    const newer = counts.get(entry.tenant_id) ?? 0;
+    counts.set(entry.tenant_id, newer + 1);
+    return { id: entry.id, newer };
+  }).sort((a, b) => a.newer - b.newer);
+  for (const { id } of ranked.slice(MAX_REVOCATIONS)) {
+    revocations.delete(id);
+    feed.add((seq) => ({ seq, op: "deleted", key: { id }, revocation: null }));
+  }
+}
+
+/**
+ * Stores a new or restored credential. Its id follows from its creation time, which moves forward
+ * by a millisecond if that id is revoked.
+ */
+export function storeCredential(state: Metadata, given: Credential): Credential {
+  let credential = given;
+  while (state.revocations.has(credentialId(credential))) {
+    credential = { ...credential, created_at_millis: credential.created_at_millis + 1 };
+  }
+  state.credentials.set(keyOf(given.tenant_id, given.name), credential);
+  return credential;
+}

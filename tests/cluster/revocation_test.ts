@@ -1,0 +1,86 @@
+// Deleting a credential on three servers ends everything that its tokens opened, and nothing else.
+
+import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
+import { connect, type FelixClient } from "@felix/client";
+import { AdminClient } from "@felix/client/admin";
+import { AuthError, SubscriptionLostError } from "@felix/client/errors";
+import { felix, PATIENT } from "../support/operations_page.ts";
+import { poll, within } from "../support/poll.ts";
+import { metricIn } from "../support/servers.ts";
+import { temporaryFolder } from "../support/temporary_folder.ts";
+import { startThreeServers } from "../support/three_servers.ts";
+
+const DELETED = "the token's credential was deleted";
+
+/** The error that ends a reader. */
+async function endOf(reader: AsyncIterable<unknown>): Promise<unknown> {
+  return await Array.fromAsync(reader).catch((error) => error);
+}
+
+Deno.test("deleting a credential ends its clients and its users' clients", async () => {
+  await using folder = await temporaryFolder();
+  await using machines = await startThreeServers(folder.path);
+  const create = async () => {
+    const allow = "--allow stream.subscribe,stream.publish:orders --allow cache.read:prices";
+    const file = `${folder.path}/shop.credentials.json`;
+    await felix(machines, `credential create shop ${allow}`);
+    const credentials = JSON.parse(await Deno.readTextFile(file));
+    await Deno.remove(file);
+    return credentials;
+  };
+  const own = `${folder.path}/prod/admin/credentials.json`;
+  using admin = new AdminClient({ credentials: own });
+  await admin.streams.create({ name: "orders", shards: 3 });
+  await admin.caches.create({ name: "prices" });
+  const credentials = await create();
+  const { brokers: addresses, tenant, ca, serverName } = credentials;
+  const reach = { addresses, tenant, tls: { caCerts: [ca] }, ...serverName && { serverName } };
+  const tokenOf = (backend: FelixClient) =>
+    backend.createToken({ subject: "ada", allow: ["stream.read:orders"] });
+  const follow = (client: FelixClient) => poll(() => client.stream("orders").subscribe(), PATIENT);
+
+  await using backend = await connect({ credentials });
+  await using bystander = await connect({ credentials: own });
+  const token = await tokenOf(backend);
+  await using user = await connect({ ...reach, token });
+  await using idle = await connect({ ...reach, token, addresses: addresses[0] });
+  await using unaffected = await follow(bystander);
+  const ends = [
+    endOf(await follow(user)),
+    endOf(await follow(backend)),
+    endOf(await poll(() => backend.cache("prices").watch({ prefix: "" }), PATIENT)),
+    backend.queue("orders").work(() => {}).done.catch((error) => error),
+  ];
+  await backend.stream("orders").publish("before");
+
+  await admin.credentials.delete("shop");
+  const errors = await within(Promise.all(ends), "the end of every reader", 20_000);
+  for (const end of errors) {
+    const error = end instanceof SubscriptionLostError ? end.cause : end;
+    assertInstanceOf(error, AuthError);
+    assert(!error.retryable && error.message.includes("deleted"), error.message);
+  }
+  await assertRejects(() => backend.stream("orders").publish("after"), AuthError, "deleted");
+  await assertRejects(() => tokenOf(backend), Error, "deleted");
+
+  await using successor = await connect({ credentials: await create() });
+  await using next = await connect({ ...reach, token: await tokenOf(successor) });
+  await (await follow(next)).close();
+  await successor.stream("orders").publish("again");
+  for await (const event of unaffected) if (event.text() === "again") break;
+  for (const address of addresses) {
+    const options = { ...reach, token, addresses: address };
+    await assertRejects(() => connect(options), AuthError, DELETED);
+  }
+
+  // The revoked clients are still open, so only the brokers can have closed their connections.
+  await Promise.all([bystander, successor, next].map((client) => client.close()));
+  const { ports } = JSON.parse(await Deno.readTextFile(`${folder.path}/prod/node-1/cluster.json`));
+  const metrics = `http://${addresses[0].split(":")[0]}:${ports.brokerMetrics}/metrics`;
+  await poll(async () => {
+    const page = await (await fetch(metrics)).text();
+    assertEquals(metricIn(page, "felix_quic_connections"), 0);
+    return true;
+  }, PATIENT);
+  await assertRejects(() => idle.stream("orders").read(), AuthError, DELETED);
+});

@@ -1,0 +1,25 @@
+// A new cluster of three `felix server` on loopback addresses, for tests that only use one.
+
+import { freeBasePort, Machines } from "./machines.ts";
+import { installFelix } from "./shell_page.ts";
+
+/** Starts the servers in `folder`, with `env` as `NAME=VALUE` pairs, and waits until all is well. */
+export async function startThreeServers(folder: string, env = ""): Promise<Machines> {
+  await installFelix(folder);
+  const machines = new Machines(folder, folder);
+  try {
+    const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
+    await machines.shell.type(
+      `felix cluster init --hosts ${hosts} --out prod --base-port ${await freeBasePort()}`,
+    );
+    for (const id of [1, 2, 3]) {
+      await machines.install(id);
+      machines.start(id, `env ${env} felix server prod/node-${id}`);
+    }
+    await machines.status();
+    return machines;
+  } catch (error) {
+    await machines[Symbol.asyncDispose]();
+    throw error;
+  }
+}
