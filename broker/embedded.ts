@@ -158,6 +158,7 @@ export function allGrants(grants: Grants): AllGrants {
     allowsGroup: (action, stream, group) =>
       grants.allowsGroup?.(action, stream, group) ??
         grants.allows(ON_STREAM[action], `stream:${stream}`),
+    readsGroup: (stream, group) => grants.readsGroup?.(stream, group) ?? false,
     keysOf: (action, cache) => grants.keysOf?.(action, cache) ?? [],
     sees: (kind, name) => grants.sees?.(kind, name) ?? true,
   };

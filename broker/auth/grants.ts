@@ -87,6 +87,8 @@ export interface Grants {
    * (spec/auth.md §9.2).
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
+  /** Whether `group.read` itself is granted on a group, by the rule of `allowsGroup`. */
+  readsGroup?(stream: string, group: string): boolean;
   /**
    * The keys of a cache, named as `t1/ns/sessions`, that grants of `action` name: each a key, or a
    * prefix with `*` behind it. Absent: grants are over whole caches.
@@ -97,6 +99,12 @@ export interface Grants {
    * cache: who may do nothing there does not learn that it exists (spec/auth.md §9.2).
    */
   sees(kind: "stream" | "cache", name: string): boolean;
+}
+
+/** Whether a group and its jobs may be inspected, which `group.consume` includes. */
+export function mayReadGroup(grants: Grants, stream: string, group: string): boolean {
+  return grants.allowsGroup("group.consume", stream, group) ||
+    (grants.readsGroup?.(stream, group) ?? false);
 }
 
 /** Turns a tenant and a token into grants. */

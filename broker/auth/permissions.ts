@@ -82,11 +82,19 @@ export class TokenGrants implements Grants {
   }
 
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean {
+    return this.#allowsGroup([action, IMPLIED_ACTIONS[action]], stream, group);
+  }
+
+  readsGroup(stream: string, group: string): boolean {
+    return this.#allowsGroup(["group.read"], stream, group);
+  }
+
+  /** `actions`: an action, then any that implies it. */
+  #allowsGroup(actions: readonly [string, ...string[]], stream: string, group: string): boolean {
+    const [action] = actions;
     const groups = groupsOf(stream);
     if (this.allows(action, groups + group)) return true;
-    const namesGroups = [action, IMPLIED_ACTIONS[action]].some((each) =>
-      this.#patterns.get(each)?.reachesInto(groups)
-    );
+    const namesGroups = actions.some((each) => this.#patterns.get(each)?.reachesInto(groups));
     return !namesGroups && this.allows(action, `stream:${stream}`);
   }
 

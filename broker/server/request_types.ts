@@ -63,7 +63,8 @@ export interface LogRow<Request> extends HandledRow<Request, LogCall> {
 export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   readonly owner: "journal";
   /** All are needed. */
-  readonly permissions: readonly ("group.consume" | "group.manage" | "stream.publish")[];
+  readonly permissions:
+    readonly ("group.read" | "group.consume" | "group.manage" | "stream.publish")[];
   /** The handler may wait for long, and confirms the leadership itself afterwards. */
   readonly waits?: true;
 }

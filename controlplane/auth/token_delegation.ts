@@ -10,6 +10,7 @@ import { parsePermission } from "./permissions.ts";
 import { Refused } from "./refusal.ts";
 import { verifyingKeys } from "./signing_keys.ts";
 import type { TenantKeys } from "./signing_keys.ts";
+import { withGroupLimits } from "./user_token.ts";
 
 const GRANT = "urn:ietf:params:oauth:grant-type:token-exchange";
 const JWT = "urn:ietf:params:oauth:token-type:jwt";
@@ -69,7 +70,7 @@ export class TokenDelegation {
     const now = nowSeconds();
     const claims = await this.#subject(gateway, keys, request.subject_token, now);
     const held = claims.permissions.flatMap((text) => parsePermission(tenant, text) ?? []);
-    const left = narrow(tenant, held, narrowing);
+    const left = withGroupLimits(held, narrow(tenant, held, narrowing));
     if (left.length === 0) throw new Refused("forbidden", "no permissions");
     const expires_in = Math.min(claims.expiresAtSeconds - now, accessTtlSeconds);
     const access_token = await mintToken(keys.current, {

@@ -107,3 +107,13 @@ Deno.test("a delegated token is revoked with the gateway's or the client's crede
   });
   assertEquals(readUnverified(access_token).payload["cids"], ["a", "b"]);
 });
+
+Deno.test("a gateway cannot shed its client's limit to one group", async () => {
+  const perms = ["stream.subscribe:stream:t1/ns/a", "group.consume:group:t1/ns/a/mine"];
+  const { access_token } = await delegation().delegate(GATEWAY, {
+    grant_type: GRANT,
+    subject_token: await labToken(RFC_KEY, { ...CLIENT, perms }),
+    permissions: [perms[0]!],
+  });
+  assertEquals(readUnverified(access_token).payload["perms"], perms);
+});

@@ -230,7 +230,8 @@ export class TokenExchange {
     const { state, unscopedGroups } = this.#options;
     const rules = { policies: state.policies(tenant), groupings: state.groupings(tenant) };
     const principal = { id, groups: unscopedGroups ? withUnscopedGroups(groups) : groups };
-    const narrowed = narrow(tenant, effectivePermissions(tenant, principal, rules), narrowing);
+    const held = effectivePermissions(tenant, principal, rules);
+    const narrowed = withGroupLimits(held, narrow(tenant, held, narrowing));
     return audience === "felix-broker" ? forBrokers(narrowed) : narrowed;
   }
 

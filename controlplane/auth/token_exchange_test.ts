@@ -193,3 +193,16 @@ Deno.test("keys of a cache are given by a policy, or asked for by who has more",
   const { permissions } = await claimsOf(await login({ resources: ["cache:t1/ns/c/user:*"] }));
   assertEquals(permissions, ["cache.read:cache:t1/ns/c/user:*", `cache.write:${policy.object}`]);
 });
+
+Deno.test("narrowing to a stream keeps the limit to one of its groups", async () => {
+  const { state, login, exchange } = createLab();
+  const limit = { subject: alice, action: "group.consume", object: "group:t1/ns/a/mine" };
+  state.rules.policies = [...state.rules.policies, limit];
+  const first = await login({ requested: ["stream.subscribe"], resources: ["stream:t1/ns/a"] });
+  for (const tokens of [first, await exchange.refresh("t1", first)]) {
+    assertEquals((await claimsOf(tokens)).permissions, [
+      "stream.subscribe:stream:t1/ns/a",
+      "group.consume:group:t1/ns/a/mine",
+    ]);
+  }
+});

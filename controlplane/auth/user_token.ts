@@ -9,6 +9,12 @@ import type { RbacObject } from "./rbac_object.ts";
 import { Refused } from "./refusal.ts";
 
 const OBJECT_KINDS: readonly string[] = ["stream", "cache", "group"];
+/** Each action on groups, with the action that implies it. */
+const GROUP_ACTIONS: readonly (readonly Action[])[] = [
+  ["group.read"],
+  ["group.consume", IMPLIED_ACTIONS["group.consume"]],
+  ["group.manage", IMPLIED_ACTIONS["group.manage"]],
+];
 
 /**
  * The permissions of a user's token, if `held` has every one of `wanted`.
@@ -42,13 +48,27 @@ export function withGroupLimits(
   granted: readonly Permission[],
 ): Permission[] {
   const limits = granted.filter(({ object }) => object.kind === "stream")
-    .flatMap((permission) => groupLimitsOf(held, permission));
+    .flatMap((permission) =>
+      groupLimitsOf(held, permission).map((limit) => cutToStreams(limit, permission.object))
+    );
   return [
     ...new Map([...granted, ...limits].map((each) => [formatPermission(each), each])).values(),
   ];
 }
 
+/** The part of a permission on groups that lies in `streams`, which it overlaps. */
+function cutToStreams({ action, object }: Permission, streams: RbacObject): Permission {
+  const path = within(streams, object) ? object.path : [...streams.path, ...object.path.slice(2)];
+  return { action, object: { ...object, path } };
+}
+
 function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
+  if (wanted.action === "group.read" && wanted.object.kind !== "cache") {
+    // Limits on `group.consume` do not limit `group.read`, so every group must be consumable.
+    const path = [...wanted.object.path, "*"].slice(0, 3);
+    const object = { ...wanted.object, kind: "group", path } as const;
+    if (mayGrant(held, { action: "group.consume", object })) return true;
+  }
   const limits = wanted.object.kind === "group" ? groupLimitsOf(held, wanted) : [];
   // As at a broker, which reads no other kind of object.
   const counted = limits.length > 0
@@ -61,8 +81,7 @@ function mayGrant(held: readonly Permission[], wanted: Permission): boolean {
 
 /** Those of `held` that name groups of the permission's streams, for what it allows on groups. */
 function groupLimitsOf(held: readonly Permission[], { action, object }: Permission): Permission[] {
-  const family = (["group.consume", "group.manage"] as const)
-    .map((own): Action[] => [own, IMPLIED_ACTIONS[own]]).find((each) => each.includes(action));
+  const family = GROUP_ACTIONS.find((each) => each.includes(action));
   const stream = streamOf(object);
   return held.filter((each) =>
     each.object.kind === "group" && family?.includes(each.action) &&

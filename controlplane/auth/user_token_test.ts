@@ -48,3 +48,19 @@ Deno.test("a caller that is limited to one group cannot shed the limit", () => {
   assertEquals(pass(held, [held[0]!]), held);
   assertThrows(() => pass(held, ["group.consume:group:t/ns/a/other"]), Refused);
 });
+
+Deno.test("a limit that spans many streams is passed on only for the requested one", () => {
+  const held = ["stream.subscribe:stream:t/*/*", "group.consume:group:t/*/*/*"];
+  const wanted = "stream.subscribe:stream:t/ns/a";
+  assertEquals(pass(held, [wanted]), [wanted, "group.consume:group:t/ns/a/*"]);
+});
+
+Deno.test("group.read is passed on for the groups that the caller may read or consume", () => {
+  const [all, mine] = ["group.read:stream:t/ns/a", "group.read:group:t/ns/a/mine"];
+  const limited = ["stream.subscribe:stream:t/ns/a", "group.consume:group:t/ns/a/mine"];
+  assertEquals(pass([limited[0]!], [all]), [all]);
+  assertEquals(pass(limited, [mine]), [mine]);
+  assertThrows(() => pass(limited, [all]), Refused);
+  assertEquals(pass([all, mine], [all]), [all, mine]);
+  assertThrows(() => pass([all], ["group.consume:stream:t/ns/a"]), Refused);
+});

@@ -20,7 +20,7 @@ export function levelOf(command: Command): number {
     .flatMap((text) => parseObject(text) ?? []);
   const actions = [...policies.map(({ action }) => action), ...granted.map(([action]) => action)];
   const isNarrow = objects.some(namesPrefix) ||
-    actions.some((action) => action === "stream.read" || action === "stream.append");
+    actions.some((action) => ["stream.read", "stream.append", "group.read"].includes(action));
   if (isNarrow || command.op.includes("restore")) return 6;
   if (command.op.endsWith("_credential") || command.op === "seed_cluster") return 5;
   if (command.op === "set_cluster_setting" || command.op === "set_region_bridge") return 5;

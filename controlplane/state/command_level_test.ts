@@ -33,5 +33,6 @@ Deno.test("name prefixes and the narrow actions wait for members that can read t
   };
   assertEquals(level("stream.publish", "stream:t1/ns/*"), [1, 5]);
   assertEquals(level("stream.publish", "stream:t1/ns/room-*"), [6, 6]);
+  assertEquals(level("group.read", "stream:t1/ns/a"), [6, 6]);
   assertEquals(level("stream.read", "stream:t1/ns/a"), [6, 6]);
 });

@@ -20,7 +20,12 @@ export const BROKER_ACTIONS = [
 ] as const;
 
 /** `BROKER_ACTIONS`, whose type is public, and those that only read or only append. */
-export const ALL_BROKER_ACTIONS = [...BROKER_ACTIONS, "stream.read", "stream.append"] as const;
+export const ALL_BROKER_ACTIONS = [
+  ...BROKER_ACTIONS,
+  "stream.read",
+  "stream.append",
+  "group.read",
+] as const;
 
 /** For an action that another one includes, that one. */
 export const IMPLIED_ACTIONS = {

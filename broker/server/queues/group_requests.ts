@@ -4,6 +4,7 @@
 
 import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@felix/wire";
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
+import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
@@ -46,6 +47,7 @@ interface Target {
   readonly index: number;
   readonly group: string | undefined;
   /** What the client may do. */
+  readonly "group.read": boolean;
   readonly "group.consume": boolean;
   readonly "group.manage": boolean;
   readonly "stream.publish": boolean;
@@ -198,6 +200,7 @@ export class GroupRequests {
       stream,
       index,
       group,
+      "group.read": group !== undefined && mayReadGroup(grants, scope, group),
       "group.consume": group !== undefined && grants.allowsGroup("group.consume", scope, group),
       "group.manage": group !== undefined && grants.allowsGroup("group.manage", scope, group),
       "stream.publish": grants.allows("stream.publish", `stream:${scope}`),

@@ -1,7 +1,8 @@
-// Which consumer groups a stream has and where each stands, a page at a time. Rule: a client is
-// told of those groups only that it may consume from.
+// Which consumer groups a stream has and where each stands, a page at a time. Rule: a client
+// learns only of groups that it may read.
 
 import type { GroupListAnswer, GroupListEntry, GroupListRequest } from "@felix/wire";
+import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { ShardGroups } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
@@ -28,15 +29,15 @@ export async function listGroups(
   const names = new Set<string>();
   for (const shard of shards) for (const name of shard?.names() ?? []) names.add(name);
   const scope = objectPath(tenant_id, namespace, stream);
-  const sorted = [...names].filter((name) =>
-    name > after && peer.grants.allowsGroup("group.consume", scope, name)
-  ).sort();
+  const sorted = [...names].filter((name) => name > after && mayReadGroup(peer.grants, scope, name))
+    .sort();
   const page = sorted.slice(0, PAGE_GROUPS);
   const entries = page.flatMap((name) =>
     shards.flatMap((shard, index) => shard === null ? [] : [entryOf(shard, index, name)])
   );
   const isMore = page.length < sorted.length;
-  const mayRead = page.length > 0 || peer.grants.allows("stream.subscribe", `stream:${scope}`);
+  const mayRead = page.length > 0 || peer.grants.allows("stream.subscribe", `stream:${scope}`) ||
+    peer.grants.readsGroup?.(scope, "*") === true;
   const tellsShards = with_shards === true && mayRead;
   return {
     groups: entries,

@@ -1,7 +1,8 @@
 // Names the queues of a namespace on the shards that this broker leads (spec/jobs.md §6). Rule: a
-// client learns only of queues that it may consume from, and listing creates nothing on disk.
+// client learns only of queues that it may read, and listing creates nothing on disk.
 
 import type { QueueEntry, QueueListMessage } from "@felix/wire";
+import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { Call, Reply } from "../request_types.ts";
 
@@ -28,7 +29,7 @@ export async function listQueues(request: QueueListMessage, { context, peer }: C
       for (const group of (await groups?.existing(shard))?.queueNames() ?? []) {
         // No group name contains U+001F, so the key is unique.
         const key = `${stream}\x1f${group}`;
-        if (key > after && peer.grants.allowsGroup("group.consume", path, group)) {
+        if (key > after && mayReadGroup(peer.grants, path, group)) {
           found.set(key, { stream, group });
         }
       }
