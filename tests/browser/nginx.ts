@@ -4,17 +4,21 @@ import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { freePorts } from "../support/free_ports.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 
-/** Starts nginx with the documented `location` once per broker, by default at `/PORT`. */
+/**
+ * Starts nginx with the documented `location` once per broker, by default at `/PORT`.
+ * `isForManyUsers`: with the documented workers and limits, not as one small process.
+ */
 export async function startNginx(
   folder: string,
   brokers: readonly string[],
   brokerCaFile: string,
   pathOf = (address: string) => address.split(":")[1]!,
+  isForManyUsers = false,
 ) {
   const page = await Deno.readTextFile(new URL("docs/browser.md", REPOSITORY_ROOT));
-  const documented = /```nginx\n([^`]+)```/.exec(page)![1]!;
+  const [documented, limits] = page.matchAll(/```nginx\n([^`]+)```/g).map((block) => block[1]!);
   const locations = brokers.map((address) =>
-    documented.replace("/felix/broker-1", `/${pathOf(address)}`)
+    documented!.replace("/felix/broker-1", `/${pathOf(address)}`)
       .replace("https://broker-1:5000", `https://${address}`)
       .replace("proxy_ssl_name broker-1", "proxy_ssl_name localhost")
       .replace("/etc/felix/ca.pem", brokerCaFile)
@@ -24,7 +28,7 @@ export async function startNginx(
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
   await Deno.writeTextFile(
     `${folder}/nginx.conf`,
-    `daemon off; master_process off; pid nginx.pid; events {}
+    `daemon off; pid nginx.pid; ${isForManyUsers ? limits : "master_process off; events {}"}
     http {
       access_log off; ${temporary.map((kind) => `${kind}_temp_path ${kind};`).join(" ")}
       server {

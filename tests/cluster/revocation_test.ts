@@ -14,7 +14,9 @@ const DELETED = "the token's credential was deleted";
 
 /** The error that ends a reader. */
 async function endOf(reader: AsyncIterable<unknown>): Promise<unknown> {
-  return await Array.fromAsync(reader).catch((error) => error);
+  // A watch reports it in its last item.
+  const items = Array.fromAsync(reader) as Promise<{ error?: unknown }[]>;
+  return await items.then((all) => all.at(-1)?.error, (error) => error);
 }
 
 Deno.test("deleting a credential ends its clients and its users' clients", async () => {

@@ -28,9 +28,9 @@ export class Machines implements AsyncDisposable {
   readonly shell: Shell;
   readonly #running = new Map<number, Deno.ChildProcess>();
 
-  /** `commands`: the folder that holds `felix`. */
-  constructor(readonly folder: string, commands: string) {
-    this.shell = new Shell(folder, commands, QUICK);
+  /** `commands`: the folder that holds `felix`. `timing`: settings of every server. */
+  constructor(readonly folder: string, commands: string, timing: Record<string, string> = QUICK) {
+    this.shell = new Shell(folder, commands, timing);
   }
 
   /** Gives a machine an empty disk with a copy of `source`. */

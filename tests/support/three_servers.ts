@@ -3,10 +3,17 @@
 import { freeBasePort, Machines } from "./machines.ts";
 import { installFelix } from "./shell_page.ts";
 
-/** Starts the servers in `folder`, with `env` as `NAME=VALUE` pairs, and waits until all is well. */
-export async function startThreeServers(folder: string, env = ""): Promise<Machines> {
+/**
+ * Starts the servers in `folder`, and waits until all is well. `env` holds `NAME=VALUE` pairs;
+ * `timing` replaces the short timeouts of `Machines`.
+ */
+export async function startThreeServers(
+  folder: string,
+  env = "",
+  timing?: Record<string, string>,
+): Promise<Machines> {
   await installFelix(folder);
-  const machines = new Machines(folder, folder);
+  const machines = new Machines(folder, folder, timing);
   try {
     const hosts = "127.0.0.1,127.0.0.2,127.0.0.3";
     await machines.shell.type(

@@ -1,0 +1,68 @@
+// Many chat users in one process, each a client of the browser build as in examples/chat/page.js.
+// It answers one command per line, and ends when its standard input does.
+
+import { connect } from "@felix/client";
+import { linesOf, sendLine } from "../worker.ts";
+
+/** One user's session, as the chat's backend would return it. */
+export interface ChatSession {
+  readonly addresses: readonly string[];
+  readonly tenant: string;
+  readonly room: string;
+  readonly token: string;
+}
+
+/** What the users of one process have seen. */
+export interface ChatCounts {
+  /** Users that received the message of their own room. */
+  readonly received: number;
+  /** Messages of another room, and subscriptions that ended. */
+  readonly failures: number;
+  readonly disconnects: number;
+}
+
+const JOINS_AT_ONCE = 8;
+
+/**
+ * All users here have one address, but real ones have their own. Each socket names one in the
+ * header that nginx appends to, so that the brokers' limit per address can keep its default.
+ */
+function giveSocketsAddresses(processIndex: number): void {
+  let count = 0;
+  globalThis.WebSocket = class extends WebSocket {
+    constructor(url: string | URL, protocols: string[]) {
+      const address = `10.${processIndex}.${++count >> 8 & 255}.${count & 255}`;
+      super(url, { protocols, headers: { "x-forwarded-for": address } });
+    }
+  } as typeof WebSocket;
+}
+
+const counts = { received: 0, failures: 0, disconnects: 0 };
+
+async function join({ addresses, tenant, room, token }: ChatSession): Promise<void> {
+  const client = await connect({
+    addresses,
+    webSocketUrl: ({ host }) => addresses.find((url) => url.endsWith(host))!,
+    tenant,
+    token,
+    hooks: { onStatus: ({ state }) => void (state === "disconnected" && counts.disconnects++) },
+  });
+  const events = await client.stream(room).subscribe({ start: "earliest" });
+  const read = async () => {
+    for await (const event of events) counts[event.text() === room ? "received" : "failures"]++;
+  };
+  void read().catch(() => {}).then(() => counts.failures++);
+}
+
+if (import.meta.main) {
+  giveSocketsAddresses(Number(Deno.args[0]));
+  for await (const line of linesOf(Deno.stdin.readable)) {
+    const sessions = (JSON.parse(JSON.parse(line).work) as ChatSession[]).values();
+    const joinAll = async () => {
+      for (const session of sessions) await join(session);
+    };
+    await Promise.all(Array.from({ length: JOINS_AT_ONCE }, joinAll))
+      .then(() => sendLine(counts), (error) => sendLine({ error: Deno.inspect(error) }));
+  }
+  Deno.exit(0);
+}
