@@ -674,8 +674,6 @@ export class Group {
   ): Promise<void> {
     const { tracker } = state;
     const current = this.#current();
-    // The last error goes into the same append as the letter.
-    void state.commit();
     try {
       await Promise.all(offsets.map((offset) => {
         const otherwise = tracker.held.get(offset)?.wasLost ? WORKER_LOST : "out of attempts";

@@ -45,6 +45,8 @@ export class GroupProgress implements TrackerObserver {
   #hasFailedOutcomes = false;
   /** Writes of dead letters in flight, by offset. */
   readonly #letterWrites = new Map<number, Promise<unknown>>();
+  /** Dead letters that the next write submits after its events. */
+  readonly #deferredLetters: (() => void)[] = [];
   /** The cursor that was last submitted. */
   #cursor: number;
   #hasPosition: boolean;
@@ -247,14 +249,19 @@ export class GroupProgress implements TrackerObserver {
     return promise;
   }
 
-  /** Writes a dead letter of this group. @throws {StorageError} */
+  /** Writes a dead letter of this group, after the events so far. @throws {StorageError} */
   setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
     const { journal, environment } = this.#on;
     const time = journal.hasRecords && { sinceMs: Math.floor(environment.wallMs()) };
-    const written = Promise.all([
-      this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
-      journal.setLetter(this.#name, offset, { ...letter, ...time, epoch: this.epochs.epoch }),
-    ]);
+    const write = (): Promise<unknown> =>
+      Promise.all([
+        this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
+        journal.setLetter(this.#name, offset, { ...letter, ...time, epoch: this.epochs.epoch }),
+      ]);
+    if (this.#events.length > this.#submitted) void this.commit();
+    const written = this.#gathering === null
+      ? write()
+      : new Promise((resolve) => this.#deferredLetters.push(() => resolve(write())));
     this.#letterWrites.set(offset, written);
     const forget = (): void => {
       if (this.#letterWrites.get(offset) === written) this.#letterWrites.delete(offset);
@@ -331,6 +338,7 @@ export class GroupProgress implements TrackerObserver {
     const { committed } = this.tracker;
     const writes: unknown[] = [this.#writing];
     if (this.#events.length > this.#submitted) writes.push(this.#writeEvents());
+    for (const write of this.#deferredLetters.splice(0)) write();
     if (committed > this.#cursor || !this.#hasPosition) writes.push(this.#writePosition(committed));
     this.#dirtyFinished.deleteBelow(committed);
     if (this.#hasEntries || this.#batches.size > 0) writes.push(this.#writeEntries());

@@ -120,6 +120,28 @@ Deno.test("an answered outcome survives a power loss at any point of a merge", a
   }
 });
 
+Deno.test("a dead letter is never stored without its last error", async () => {
+  for (const isBusy of [false, true]) {
+    const world = await GroupWorld.open();
+    await addNumbered(world, 2, { attempts: 1 });
+    const { token } = await claim(world, 2);
+    const crashes: SimulatedDisk[] = [];
+    world.disk.beforeOperation = () =>
+      crashes.push(...CRASH_SHAPES.map((shape) => world.disk.afterCrash(shape)));
+    // Another job's outcome is being written, which the error has to wait for.
+    const acked = isBusy && world.group().ack(1, 1, bytes("done"), token);
+    await Promise.resolve();
+    await world.group().nack(0, 1, 0, { token, reason: "failed", detail: "boom" });
+    await acked;
+    const texts = new Set<string>();
+    for (const disk of [...crashes, world.disk.afterCrash(CRASH_SHAPES[0]!)]) {
+      const { state, errors } = await statusOf(await GroupWorld.openOn(disk, 0, {}), 0);
+      if (state === "dead") texts.add(`${errors?.map(({ text }) => text)}`);
+    }
+    assertEquals([...texts], ["boom"]);
+  }
+});
+
 Deno.test("a seek keeps earlier results, and skipped jobs are not completed", async () => {
   const world = await GroupWorld.open(2);
   await addNumbered(world, 2);
