@@ -103,9 +103,9 @@ export interface ConnectOptions {
   readonly requestTimeoutMs?: number;
   /** Milliseconds for the handshake and the first authentication; default 5000. */
   readonly dialTimeoutMs?: number;
-  /** Milliseconds between keep-alive packets; default 1100. */
+  /** Milliseconds between keep-alive packets; default 1100, in browsers 10 000. */
   readonly keepAliveMs?: number;
-  /** Milliseconds of silence after which a broker counts as gone; default 3500. */
+  /** Milliseconds of silence after which a broker counts as gone; default 3500, in browsers 30 000. */
   readonly idleTimeoutMs?: number;
   /** Largest frame payload in bytes, sent or read; default 16 MiB. */
   readonly maxFrameBytes?: number;

@@ -178,8 +178,8 @@ export async function resolveSettings(options: ConnectOptions): Promise<Settings
     ),
     requestTimeoutMs: count(options.requestTimeoutMs, "requestTimeoutMs", 30_000),
     dialTimeoutMs: count(options.dialTimeoutMs, "dialTimeoutMs", 5000),
-    keepAliveMs: count(options.keepAliveMs, "keepAliveMs", 1100, 0),
-    idleTimeoutMs: count(options.idleTimeoutMs, "idleTimeoutMs", 3500),
+    keepAliveMs: count(options.keepAliveMs, "keepAliveMs", IS_BROWSER ? 10_000 : 1100, 0),
+    idleTimeoutMs: count(options.idleTimeoutMs, "idleTimeoutMs", IS_BROWSER ? 30_000 : 3500),
     maxFrameBytes: count(options.maxFrameBytes, "maxFrameBytes", 16 * 1024 * 1024, 1024),
   };
   const { webSocketUrl } = options;

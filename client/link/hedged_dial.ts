@@ -18,11 +18,13 @@ export function isUnreachable(error: unknown): error is Error {
 /**
  * Calls `dial` until one attempt succeeds, all have failed, or `signal` fires. Rejects as the last
  * attempt did. A closed TCP port counts as silence, so calls outlast a restart on any transport.
+ * Without `mayOverlap`, an attempt begins only after the previous one has failed.
  */
 export function hedgedDial(
   dial: (signal: AbortSignal) => Promise<Connection>,
   signal: AbortSignal,
   staggerMs: number = STAGGER_MS,
+  mayOverlap = true,
 ): Promise<Connection> {
   return new Promise((resolve, reject) => {
     const losers = new AbortController();
@@ -41,6 +43,7 @@ export function hedgedDial(
       clearInterval(timer);
     };
     const attempt = (): void => {
+      if (underWay > 0 && !mayOverlap) return;
       underWay++;
       dial(either).then((connection) => {
         if (settled) return connection.close(0, "another attempt was faster");

@@ -318,9 +318,13 @@ export async function dial(
   let connection: Connection | null = null;
   let dialling: Promise<Connection> | null = null;
   try {
+    // A slow WebSocket handshake means a busy proxy or a slow network, which more of them worsen.
+    const isWebSocket = endpointFor(core.settings, address, port).webSocket !== undefined;
     dialling = hedgedDial(
       (signal) => connectTransport(core, address, port, signal),
       guard.signal,
+      undefined,
+      !isWebSocket,
     );
     // A handshake that completes after its time must not leave a connection behind.
     dialling.then((late) => guard.signal.aborted && late.close(0, "too late"), () => undefined);

@@ -1,6 +1,7 @@
 // The client bundles for browsers with nothing of Deno or Node in it, and keeps its API.
 
 import * as client from "@felix/client";
+import { type Transport, webSocketTransport } from "@felix/transport";
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -24,4 +25,16 @@ Deno.test("the browser bundle has the client's API and no Deno or Node in it", a
     const connecting = () => bundled.connect({ ...options, ...more });
     await assertRejects(connecting, UnsupportedError, "browsers have no");
   }
+
+  // Thousands of pages share a broker, so they ping it less often than servers do.
+  let timing: unknown;
+  const transport: Transport = {
+    ...webSocketTransport,
+    connect({ keepAliveMs, idleTimeoutMs }) {
+      timing = [keepAliveMs, idleTimeoutMs];
+      return Promise.reject(new Error("refused"));
+    },
+  };
+  await assertRejects(() => bundled.connect({ ...options, transport }));
+  assertEquals(timing, [10_000, 30_000]);
 });

@@ -8,7 +8,7 @@ import {
   type TLSSocket,
 } from "node:tls";
 import { formatAddress, isLoopback } from "../address.ts";
-import { DEFAULT_HANDSHAKE_TIMEOUT_MS } from "../defaults.ts";
+import { DEFAULT_HANDSHAKE_TIMEOUT_MS, DEFAULT_IDLE_TIMEOUT_MS } from "../defaults.ts";
 import { messageOf } from "../ended.ts";
 import { TransportError } from "../transport.ts";
 import type {
@@ -218,7 +218,10 @@ export class TcpListener implements RenewableListener {
         arrival.outcome?.resolve(connection);
       },
     };
-    return new TcpConnection(arrival.socket, "server", this.#options, handshake, framing, client);
+    // WebSocket clients come in thousands, and frequent pings to them would be most of the load.
+    const keepAliveMs = Math.ceil((this.#options.idleTimeoutMs ?? DEFAULT_IDLE_TIMEOUT_MS) / 3);
+    const options = framing === undefined ? this.#options : { ...this.#options, keepAliveMs };
+    return new TcpConnection(arrival.socket, "server", options, handshake, framing, client);
   }
 
   #fail(arrival: Arrival, reason: string): void {

@@ -185,6 +185,21 @@ Deno.test("browser dialer: carries bulk both ways, and the close code", () =>
     assertEquals({ ...await server.closed }, { by: "peer", applicationCode: 7, reason: "enough" });
   }, { server: PLAIN, client: PLAIN }));
 
+Deno.test("a server pings WebSocket clients by its idle timeout, not its keep-alive", async () => {
+  const Original = WebSocket;
+  let messages = 0;
+  globalThis.WebSocket = class extends Original {
+    constructor(url: string | URL, protocols: string[]) {
+      super(url, protocols);
+      this.addEventListener("message", () => messages++);
+    }
+  } as typeof WebSocket;
+  const server = { ...PLAIN, keepAliveMs: 5, idleTimeoutMs: 60_000 };
+  await withPair(browserTransport(), () => pause(300), { server, client: PLAIN })
+    .finally(() => globalThis.WebSocket = Original);
+  assert(messages > 0 && messages < 6, `${messages} messages`);
+});
+
 Deno.test("browser dialer: only a server that was reached before counts as down", async () => {
   const transport = browserTransport();
   let port = 0;

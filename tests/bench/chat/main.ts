@@ -16,6 +16,7 @@ import { Child } from "../child.ts";
 import type { ChatCounts, ChatSession } from "./users.ts";
 
 const ROOMS = 10;
+const STEP_USERS = 1000;
 const PROCESSES = 2;
 const MEBIBYTE = 1024 * 1024;
 const hostOf = (address: string) => address.split(":")[0]!;
@@ -34,7 +35,9 @@ function startUsers(index: number, caFile: string): Child {
   const flags = ["--quiet", "--no-check", "-A", "--import-map=client/browser_imports.json"];
   return new Child({
     command: Deno.execPath(),
-    args: ["run", ...flags, `--cert=${caFile}`, "tests/bench/chat/users.ts", `${index}`],
+    args: ["run", ...flags, "tests/bench/chat/users.ts", `${index}`],
+    // Deno copies its CA store for each socket, so it holds only this CA.
+    env: { DENO_TLS_CA_STORE: "system", SSL_CERT_FILE: caFile, SSL_CERT_DIR: "" },
     cwd: REPOSITORY_ROOT.pathname,
   });
 }
@@ -90,8 +93,19 @@ async function hold(users: number, seconds: number): Promise<void> {
       disconnects: sum("disconnects"),
     };
   };
-  await ask(sessions);
-  lap(`${users} users subscribed`);
+  const joinAll = async () => {
+    for (let at = 0; at < users; at += STEP_USERS) {
+      await ask(sessions.slice(at, at + STEP_USERS));
+      lap(`users ${at + 1} to ${Math.min(users, at + STEP_USERS)} subscribed`);
+    }
+  };
+  await joinAll().catch(async (error) => {
+    await printBrokers("at the failure", brokers, brokerMetrics);
+    for (const id of [1, 2, 3]) {
+      for (const [line] of machines.log(id).matchAll(/^.*"level":"(warn|error)".*$/gm)) print(line);
+    }
+    throw error;
+  });
   await sleep(1000 * seconds);
   startMs = performance.now();
   await Promise.all(rooms.map((room) => backend.stream(room).publish(room)));

@@ -21,7 +21,7 @@ export interface ChatCounts {
   readonly disconnects: number;
 }
 
-const JOINS_AT_ONCE = 8;
+const JOINS_AT_ONCE = 4;
 
 /**
  * All users here have one address, but real ones have their own. Each socket names one in the
@@ -35,6 +35,13 @@ function giveSocketsAddresses(processIndex: number): void {
       super(url, { protocols, headers: { "x-forwarded-for": address } });
     }
   } as typeof WebSocket;
+}
+
+/** A real user's housekeeping timer runs on that user's CPU; here thousands would share one. */
+function slowHousekeeping(): void {
+  const original = setInterval;
+  const slowed = (run: () => void, ms: number) => original(run, ms === 250 ? 5000 : ms);
+  globalThis.setInterval = slowed as typeof setInterval;
 }
 
 const counts = { received: 0, failures: 0, disconnects: 0 };
@@ -56,6 +63,7 @@ async function join({ addresses, tenant, room, token }: ChatSession): Promise<vo
 
 if (import.meta.main) {
   giveSocketsAddresses(Number(Deno.args[0]));
+  slowHousekeeping();
   for await (const line of linesOf(Deno.stdin.readable)) {
     const sessions = (JSON.parse(JSON.parse(line).work) as ChatSession[]).values();
     const joinAll = async () => {

@@ -1,0 +1,23 @@
+// A WebSocket handshake that is slow is awaited, not repeated: many users would swamp their proxy.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { type Transport, webSocketTransport } from "@felix/transport";
+import { connect } from "../connect.ts";
+
+Deno.test("a slow WebSocket handshake is the only one to its broker", async () => {
+  let [pending, mostPending] = [0, 0];
+  const transport: Transport = {
+    ...webSocketTransport,
+    connect: ({ signal }) =>
+      new Promise((_, reject) => {
+        mostPending = Math.max(mostPending, ++pending);
+        signal!.addEventListener("abort", () => {
+          pending--;
+          reject(signal!.reason);
+        });
+      }),
+  };
+  const options = { addresses: "ws://localhost:1", tenant: "t1", token: "token", transport };
+  await assertRejects(() => connect({ ...options, dialTimeoutMs: 1200 }));
+  assertEquals(mostPending, 1);
+});
