@@ -171,6 +171,7 @@ export class ClientConnection {
       if (!(error instanceof AuthRefused)) throw error;
       this.#context.onAuthRefused(error.reason, this.remoteAddress);
       this.preauth.refused();
+      if (error.reason === "expired") return REFUSAL.tokenExpired;
       const { cluster } = this.#context;
       const isUndecided = error.reason === "keys_unavailable"
         ? cluster?.isStale !== undefined

@@ -36,6 +36,7 @@ const MAX_PERMISSION_LENGTH = 1024;
 export const REFUSAL = {
   authRequired: { code: "unauthenticated", message: "auth required" },
   authFailed: { code: "unauthenticated", message: "auth failed" },
+  tokenExpired: { code: "unauthenticated", reason: "token_expired", message: "auth failed" },
   noKeys: {
     code: "shard_unavailable",
     reason: "not_ready",

@@ -26,7 +26,7 @@ const MAX_AUTH_BYTES = 65_536;
 const RENEW_MS = 5000;
 /** How long a provider may take. */
 const TOKEN_TIMEOUT_MS = 30_000;
-const EXPIRED = "the token has expired, and its provider has no newer one";
+const EXPIRED = "the token has expired by the broker's clock, and its provider has no newer one";
 
 /** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
 const PLAIN: Negotiated = {
@@ -185,19 +185,24 @@ async function authenticateWithRenewal(
       if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
       core.tokens.invalidate?.(token);
       const other = isRenewed ? token : await askForToken(core);
-      if (other === token) throw isOverdue(core, token) ? awaitingToken(EXPIRED, error) : error;
+      if (other === token) {
+        throw isOverdue(core, token, error) ? awaitingToken(EXPIRED, error) : error;
+      }
       token = other;
     }
   }
 }
 
-/** Whether a source that can replace its token is late in doing so. */
-function isOverdue({ tokens }: ClientCore, token: string): boolean {
-  return tokens.invalidate !== undefined && (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
+/** Whether a source that can replace its token is late in doing so, or a clock is wrong. */
+function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): boolean {
+  if (tokens.invalidate === undefined) return false;
+  // Older brokers give no reason.
+  return refusal.detail?.reason === "token_expired" ||
+    (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
 }
 
 /** No usable token yet, which is no refusal: the next attempt asks again. */
-function awaitingToken(message: string, cause: unknown): AuthError {
+export function awaitingToken(message: string, cause: unknown): AuthError {
   const detail = { reason: "token_unavailable" };
   const init = { message, operation: "connect", detail, retryable: true, cause };
   return new AuthError("unauthenticated", init);

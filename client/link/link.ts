@@ -12,7 +12,7 @@ import { servedFeatures } from "../features.ts";
 import type { Negotiated } from "../features.ts";
 import { LONGEST_TIMER_MS } from "../timeout.ts";
 import type { ConnectionInfo, ConnectionRole } from "../types.ts";
-import { authenticate, renewIfExpired } from "./authenticate.ts";
+import { authenticate, awaitingToken, renewIfExpired } from "./authenticate.ts";
 import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
@@ -348,6 +348,7 @@ export async function dial(
     return link;
   } catch (error) {
     core.counters.connections.failed++;
+    const lacksToken = connection !== null && core.tokenWaits.size > 0;
     connection?.close(0, "auth failed");
     const outcome: unknown = await dialling?.catch((failure) => failure);
     const ended = await connection?.closed;
@@ -356,6 +357,7 @@ export async function dial(
       throw new ConnectionError(error.phase, { ...error, message, cause: error });
     }
     if (error instanceof TimeoutError) {
+      if (lacksToken) throw awaitingToken("the token provider has not responded", error);
       const why = isUnreachable(outcome) ? ` (${outcome.message})` : "";
       throw new ConnectionError(connection === null ? "dial" : "auth", {
         message: `${address.text} did not answer within ${timeoutMs} ms${why}`,

@@ -1,13 +1,14 @@
 // A token that is fetched when first needed and replaced before it ends. The rule: callers that
-// come together share one fetch, and a fetch that fails does not take away a token that still holds
-// (spec/client.md §14).
+// come together share one fetch, and a fetch that fails or hangs does not take away a token that is
+// still valid (spec/client.md §14).
 
+import { backgroundTimeout } from "../runtime/runtime.ts";
 import { refreshAtMs, remainingMs, tokenLife } from "./token_life.ts";
 import type { TokenProvider } from "./token_provider.ts";
 
 /** Settings of {@link refreshingToken}. */
 export interface RefreshingTokenOptions {
-  /** Fetches a token. The signal fires when nobody waits for it any more. */
+  /** Fetches a token. The signal fires after 30 seconds, or when no caller waits any more. */
   readonly fetch: (options: { signal: AbortSignal }) => Promise<string>;
   /** Token to begin with. */
   readonly initial?: string;
@@ -18,6 +19,11 @@ export interface RefreshingTokenOptions {
   /** Told after each fetch: the new token's end, or why there is none. */
   readonly onRefresh?: (info: { expiresAt: Date | null; error?: Error }) => void;
 }
+
+/** How long a caller waits for a fetch while the current token is valid. */
+const SLOW_FETCH_MS = 1000;
+/** After this a fetch has failed, even if it ignores its signal. */
+const FETCH_TIMEOUT_MS = 30_000;
 
 interface Fetching {
   readonly result: Promise<string>;
@@ -44,13 +50,24 @@ class RefreshingToken implements TokenProvider {
     const held = this.#held;
     const now = this.#now();
     if (held !== null && now < this.#refreshMs) return held;
+    const isValid = (): boolean =>
+      held !== null && held === this.#held && this.#now() < this.#expiresMs;
+    let stopTimer = (): void => undefined;
     try {
-      return await this.#fetch(options.signal);
+      return await new Promise((resolve, reject) => {
+        this.#fetch(options.signal).then(resolve, reject);
+        // The fetch continues, and its token is held when it arrives.
+        const giveUp = (): unknown => isValid() && reject();
+        if (isValid()) stopTimer = backgroundTimeout(giveUp, SLOW_FETCH_MS);
+      });
     } catch (error) {
       options.signal?.throwIfAborted();
-      if (held === null || held !== this.#held || this.#now() >= this.#expiresMs) throw error;
-      this.#refreshMs = this.#now() + (this.#options.retryAfterMs ?? 5000);
-      return held;
+      if (!isValid()) throw error;
+      const retryMs = this.#now() + (this.#options.retryAfterMs ?? 5000);
+      this.#refreshMs = Math.min(retryMs, this.#expiresMs);
+      return held!;
+    } finally {
+      stopTimer();
     }
   }
 
@@ -67,7 +84,13 @@ class RefreshingToken implements TokenProvider {
 
   #begin(): Fetching {
     const abort = new AbortController();
-    const result = this.#run(abort.signal).finally(() => {
+    const timeOut = (): void => abort.abort(new Error("the token source did not respond in time"));
+    const stopTimer = backgroundTimeout(timeOut, FETCH_TIMEOUT_MS);
+    const result = new Promise<string>((resolve, reject) => {
+      abort.signal.addEventListener("abort", () => reject(abort.signal.reason));
+      this.#run(abort.signal).then(resolve, reject);
+    }).finally(() => {
+      stopTimer();
       if (this.#fetching?.abort === abort) this.#fetching = null;
     });
     result.catch(() => undefined);
