@@ -12,7 +12,7 @@ import { SimulatedBroker } from "./broker.ts";
 import { SimulatedControlPlane, TENANT } from "./control_plane.ts";
 import { eventually } from "./liveness.ts";
 import type { Profile } from "./profile.ts";
-import { currentProcess, type Scheduler } from "./scheduler.ts";
+import { currentProcess, type Scheduler, type SimulatedProcess } from "./scheduler.ts";
 
 export const NAMESPACE = "ns";
 /** The streams whose history is judged. */
@@ -40,6 +40,10 @@ type Machine = SimulatedBroker | SimulatedControlPlane;
 export class SimulatedCluster {
   readonly plane: SimulatedControlPlane;
   readonly brokers: readonly SimulatedBroker[];
+  /** Every process that has connected a client. */
+  readonly clientProcesses = new Set<SimulatedProcess>();
+  /** How the source of the clients' tokens fails; `null`: it works. */
+  tokenOutage: "throws" | "hangs" | null = null;
 
   constructor(
     readonly scheduler: Scheduler,
@@ -96,11 +100,12 @@ export class SimulatedCluster {
   connect(options: Partial<ConnectOptions> = {}): Promise<FelixClient> {
     const addresses = this.brokers.map(({ address }) => address);
     addresses.push(...addresses.splice(0, this.scheduler.random.below(addresses.length)));
+    this.clientProcesses.add(currentProcess()!);
     return connect({
       addresses,
       tenant: TENANT,
       namespace: NAMESPACE,
-      token: this.plane.clientToken,
+      token: () => this.#token(),
       transport: this.scheduler.network.transport(currentProcess()!),
       ...options,
     });
@@ -181,6 +186,12 @@ export class SimulatedCluster {
       shard.current_replicas < shard.desired_replicas || shard.unavailable || shard.halted
     );
     return short === undefined ? null : `a shard is under-replicated: ${JSON.stringify(short)}`;
+  }
+
+  #token(): Promise<string> {
+    if (this.tokenOutage === "hangs") return new Promise(() => {});
+    if (this.tokenOutage === "throws") return Promise.reject(new TypeError("fetch failed"));
+    return this.plane.userToken(NAMESPACE, this.profile.tokenSeconds);
   }
 
   get #shape(): object {

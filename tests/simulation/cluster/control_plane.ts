@@ -1,7 +1,7 @@
 // The real control plane (REST API, state machine, leader loops) on its memory store, and the
 // `fetch` by which simulated processes reach it.
 
-import { CertificateWatch } from "@felix/service";
+import { ALL_BROKER_ACTIONS, CertificateWatch } from "@felix/service";
 import { ACTIONS } from "../../../controlplane/auth/permissions.ts";
 import { LeaderLoops } from "../../../controlplane/leader/leader_loops.ts";
 import { assemble, type Assembly } from "../../../controlplane/process/assemble.ts";
@@ -62,6 +62,19 @@ export class SimulatedControlPlane {
     });
     this.operatorToken = await this.#token("felix-controlplane");
     this.clientToken = await this.#token("felix-broker");
+  }
+
+  /** A token that allows everything in `namespace`, as an application's backend requests one. */
+  async userToken(namespace: string, ttlSeconds: number): Promise<string> {
+    const permissions = ALL_BROKER_ACTIONS.filter((action) =>
+      /^(stream|cache|group)\./.test(action)
+    )
+      .map((action) =>
+        `${action}:${action.startsWith("cache") ? "cache" : "stream"}:${TENANT}/${namespace}/*`
+      );
+    const body = { subject: "app", permissions, ttl_seconds: ttlSeconds };
+    const path = `/v1/tenants/${TENANT}/token/user`;
+    return (await this.ask<{ felix_token: string }>("POST", path, body)).felix_token;
   }
 
   /** Sends an operator's request; rejects unless it succeeds. */

@@ -101,13 +101,37 @@ const TABLE = {
       const { process } = random.chance(0.25) ? cluster.plane : target;
       cluster.scheduler.hasClockJumped = true;
       const setClock = (offsetMs: number): void => {
-        const step = { fromMs: Date.now() + process.wallOffsetMs, toMs: Date.now() + offsetMs };
+        const nowMs = cluster.scheduler.wallMs();
+        const step = { fromMs: nowMs + process.wallOffsetMs, toMs: nowMs + offsetMs };
         cluster.scheduler.clockSteps.push(step);
         process.wallOffsetMs = offsetMs;
       };
       setClock(random.pick([-1, 1]) * random.pick([2000, 30_000, 3_600_000]));
       note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
       return () => setClock(0);
+    },
+  },
+  "client-clock": {
+    isTolerated: true,
+    isGraceful: true,
+    begin({ cluster, random, note }) {
+      const processes = [...cluster.clientProcesses];
+      for (const process of processes) {
+        process.wallOffsetMs = random.pick([-1, 1]) * random.pick([0, 30_000, 3_600_000]);
+        if (!process.isDead) note(`wall clock of ${process.name} by ${process.wallOffsetMs} ms`);
+      }
+      return () => processes.forEach((process) => process.wallOffsetMs = 0);
+    },
+  },
+  "token-outage": {
+    isGraceful: true,
+    async begin({ cluster, random, note }) {
+      cluster.tokenOutage = random.pick(["throws", "hangs"] as const);
+      // Long enough for brokers to end the streams of every token, after their leeway of 60 s.
+      const isLong = cluster.profile.tokenSeconds < 60 && random.chance(0.5);
+      note(`the token source ${cluster.tokenOutage}${isLong ? " until all have expired" : ""}`);
+      if (isLong) await sleep((cluster.profile.tokenSeconds + 65) * 1000);
+      return () => cluster.tokenOutage = null;
     },
   },
   "slow-disk": {

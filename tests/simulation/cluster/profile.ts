@@ -21,6 +21,8 @@ export interface Profile {
   readonly restoreAfterMs: number;
   /** The brokers' default length of a claim. */
   readonly claimMs: number;
+  /** Lifetime of the clients' tokens. */
+  readonly tokenSeconds: number;
 }
 
 /** The profile of `seed`, with the `fixed` members overriding its choices. */
@@ -37,6 +39,7 @@ export function profileOf(seed: number, fixed: Partial<Profile> = {}): Profile {
     compactBytes: random.pick([0, 1024, 4096]),
     restoreAfterMs: random.pick([20_000, 300_000]),
     claimMs: random.pick([5000, 5000, 10_000, 10_000, 30_000]),
+    tokenSeconds: random.pick([5, 20, 900]),
     ...fixed,
   };
   return { ...profile, brokers: Math.max(profile.brokers, profile.replicas) };

@@ -41,6 +41,7 @@ export const SCENARIO_PROFILE: Profile = {
   compactBytes: 0,
   restoreAfterMs: 300_000,
   claimMs: 30_000,
+  tokenSeconds: 900,
 };
 
 /** The scenarios whose names contain one of the `|`-separated parts of `pattern`. */

@@ -48,6 +48,11 @@ export class Scheduler {
     this.#print = print;
   }
 
+  /** The true Unix time, whatever the clock of the calling process says. */
+  wallMs(): number {
+    return Math.floor(this.startMs + this.events.now);
+  }
+
   /** Adds a line to the trace, and returns it with its virtual time in milliseconds. */
   trace(source: string, text: string): string {
     const line = `${this.events.now.toFixed(1).padStart(9)} ${source} ${text}`;

@@ -73,7 +73,7 @@ export class TimedJobs {
 
   /** Waits until every job has fired and finished, and judges the stream. */
   async finish(): Promise<void> {
-    const endMs = Date.now();
+    const endMs = this.#cluster.scheduler.wallMs();
     const ticks = await this.#stopSchedules(endMs);
     await eventually("timed jobs do not finish", async () => {
       const { delayed, ...due } = await this.#queue.counts(CALL);
@@ -137,7 +137,7 @@ export class TimedJobs {
   async #add(id?: string, delayMs = 0) {
     const data = `job-${this.#adds.size}`;
     const isAbsolute = delayMs > 0 && this.#cluster.scheduler.random.chance(0.5);
-    const at = Date.now() + delayMs;
+    const at = this.#cluster.scheduler.wallMs() + delayMs;
     // A relative delay counts from the leader's clock, which may be wrong.
     const add = { id, dueMs: isAbsolute ? at : 0, expected: [0, 1] };
     this.#adds.set(data, add);
@@ -152,15 +152,16 @@ export class TimedJobs {
   }
 
   async #cancel(delayMs: number): Promise<void> {
+    const { scheduler } = this.#cluster;
     const { job, add, data } = await this.#add(undefined, delayMs);
     // A job that has fired is cancelled in its group, and stays in the stream.
     add.expected = [0, 1];
     const wasHandled = this.#handled.has(data);
     const isCancelled = await job.cancel(CALL);
     if (!isCancelled) add.expected = [1];
-    else if (Date.now() < add.dueMs && !this.#cluster.scheduler.hasClockJumped) add.expected = [0];
+    else if (scheduler.wallMs() < add.dueMs && !scheduler.hasClockJumped) add.expected = [0];
     const state = (await job.info(CALL))?.state;
-    const mayBeExpired = state === "expired" && this.#cluster.scheduler.hasClockJumped;
+    const mayBeExpired = state === "expired" && scheduler.hasClockJumped;
     this.#check(
       mayBeExpired || isCancelled === (state === "cancelled"),
       `${data} is ${state} after a cancel that said ${isCancelled}; handled: ${wasHandled}`,

@@ -214,7 +214,7 @@ export class WorkedJobs {
       if (delayed === 0 || scheduler.hasClockJumped) return null;
       // Jobs whose `add` failed may be delayed for a day.
       const timers = await Array.fromAsync(this.#queue.jobs("delayed", CALL));
-      const isDue = timers.some(({ dueAt }) => +dueAt! < Date.now() + DAY_MS / 2);
+      const isDue = timers.some(({ dueAt }) => +dueAt! < scheduler.wallMs() + DAY_MS / 2);
       return isDue || timers.length < delayed ? "some are delayed" : null;
     }, 4 * claimMs);
   }

@@ -3,13 +3,15 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "@felix/client";
 import {
+  AuthError,
   CursorError,
   NotFoundError,
   OffsetMismatchError,
   StaleClaimError,
 } from "@felix/client/errors";
+import { refreshingToken } from "@felix/client/tokens";
 import type { SimulatedBroker } from "../broker.ts";
-import { SCRATCH } from "../cluster.ts";
+import { NAMESPACE, SCRATCH } from "../cluster.ts";
 import type { SimulatedCluster as Cluster } from "../cluster.ts";
 import { currentProcess, SimulatedProcess } from "../scheduler.ts";
 import { poll, sleep } from "../../../support/poll.ts";
@@ -273,6 +275,43 @@ const SCRIPTS: Record<string, (cluster: Cluster) => Promise<void>> = {
     isRunning = false;
     await Promise.all(loops);
     assertEquals(failures, []);
+  },
+  async "a worker outlasts a token that has expired by the broker's clock alone"(cluster) {
+    currentProcess()!.wallOffsetMs = -3_600_000;
+    let token = await cluster.plane.userToken(NAMESPACE, 5);
+    await using client = await cluster.connect({ token: () => Promise.resolve(token) });
+    const handled: string[] = [];
+    const worker = client.group(QUEUE, "g").consume((job) => void handled.push(job.text()));
+    let ended: unknown = null;
+    worker.done.catch((error) => ended = error);
+    await sleep(90_000);
+    assertEquals(client.status.error?.detail?.reason, "token_unavailable");
+    token = cluster.plane.clientToken;
+    await poll(() => client.stream(QUEUE).publish("after"), { what: "a publish", everyMs: 500 });
+    await poll(() => ended ?? handled.includes("after"), { what: "the job", everyMs: 500 });
+    assertEquals(ended, null);
+  },
+  async "a token source that hangs fails no call while the token is valid"(cluster) {
+    let isHung = false;
+    const token = refreshingToken({
+      fetch: () => isHung ? new Promise(() => {}) : cluster.plane.userToken(NAMESPACE, 90),
+    });
+    await token.token();
+    isHung = true;
+    await sleep(65_000);
+    await using client = await cluster.connect({ token });
+    await client.stream(QUEUE).publish("x", { timeoutMs: 5000 });
+    // Callers that overlap must not keep the hung fetch alive after the source is back.
+    await sleep(30_000);
+    const error = await assertRejects(() => cluster.connect({ token }), AuthError);
+    assertEquals([error.retryable, error.detail?.reason], [true, "token_unavailable"]);
+    const calls: Promise<boolean>[] = [];
+    for (let second = 0; second < 60; second += 10) {
+      calls.push(token.token({ signal: AbortSignal.timeout(30_000) }).then(Boolean, () => false));
+      isHung = false;
+      await sleep(10_000);
+    }
+    assertEquals(await calls.at(-1), true);
   },
 };
 

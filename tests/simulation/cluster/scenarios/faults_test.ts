@@ -201,13 +201,17 @@ export const SCENARIOS = underLoad({
     cluster.plane.process.pause();
     await sleep(AWAY_MS);
     await load.flows();
-    const client = await cluster.connect({ addresses: [leader.address] });
+    const token = cluster.plane.clientToken;
+    const client = await cluster.connect({ token, addresses: [leader.address] });
     await client.cache("cache").put("key", "value");
     assertEquals(await client.cache("cache").getText("key"), "value");
     const [claim] = await client.stream(stream).group("late").poll({ maxRecords: 1 });
     await claim!.ack();
     leader.kill();
-    const unharmed = await cluster.connect({ addresses: [cluster.broker(otherLeader).address] });
+    const unharmed = await cluster.connect({
+      token,
+      addresses: [cluster.broker(otherLeader).address],
+    });
     await poll(() => unharmed.stream("other").publish("continues", { shard }));
     cluster.plane.process.resume();
     await isLedByAnother(scene);
