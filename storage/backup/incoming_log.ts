@@ -17,8 +17,9 @@ export class IncomingLog {
   readonly #log: SegmentLog;
   readonly #directory: string;
   readonly #target: string;
-  /** The start of a record whose end has not arrived yet. */
-  #partial: Uint8Array = new Uint8Array(0);
+  /** Begins with `#partialBytes` of a record whose end has not arrived yet. */
+  #buffer = new Uint8Array(0);
+  #partialBytes = 0;
 
   /** `log` is open and empty in `directory`, which is to become `target`. */
   constructor(disk: Disk, log: SegmentLog, directory: string, target: string) {
@@ -34,11 +35,12 @@ export class IncomingLog {
    */
   async write(chunk: Uint8Array): Promise<void> {
     const log = this.#log;
-    const bytes = joined(this.#partial, chunk);
+    const bytes = this.#afterPartial(chunk);
     const batch = new StoredBatch(bytes, log.tail, log.label);
     log.checkSpace(batch.size);
     if (batch.count > 0) await log.stageStored(batch);
-    this.#partial = bytes.slice(batch.consumed);
+    this.#buffer.copyWithin(0, batch.consumed, bytes.length);
+    this.#partialBytes = bytes.length - batch.consumed;
   }
 
   /**
@@ -47,7 +49,7 @@ export class IncomingLog {
    */
   async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
     const log = this.#log;
-    if (log.tail !== next || this.#partial.length > 0) {
+    if (log.tail !== next || this.#partialBytes > 0) {
       throw new StorageError("corruption", `${log.label}: it ends at ${log.tail}, not at ${next}`);
     }
     await log.flush();
@@ -56,6 +58,7 @@ export class IncomingLog {
     await log.generations.label(log.base, history);
     if (generation !== undefined) await log.beginGeneration(generation);
     await log.close();
+    this.#buffer = new Uint8Array(0);
   }
 
   /** After `complete`: moves it into place. No log may be there. @throws {StorageError} */
@@ -73,14 +76,17 @@ export class IncomingLog {
     await this.#log.close().catch(() => {});
     await removeLog(this.#disk, this.#directory);
   }
-}
 
-function joined(head: Uint8Array, rest: Uint8Array): Uint8Array {
-  if (head.length === 0) return rest;
-  const bytes = new Uint8Array(head.length + rest.length);
-  bytes.set(head);
-  bytes.set(rest, head.length);
-  return bytes;
+  #afterPartial(chunk: Uint8Array): Uint8Array {
+    const length = this.#partialBytes + chunk.length;
+    if (length > this.#buffer.length) {
+      const grown = new Uint8Array(2 * length);
+      grown.set(this.#buffer.subarray(0, this.#partialBytes));
+      this.#buffer = grown;
+    }
+    this.#buffer.set(chunk, this.#partialBytes);
+    return this.#buffer.subarray(0, length);
+  }
 }
 
 function parentOf(path: string): string {

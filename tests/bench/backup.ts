@@ -6,6 +6,7 @@ import { print } from "../support/print.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 import { DevBroker } from "../support/servers.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
+import { bareTlsRate } from "./bare_tls.ts";
 
 const [mib = 2048, recordBytes = 1024] = Deno.args.map(Number);
 const streams = [{ name: "orders", durable: true }];
@@ -46,6 +47,8 @@ const copy = `cp -r --reflink=never ${source.state}/data ${folder.path}/copy`;
 const cp = await measure("sh", ["-c", `${copy} && sync -f ${folder.path}`]);
 await Deno.remove(`${folder.path}/copy`, { recursive: true });
 print(`cp and sync  ${Math.round(cp.perSecond)} MiB/s`);
+const tls = await bareTlsRate(mib, `${folder.path}/tls`);
+print(`bare TLS     ${Math.round(tls)} MiB/s, ${(tls / cp.perSecond).toFixed(2)} x cp`);
 const felix = new URL("felix.ts", REPOSITORY_ROOT).pathname;
 for (const [verb, broker] of [["create", source], ["restore", target]] as const) {
   const args = ["run", "-A", felix, "backup", verb, `${folder.path}/backup`, "--json"];
@@ -53,7 +56,7 @@ for (const [verb, broker] of [["create", source], ["restore", target]] as const)
   const { perSecond, peak } = await measure(Deno.execPath(), args, env);
   print(
     `${verb.padEnd(12)} ${Math.round(perSecond)} MiB/s, ` +
-      `${(perSecond / cp.perSecond).toFixed(2)} x cp; ` +
+      `${(perSecond / cp.perSecond).toFixed(2)} x cp, ${(perSecond / tls).toFixed(2)} x TLS; ` +
       `peak memory ${peak} MiB, broker ${await peakMib(broker.pid)} MiB`,
   );
 }

@@ -15,7 +15,8 @@ const DATA = "data";
 const LOCK = "lock";
 /** What an interrupted backup has copied so far. */
 const PARTIAL = "partial.json";
-const CHUNK_BYTES = 1024 * 1024;
+/** Small enough for a channel to reuse its buffer. */
+const CHUNK_BYTES = 384 * 1024;
 
 /** The backups in one directory. */
 export class BackupFolder {

@@ -16,6 +16,9 @@ export class TransferStream implements Disposable {
   readonly #channel: Channel;
   readonly #context: { readonly operation: string; readonly broker: string };
   readonly #received: (Message | Uint8Array)[] = [];
+  /** Memory of pages that have been used. */
+  readonly #spare: ArrayBufferLike[] = [];
+  #lastPage: Uint8Array | null = null;
   #failure: Error | null = null;
   #wake = (): void => {};
 
@@ -24,7 +27,7 @@ export class TransferStream implements Disposable {
     this.#context = { operation: "backup", broker: channel.broker };
     channel.user = {
       onFrame: (flags, payload) => {
-        this.#received.push(flags === FLAG_LOG_BYTES ? payload.slice() : this.#decode(payload));
+        this.#received.push(flags === FLAG_LOG_BYTES ? this.#copy(payload) : this.#decode(payload));
         this.#wake();
       },
       onEnd: (cause) => {
@@ -66,10 +69,13 @@ export class TransferStream implements Disposable {
     return next as Extract<Message, { type: Type }>;
   }
 
-  /** The next response, which has to be a page. */
+  /** The next response, which has to be a page. Its records are valid until the next call. */
   async page(): Promise<{ records: Uint8Array; next: number; fingerprint: number }> {
+    if (this.#lastPage !== null) this.#spare.push(this.#lastPage.buffer);
+    this.#lastPage = null;
     const bytes = await this.#next();
     if (!(bytes instanceof Uint8Array) || bytes.length <= 12) throw this.#unexpected();
+    this.#lastPage = bytes;
     const view = new DataView(bytes.buffer);
     const [next, fingerprint] = [Number(view.getBigUint64(0)), view.getUint32(8)];
     return { records: bytes.subarray(12), next, fingerprint };
@@ -86,6 +92,16 @@ export class TransferStream implements Disposable {
     const next = this.#received.shift();
     if (next === undefined || !(next instanceof Uint8Array) && isRefusal(next)) throw this.#failure;
     return next;
+  }
+
+  #copy(payload: Uint8Array): Uint8Array {
+    let memory = this.#spare.pop();
+    if (memory === undefined || memory.byteLength < payload.length) {
+      memory = new ArrayBuffer(payload.length + (payload.length >> 3));
+    }
+    const page = new Uint8Array(memory, 0, payload.length);
+    page.set(payload);
+    return page;
   }
 
   #decode(payload: Uint8Array): Message {
