@@ -26,7 +26,7 @@ export class UsageError extends Error {
 
 /** Shown with every usage error. */
 export const USAGE = `deno task bench [row ...] [--smoke] [--json] [--trials N] [--alone]
-                [--transport quic|tcp] [--write docs/benchmarks.md]
+                [--transport quic|tcp] [--write FILE]
 
   row           a row's name, or the start of several: fanout-10, cache-get
   --smoke       every row for a moment, to see that it works; figures mean nothing

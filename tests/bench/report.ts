@@ -78,7 +78,7 @@ export function jsonLine(result: RowResult): string {
 }
 
 const EXPLANATION = `\
-The full output of \`deno task bench\`; [performance](performance.md) explains it. Each row is
+The full output of \`deno task bench\`. Each row is
 measured in one run beside the limit of the machine and beside other systems.
 
 - **felix**: this broker and this client, in separate processes. The rows \`publish-*\`,
@@ -123,7 +123,7 @@ export function markdownPage(
     `Machine: ${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, ` +
     `${machine.system}. Versions: ${versions}.`,
     `Median of ${options.trials} runs with fresh processes on ${options.date}; "spread" is the`,
-    "largest rate over the smallest. Written by `deno task bench --write docs/benchmarks.md`.",
+    "largest rate over the smallest. Written by `deno task bench --write FILE`.",
     "",
     "| row | | rate | p50 ms | p99 ms | core us, server + client | spread | rate | p50 |",
     "| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |",
