@@ -7,7 +7,7 @@ import { connect, createServer } from "node:tls";
 import { certificates } from "../test_support/certificates.ts";
 import { reuseCiphertextBuffer } from "./ciphertext_buffer.ts";
 
-const ignore = Deno.build.os !== "linux" || !Deno.version.deno.startsWith("2.9.");
+const ignore = Deno.build.os !== "linux";
 
 Deno.test("ciphertext buffer: sockets share it and lose nothing", { ignore }, async () => {
   const { cert, key } = certificates.server;
@@ -20,7 +20,8 @@ Deno.test("ciphertext buffer: sockets share it and lose nothing", { ignore }, as
   await Promise.all([1, 2, 3, 4].map(async (mark) => {
     const socket = connect({ host: "127.0.0.1", port, ca: certificates.authority.cert });
     await once(socket, "secureConnect");
-    assertEquals(reuseCiphertextBuffer(socket), true);
+    const advice = "on a new Deno, extend IS_TESTED_RUNTIME and see whether this test passes";
+    assertEquals(reuseCiphertextBuffer(socket), true, advice);
     const tls = (socket as unknown as { _handle: { receive(bytes: Uint8Array): void } })._handle;
     const receive = tls.receive.bind(tls);
     tls.receive = (bytes) => {
