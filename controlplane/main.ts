@@ -11,7 +11,7 @@ import {
   resolveSettings,
   settingsIn,
 } from "@felix/service";
-import { resolve } from "node:path";
+import { resolve } from "@std/path";
 import { LocalProcesses } from "./local/local_group.ts";
 import { holdState, openLocalGroup, variablesOf } from "./local/local_members.ts";
 import { parseCommand, USAGE } from "./local/local_arguments.ts";

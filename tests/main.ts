@@ -2,7 +2,7 @@
 // the quick tier, or with a path both tiers (`support/tiers.ts`). Other flags go to `deno test`.
 // Rule: a run that leaves a tier out ends by saying so.
 
-import { relative, resolve } from "node:path";
+import { relative, resolve } from "@std/path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };

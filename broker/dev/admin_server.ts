@@ -4,7 +4,7 @@
 import { consoleSite, SignInLinks } from "@felix/console";
 import { readFileOrNull } from "@felix/service";
 import { createLocalJWKSet, jwtVerify } from "jose";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { adminApi } from "./admin_api.ts";
 import type { DevCatalog } from "./dev_catalog.ts";
 import { mintDevelopmentToken, writeWhole } from "./development_token.ts";

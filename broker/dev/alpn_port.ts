@@ -3,7 +3,7 @@
 
 import { readFileOrNull } from "@felix/service";
 import { createSocket } from "node:dgram";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { replaceFile } from "../process/files.ts";
 
 const FILE = "alpn-port";

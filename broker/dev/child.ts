@@ -3,7 +3,7 @@
 // and nothing else of the environment; native code only where the QUIC engine is native code.
 
 import { existsSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, resolve } from "@std/path";
 import type { AdminAccess } from "./admin_server.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { NAMESPACE, TENANT } from "./state.ts";

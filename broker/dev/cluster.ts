@@ -4,7 +4,7 @@
 
 import { serveLocalConsole } from "@felix/console";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { brokerArguments, configDirectories, webSettings } from "./child.ts";
 import { keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";

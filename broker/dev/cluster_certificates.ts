@@ -2,7 +2,7 @@
 // that none can answer at an address that another one had before it.
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { replaceFile } from "../process/files.ts";
 
 /**

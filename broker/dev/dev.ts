@@ -3,7 +3,7 @@
 // how to reach it, passes signals on and exits as it does. The child ends when this process ends.
 
 import { ConfigError, lineWriter, unknownVariables } from "@felix/service";
-import { join, resolve } from "node:path";
+import { join, resolve } from "@std/path";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { serveAdmin } from "./admin_server.ts";
 import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";

@@ -4,7 +4,7 @@
 
 import { readFileOrNull } from "@felix/service";
 import { shardDirectoryName } from "@felix/storage";
-import { join, resolve } from "node:path";
+import { join, resolve } from "@std/path";
 import { parse } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { parseCatalog } from "../catalog/parse_catalog.ts";

@@ -3,7 +3,7 @@
 // Tokens follow spec/auth.md §2; whoever can read the key can be anybody, so it is for one machine.
 
 import { SignJWT } from "jose";
-import { join } from "node:path";
+import { join } from "@std/path";
 
 /** Names of the files in a state directory. */
 const KEY_FILE = "signing_key.json";

@@ -3,7 +3,7 @@
 // running, on loopback addresses.
 
 import { ConfigError, readFileOrNull } from "@felix/service";
-import { join, resolve } from "node:path";
+import { join, resolve } from "@std/path";
 import { type ControlPlaneFile, planBrokers } from "./cluster.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 

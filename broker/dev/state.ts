@@ -5,7 +5,7 @@
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
 import { existsSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join, resolve } from "@std/path";
 import { parse, stringify } from "yaml";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { catalogOf, parseCatalog } from "../catalog/parse_catalog.ts";

@@ -5,7 +5,7 @@ import { ConfigError, EXIT, lineWriter, readArguments, readFileOrNull } from "@f
 import { lookup } from "node:dns/promises";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { join, resolve } from "node:path";
+import { join, resolve } from "@std/path";
 import { DEFAULT_CONFIG_PATH } from "../config/load.ts";
 import { FOUNDING_FILE, ownHost, parseClusterFile } from "./plan.ts";
 import type { Machine } from "./plan.ts";

@@ -3,7 +3,7 @@
 // but cannot change their identity, their addresses or TLS.
 
 import { ConfigError, formatAddress } from "@felix/service";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { z } from "zod";
 
 const Port = z.number().int().min(1).max(65_535);

@@ -4,7 +4,7 @@
 
 import { formatAddress, readFileOrNull } from "@felix/service";
 import { get } from "node:https";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { z } from "zod";
 import type { Machine } from "./plan.ts";
 

@@ -6,7 +6,7 @@ import { BUILD_PERMISSIONS } from "@felix/console";
 import { EXIT, ProcessRequests } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { programArguments } from "../process/program.ts";
 import { interruptibleSleep } from "../process/shutdown.ts";
 import { brokerVariables, FOUNDING_FILE, memberVariables, ownHost } from "./plan.ts";

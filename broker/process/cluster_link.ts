@@ -4,7 +4,7 @@
 import { formatAddress, readFileOrNull, readText } from "@felix/service";
 import type { CertifiedListener, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
-import { join } from "node:path";
+import { join } from "@std/path";
 import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import type { ClusterMetrics } from "../metrics/cluster_families.ts";

@@ -2,7 +2,7 @@
 
 import { readText } from "@felix/service";
 import { RealDisk } from "@felix/storage";
-import { dirname } from "node:path";
+import { dirname } from "@std/path";
 import type { KeyFile } from "../auth/key_source.ts";
 
 /** Something that changes when the file does; `null`: there is no file to look at. */

@@ -3,7 +3,7 @@
 
 import { CertificateWatch, EXIT, formatAddress } from "@felix/service";
 import type { KeyPair, Logger } from "@felix/service";
-import { resolve } from "node:path";
+import { resolve } from "@std/path";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";

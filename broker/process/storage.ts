@@ -5,7 +5,7 @@
 import type { Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
-import { resolve } from "node:path";
+import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
 import { watchDisk } from "./disk_watch.ts";

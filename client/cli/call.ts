@@ -1,7 +1,7 @@
 // One call of a command: its arguments, its connection, and how it prints and asks. Rule: a command
 // understands its arguments before it connects, so that a mistake never depends on a broker.
 
-import { join } from "node:path";
+import { join } from "@std/path";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
 import { FelixError } from "../failure/felix_error.ts";

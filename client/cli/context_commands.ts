@@ -1,7 +1,7 @@
 // `felix context`: keeps connections under names. Rule: only flags are kept, never what the
 // environment happened to say, and nobody else may read the file.
 
-import { resolve } from "node:path";
+import { resolve } from "@std/path";
 import { NotFoundError } from "../failure/classes.ts";
 import { YES } from "./arguments.ts";
 import type { Call } from "./call.ts";

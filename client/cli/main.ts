@@ -12,7 +12,7 @@
  */
 // The only file of the client that prints, and that reads what a person types.
 
-import { dirname } from "node:path";
+import { dirname } from "@std/path";
 import process from "node:process";
 import type { Recovery, RecoveryRequest, ServerRepairs } from "./cluster/server_repairs.ts";
 import { OutputClosedError } from "./host.ts";

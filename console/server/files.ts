@@ -1,7 +1,7 @@
 // The console's static files. An installation has them in `console/` beside its programs; a
 // checkout bundles the script on the first request, so that no server starts more slowly.
 
-import { join } from "node:path";
+import { join } from "@std/path";
 import { fileURLToPath } from "node:url";
 
 const IS_INSTALLED = import.meta.url.endsWith(".js");

@@ -4,7 +4,7 @@
 import { ConfigError } from "@felix/service";
 import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { join } from "@std/path";
 
 /**
  * Below those that systems give to outgoing connections, so that a group finds its ports free again

@@ -2,7 +2,7 @@
 // that may do everything, one for the control plane and one for brokers. They are short-lived like
 // every other, so they are replaced in time.
 
-import { join } from "node:path";
+import { join } from "@std/path";
 import { ACTIONS } from "../auth/permissions.ts";
 import { writeWhole } from "./local_members.ts";
 import type { LocalGroup } from "./local_members.ts";

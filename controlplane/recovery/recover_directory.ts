@@ -7,7 +7,7 @@ import { ConfigError, readFileOrNull } from "@felix/service";
 import { RealDisk, StorageError } from "@felix/storage";
 import { randomBytes } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { hashSecret } from "../auth/refresh_secret.ts";
 import { MetadataMachine } from "../state/metadata_machine.ts";
 import { removedMembers } from "../state/removed_members.ts";

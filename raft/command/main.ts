@@ -2,7 +2,7 @@
 
 import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
-import { resolve } from "node:path";
+import { resolve } from "@std/path";
 import process from "node:process";
 import { runRaftCommand } from "./run_command.ts";
 

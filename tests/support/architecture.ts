@@ -35,7 +35,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     packages: ["node:", "@matrixai/quic", "@peculiar/x509", "reflect-metadata"],
   },
   storage: { rooms: [], packages: ["node:"] },
-  raft: { rooms: ["storage"], packages: ["node:"] },
+  raft: { rooms: ["storage"], packages: ["node:", "@std/"] },
   service: { rooms: [], packages: ["node:", "@logtape/logtape", "prom-client", "yaml"] },
   broker: {
     rooms: ["wire", "transport", "storage", "service", "console"],
@@ -60,7 +60,7 @@ export const ROOM_RULES: Readonly<Record<string, RoomRule>> = {
     ],
   },
   client: { rooms: ["wire", "transport"], packages: ["node:", "@std/"] },
-  console: { rooms: ["client"], packages: ["node:", "preact", "uplot"] },
+  console: { rooms: ["client"], packages: ["node:", "@std/", "preact", "uplot"] },
 };
 
 /** Rooms within a room: it knows them, they know nothing of it. */

@@ -2,7 +2,7 @@
 // its data is fsynced; a data file is deleted only when no manifest names it.
 
 import * as fs from "node:fs/promises";
-import { join } from "node:path";
+import { join } from "@std/path";
 import process from "node:process";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../failure/felix_error.ts";

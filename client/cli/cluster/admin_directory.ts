@@ -2,7 +2,7 @@
 // §16). Rule: the running cluster knows its id and its removed machines better than the files do,
 // since a recovery happens elsewhere.
 
-import { dirname, join } from "node:path";
+import { dirname, join } from "@std/path";
 import type { AdminClient } from "../../admin/admin_client.ts";
 import { AdminError } from "../../admin/admin_error.ts";
 import { readCredentials } from "../../token/credentials.ts";

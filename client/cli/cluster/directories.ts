@@ -1,7 +1,7 @@
 // The directories that `felix cluster init` and `add` write (spec/operations.md §16): one for each
 // machine, and `admin`. Rule: the CA's key is in `admin` alone.
 
-import { join } from "node:path";
+import { join } from "@std/path";
 import { formatAddress } from "../../address.ts";
 import { credentialsText } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";

@@ -2,7 +2,7 @@
 // that replace the CA (spec/operations.md §16.4). Rules: every step can be repeated, and none is
 // taken before the machines serve the files of the step before it.
 
-import { dirname, join } from "node:path";
+import { dirname, join } from "@std/path";
 import { credentialsText, readCredentials } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";

@@ -2,7 +2,7 @@
 // (spec/operations.md §16.2, §16.3). Rule: a recovery changes nothing without `--yes`.
 
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { join } from "@std/path";
 import { formatAddress } from "../../address.ts";
 import { FelixError } from "../../failure/felix_error.ts";
 import { credentialsText } from "../../token/credentials.ts";

@@ -3,7 +3,7 @@
 
 import { SimulatedCrash, SimulatedDisk, StorageError } from "@felix/storage";
 import type { CrashShape, Disk, DiskFile } from "@felix/storage";
-import { dirname } from "node:path";
+import { dirname } from "@std/path";
 import { sleep } from "../../support/poll.ts";
 import { currentProcess } from "./scheduler.ts";
 
