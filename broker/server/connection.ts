@@ -184,6 +184,7 @@ export class ClientConnection {
       this.#context.onAuthRefused(error.reason, this.remoteAddress);
       this.preauth.refused();
       if (error.reason === "revoked") return REVOKED_AT_AUTH;
+      if (error.reason === "expired") return REFUSAL.tokenExpired;
       const { cluster } = this.#context;
       const isUndecided = error.reason === "keys_unavailable"
         ? cluster?.isStale !== undefined

@@ -2,7 +2,7 @@
 // its data is fsynced; a data file is deleted only when no manifest names it.
 
 import * as fs from "node:fs/promises";
-import { join } from "node:path";
+import { join } from "@std/path";
 import process from "node:process";
 import { crc32 } from "node:zlib";
 import { FelixError } from "../../failure/felix_error.ts";
@@ -15,7 +15,8 @@ const DATA = "data";
 const LOCK = "lock";
 /** What an interrupted backup has copied so far. */
 const PARTIAL = "partial.json";
-const CHUNK_BYTES = 1024 * 1024;
+/** Small enough for a channel to reuse its buffer. */
+const CHUNK_BYTES = 384 * 1024;
 
 /** The backups in one directory. */
 export class BackupFolder {
