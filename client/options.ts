@@ -105,7 +105,7 @@ export interface ConnectOptions {
   readonly dialTimeoutMs?: number;
   /** Milliseconds between keep-alive packets; default 1100, in browsers 10 000. */
   readonly keepAliveMs?: number;
-  /** Milliseconds of silence after which a broker counts as gone; default 3500, in browsers 30 000. */
+  /** Milliseconds of silence until a broker counts as gone; default 3500, in browsers 30 000. */
   readonly idleTimeoutMs?: number;
   /** Largest frame payload in bytes, sent or read; default 16 MiB. */
   readonly maxFrameBytes?: number;

@@ -100,7 +100,7 @@ Deno.test("a migration takes tokens that name nobody", async () => {
   assertEquals(expires_in, 300);
 });
 
-Deno.test("a delegated token is revoked with the gateway's or the client's credential", async () => {
+Deno.test("a delegated token is revoked with either party's credential", async () => {
   const { access_token } = await delegation().delegate({ ...GATEWAY, credentialIds: ["a"] }, {
     grant_type: GRANT,
     subject_token: await labToken(RFC_KEY, { ...CLIENT, cids: ["b"] }),
