@@ -12,6 +12,15 @@ import type { BrokerOptions as AllOptions, RunningBroker } from "./server/server
 
 type WithOptional<T, Later extends keyof T> = Omit<T, Later> & Partial<Pick<T, Later>>;
 
+const NO_QUOTA = {
+  publishMsgsPerSec: 0,
+  publishBytesPerSec: 0,
+  publishBurstMs: 1000,
+  maxConnections: 0,
+  maxSubscriptions: 0,
+  maxGroups: 0,
+} as const;
+
 /** Settings that came later, with their defaults. */
 export const LATER_SETTINGS = {
   workers: 1,
@@ -72,6 +81,12 @@ export const LATER_SETTINGS = {
     maxWaitMs: 30_000,
     maxAttempts: 5,
     maxInFlight: 10_000,
+  },
+  quotas: {
+    tenant: { ...NO_QUOTA, maxStoredBytes: 0 },
+    principal: NO_QUOTA,
+    publishOverrides: null,
+    overrides: null,
   },
 } as const satisfies Partial<AllSettings>;
 

@@ -133,6 +133,7 @@ export function decideRetry(
   if (failed.elapsedMs + delayMs > policy.deadlineMs) return REJECT;
   // A timeout would hide the answer that the broker has already given.
   const isTooLate = delayMs + ANSWER_MARGIN_MS > (failed.remainingMs ?? Infinity);
-  if (error.code === "not_found" && isTooLate) return REJECT;
+  const isOverQuota = error.detail?.reason === "tenant_quota";
+  if ((error.code === "not_found" || isOverQuota) && isTooLate) return REJECT;
   return { kind: "again", delayMs, elsewhere: isConnectionTrouble(error) };
 }

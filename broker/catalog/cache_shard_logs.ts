@@ -74,6 +74,11 @@ export class CacheShardLogs implements CacheOnLogs {
     sums.projection.catchUp(counters.generations.commit).catch(() => {});
   }
 
+  get storedBytes(): number {
+    if (this.served === null) return 0;
+    return (this.#values?.sizes.liveBytes ?? 0) + (this.#sums?.projection.compactor.liveBytes ?? 0);
+  }
+
   counters(): Promise<ServedCounters> {
     if (this.#counters !== null) return this.#counters;
     const opening = this.#openCounters();

@@ -16,6 +16,7 @@ import type { BrokerSettings } from "./settings.ts";
 import { SETTINGS } from "./table.ts";
 import { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
 import { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
+import { QUOTA_SETTINGS } from "./table_quotas.ts";
 import { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
 import { DELIVERY_SETTINGS, LIMIT_SETTINGS, PUBLISH_SETTINGS } from "./table_traffic.ts";
 
@@ -121,6 +122,7 @@ function toBrokerSettings(
     ...valuesOf(GROUP_SETTINGS, resolved),
     ...valuesOf(PUBLISH_SETTINGS, resolved),
     ...valuesOf(LIMIT_SETTINGS, resolved),
+    ...valuesOf(QUOTA_SETTINGS, resolved),
     ...valuesOf(DELIVERY_SETTINGS, resolved),
     ...valuesOf(LIFECYCLE_SETTINGS, resolved),
     internalTransport: transport,

@@ -5,6 +5,7 @@
 import type { Values } from "@felix/service";
 import type { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
 import type { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
+import type { QUOTA_SETTINGS } from "./table_quotas.ts";
 import type { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
 import type { DELIVERY_SETTINGS, LIMIT_SETTINGS, PUBLISH_SETTINGS } from "./table_traffic.ts";
 
@@ -34,6 +35,7 @@ export interface BrokerSettings
     Values<typeof GROUP_SETTINGS>,
     Values<typeof PUBLISH_SETTINGS>,
     Values<typeof LIMIT_SETTINGS>,
+    Values<typeof QUOTA_SETTINGS>,
     Values<typeof DELIVERY_SETTINGS>,
     Values<typeof LIFECYCLE_SETTINGS> {
   /** Connections to the other brokers. */

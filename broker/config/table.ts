@@ -5,6 +5,7 @@ import type { Setting, SettingGroup } from "@felix/service";
 import { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
 import { INEFFECTIVE_SETTINGS, REFUSED_SETTINGS } from "./table_not_applied.ts";
 import { IDENTITY_SETTINGS, LIFECYCLE_SETTINGS, LISTENER_SETTINGS } from "./table_process.ts";
+import { QUOTA_SETTINGS } from "./table_quotas.ts";
 import { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
 import { DELIVERY_SETTINGS, LIMIT_SETTINGS, PUBLISH_SETTINGS } from "./table_traffic.ts";
 
@@ -15,6 +16,7 @@ const GROUPS: Readonly<Record<string, SettingGroup>> = {
   "Connections between brokers": INTERNAL_SETTINGS,
   "Publish path": PUBLISH_SETTINGS,
   "Limits": LIMIT_SETTINGS,
+  "Quotas": QUOTA_SETTINGS,
   "Streams, caches and delivery": DELIVERY_SETTINGS,
   "Durable storage": STORAGE_SETTINGS,
   "Consumer groups": GROUP_SETTINGS,

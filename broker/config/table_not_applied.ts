@@ -4,7 +4,6 @@
 import {
   BOOLEAN,
   BYTES,
-  BYTES_OR_ZERO,
   choice,
   COUNT,
   COUNT_OR_ZERO,
@@ -129,16 +128,10 @@ export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
     FELIX_DURABLE_PREALLOCATE: null,
     FELIX_KAFKA_TLS: null,
   }),
-  ...without("absent", BYTES_OR_ZERO, {
-    FELIX_TENANT_PUBLISH_BYTES_PER_SEC: null,
-  }),
   ...without("absent", COUNT_OR_ZERO, {
-    FELIX_TENANT_PUBLISH_MSGS_PER_SEC: null,
-    FELIX_TENANT_PUBLISH_BURST_MS: null,
     FELIX_SHUTDOWN_HANDOFF_TIMEOUT_MS: "shutdown_handoff_timeout_ms",
   }),
   ...without("absent", TEXT, {
-    FELIX_TENANT_PUBLISH_QUOTAS: null,
     FELIX_REGION_BRIDGES: null,
     FELIX_SERVICE_INSTANCE_ID: null,
     FELIX_KAFKA_ANONYMOUS_TENANT: null,

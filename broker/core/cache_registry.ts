@@ -38,6 +38,8 @@ export interface LedCache {
 export interface CacheOnLogs {
   /** What requests go to; `null`: another broker serves it. */
   readonly served: ServedCache | null;
+  /** Bytes of its current values and open counters while it is served; absent: unknown. */
+  readonly storedBytes?: number;
   /** Its counters, opened when they are first wanted. @throws {StorageError} */
   counters(): Promise<ServedCounters>;
   /** Serves it, alone. @throws {StorageError} */

@@ -64,5 +64,8 @@ export { type JobBody, NEVER_MS, type TickRule } from "./jobs/job_format.ts";
 export type { JobReference, JobView } from "./jobs/job_queries.ts";
 export { kindIn, stampIn, StampKind, withoutStamp } from "./jobs/job_stamp.ts";
 export { checkpointIn, firstJobIn, floorIn } from "./jobs/retention_floor.ts";
+export { GroupCensus } from "./quotas/group_census.ts";
+export { RateTable } from "./quotas/rate_table.ts";
+export { Tally } from "./quotas/tally.ts";
 export { Smallest } from "./smallest.ts";
 export { DISK_FULL_MESSAGE } from "./publish_outcomes.ts";

@@ -143,6 +143,11 @@ export class ShardLog {
     return Math.max(this.#log.base, this.#trim?.before ?? 0);
   }
 
+  /** Bytes of the records from `base` on. */
+  get storedBytes(): number {
+    return this.#log.bytesFrom(this.base);
+  }
+
   /** What a reader who asks for less than that is told by the trim that hid it, if anything. */
   get trimHeaders(): Uint8Array | null {
     const trim = this.#trim;

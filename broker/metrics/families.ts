@@ -22,6 +22,7 @@ import type { BrokerMetrics } from "./counters.ts";
 import { groupFamilies } from "./group_families.ts";
 import { jobFamilies } from "./job_families.ts";
 import { queueFamilies } from "./queue_families.ts";
+import { quotaFamilies } from "./quota_families.ts";
 import { storageFamilies } from "./storage_families.ts";
 
 /** What the process knows beside its counters. */
@@ -52,6 +53,7 @@ export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings)
     ...publishFamilies(metrics),
     ...subscribeFamilies(metrics),
     ...tenantFamilies(metrics),
+    ...quotaFamilies(metrics.tenants),
     ...connectionFamilies(metrics),
     ...cacheFamilies(metrics, process),
     ...groupFamilies(metrics.groups, process.groupsInFlight),

@@ -7,6 +7,12 @@ export interface TenantRow {
   publishedBytes: number;
   deliveredMessages: number;
   deliveredBytes: number;
+  /** Writes over a quota, by what was done with them. */
+  readonly throttled: Record<"refused" | "dropped" | "delayed", number>;
+  /** Requests over a quota, by the file key of its setting. */
+  readonly quotaRefusals: Map<string, number>;
+  /** What counts towards the quota of stored bytes; `null`: it is not measured. */
+  storedBytes: number | null;
 }
 
 /** Label of the row that tenants past the bound share. */
@@ -35,6 +41,15 @@ export class TenantCounters {
     return row;
   }
 
+  /** Replaces the stored bytes of all tenants. */
+  setStoredBytes(byTenant: Iterable<readonly [string, number]>): void {
+    for (const [, row] of this.entries()) row.storedBytes &&= 0;
+    for (const [tenant, bytes] of byTenant) {
+      const row = this.row(tenant);
+      row.storedBytes = (row.storedBytes ?? 0) + bytes;
+    }
+  }
+
   /** Every row with its label, the shared one last and only when it was handed out. */
   *entries(): IterableIterator<[string, TenantRow]> {
     yield* this.#rows;
@@ -43,5 +58,13 @@ export class TenantCounters {
 }
 
 function emptyRow(): TenantRow {
-  return { publishedMessages: 0, publishedBytes: 0, deliveredMessages: 0, deliveredBytes: 0 };
+  return {
+    publishedMessages: 0,
+    publishedBytes: 0,
+    deliveredMessages: 0,
+    deliveredBytes: 0,
+    throttled: { refused: 0, dropped: 0, delayed: 0 },
+    quotaRefusals: new Map(),
+    storedBytes: null,
+  };
 }

@@ -18,6 +18,8 @@ import { peerOf } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";
 import { PreauthGate } from "./preauth_gate.ts";
 import type { PreauthExcess } from "./preauth_gate.ts";
+import type { ClientQuota } from "./quotas/client_quota.ts";
+import { ConnectionSeats } from "./quotas/connection_seats.ts";
 import { errorMessage, REFUSAL } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 import { within } from "./within.ts";
@@ -98,7 +100,9 @@ export class ClientConnection {
   readonly #context: BrokerContext;
   readonly #connection: Connection;
   readonly #sessions = new Set<StreamSession>();
-  readonly #reserved = new Set<bigint>();
+  /** Subscription ids in use, with the quota that each counts towards. */
+  readonly #reserved = new Map<bigint, ClientQuota | null>();
+  #seats: ConnectionSeats | null = null;
   readonly #peers = new Map<string, Peer>();
   #isGone = false;
   /** The last look at all readers, and when it began. */
@@ -141,6 +145,7 @@ export class ClientConnection {
     clearTimeout(this.#authTimer);
     for (const events of this.subscriptions.values()) events.abandon();
     this.#isGone = true;
+    this.#seats?.release();
     for (const session of this.#sessions) session.abandon();
     this.#context.pipeline.closeBudget(this.budget);
     await Promise.all(accepting);
@@ -177,6 +182,8 @@ export class ClientConnection {
         : error.reason === "unknown_tenant" && cluster?.isStale === true;
       return isUndecided ? REFUSAL.noKeys : REFUSAL.authFailed;
     }
+    const overQuota = this.#takeSeat(grants);
+    if (overQuota !== null) return overQuota;
     this.preauth.accepted();
     clearTimeout(this.#authTimer);
     this.#context.metrics.auth.ok++;
@@ -184,6 +191,11 @@ export class ClientConnection {
     if (this.#peers.size >= MAX_PEERS) this.#peers.clear();
     this.#peers.set(key, peer);
     return peer;
+  }
+
+  #takeSeat(grants: Grants): Refusal | null {
+    const quota = this.#context.quotas?.of(grants);
+    return quota && !this.#isGone ? (this.#seats ??= new ConnectionSeats()).take(quota) : null;
   }
 
   /**
@@ -198,13 +210,15 @@ export class ClientConnection {
   }
 
   /** Where there is no room for a subscription, finds those whose readers are gone. */
-  makeRoom(): Promise<void> | null {
-    if (!this.#isFull) return null;
+  makeRoom({ grants }: Peer): Promise<void> | null {
+    const quota = this.#context.quotas?.of(grants);
+    const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
+    if (!isFull()) return null;
     // A connection whose readers are all there is not looked at with every refusal.
     const nowMs = this.#context.nowMs();
     if (nowMs - this.#lookedMs >= LOOK_MS) {
       this.#lookedMs = nowMs;
-      this.#look = this.#lookAtAll();
+      this.#look = this.#lookAtAll(isFull);
     }
     return this.#look;
   }
@@ -213,14 +227,14 @@ export class ClientConnection {
     return this.#reserved.size >= this.#context.settings.maxSubscriptionsPerConn;
   }
 
-  async #lookAtAll(): Promise<void> {
+  async #lookAtAll(isFull: () => boolean): Promise<void> {
     // Two writes make a look: see `QuietReader`.
     await this.#writeToAll();
-    if (this.#isFull) {
+    if (isFull()) {
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
       await this.#writeToAll();
     }
-    if (!this.#isFull) this.#lookedMs = -Infinity;
+    if (!isFull()) this.#lookedMs = -Infinity;
   }
 
   async #writeToAll(): Promise<void> {
@@ -238,7 +252,7 @@ export class ClientConnection {
   }
 
   /** Reserves a subscription id, or says why it cannot be had. */
-  reserveSubscription(id: bigint): Refusal | null {
+  reserveSubscription(id: bigint, { grants }: Peer): Refusal | null {
     if (this.#isFull) {
       this.#context.metrics.subscribe.connectionLimitRejected++;
       return REFUSAL.tooManySubscriptions;
@@ -246,12 +260,15 @@ export class ClientConnection {
     if (this.#reserved.has(id)) {
       return { code: "invalid_request", message: `subscription ${id} exists on this connection` };
     }
-    this.#reserved.add(id);
-    return null;
+    const quota = this.#context.quotas?.of(grants) ?? null;
+    const refusal = quota?.take("maxSubscriptions") ?? null;
+    if (refusal === null) this.#reserved.set(id, quota);
+    return refusal;
   }
 
   /** Gives a subscription id back. */
   releaseSubscription(id: bigint): void {
+    this.#reserved.get(id)?.release("maxSubscriptions");
     this.#reserved.delete(id);
     this.subscriptions.delete(id);
   }

@@ -11,6 +11,7 @@ import type { ClusterView } from "./cluster_view.ts";
 import type { Forwards } from "./forwarding/forwards.ts";
 import type { WriterPool } from "./outbox.ts";
 import type { QuickRequest } from "./caches/quick_cache.ts";
+import type { Quotas } from "./quotas/quotas.ts";
 import type { TurnQueue } from "./turn.ts";
 
 /** What a broker's process knows of its storage and certificates; absent: unknown. */
@@ -35,6 +36,8 @@ export interface BrokerContext {
   readonly log: Logger;
   readonly metrics: BrokerMetrics;
   readonly pipeline: PublishPipeline;
+  /** `null`: none is configured. */
+  readonly quotas: Quotas | null;
   readonly turn: TurnQueue;
   readonly writers: WriterPool;
   /** Used within one turn only. */

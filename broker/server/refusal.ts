@@ -123,6 +123,14 @@ export function forbidden(
   return { code: "forbidden", message: `forbidden: the token lacks ${permission}` };
 }
 
+/** The `reason` of every refusal for a quota, also for a principal's. */
+export const QUOTA_REASON = "tenant_quota";
+
+/** An exceeded quota. Only for a rate is the wait known; usage is measured once a second. */
+export function overQuota(message: string, retryAfterMs = 1000): Refusal {
+  return { code: "overloaded", message, reason: QUOTA_REASON, retryAfterMs };
+}
+
 /** `notFound`, unless the broker's metadata is too old to know that. */
 export function unlessStale(
   { cluster }: { readonly cluster: ClusterView | null },

@@ -35,7 +35,8 @@ const PRODUCE = {
   feature: "deno_jobs",
 } as const;
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
-const LIST = { ...CONSUME, bytes: () => 1024 * 1024 } as const;
+const INSPECT = { ...CONSUME, createsNoGroup: true } as const;
+const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
 
 const REQUESTS: RequestTable = {
   cache_get: { ...READ_KEY, inMemory: "always" },
@@ -59,12 +60,12 @@ const REQUESTS: RequestTable = {
   group_nack: { ...CONSUME, bytes: claims.reportBytes, handle: claims.nack },
   group_extend: { ...CONSUME, handle: claims.extend },
   group_dead_letter: { ...CONSUME, bytes: claims.reportBytes, handle: claims.deadLetter },
-  group_dead_letters: { ...CONSUME, handle: manageGroup },
-  group_describe: { ...CONSUME, handle: manageGroup },
+  group_dead_letters: { ...INSPECT, handle: manageGroup },
+  group_describe: { ...INSPECT, handle: manageGroup },
   group_discard: { ...MANAGE, handle: manageGroup },
   group_redrive: { ...MANAGE, handle: manageGroup },
   group_seek: { ...MANAGE, handle: manageGroup },
-  group_delete: { ...MANAGE, handle: manageGroup },
+  group_delete: { ...MANAGE, createsNoGroup: true, handle: manageGroup },
   group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
 
   "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },
@@ -73,10 +74,10 @@ const REQUESTS: RequestTable = {
   "deno.job_promote": { ...CHANGE_JOB, handle: jobs.promote },
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
-  "deno.job_wait": { ...CONSUME, bytes: waitBytes, waits: true, handle: waitForJobs },
+  "deno.job_wait": { ...INSPECT, bytes: waitBytes, waits: true, handle: waitForJobs },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
-  "deno.queue_describe": { ...CONSUME, handle: jobs.describe },
+  "deno.queue_describe": { ...INSPECT, handle: jobs.describe },
   "deno.queue_list": {
     owner: "handler",
     inMemory: "always",

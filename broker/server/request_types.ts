@@ -64,6 +64,8 @@ export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   readonly owner: "journal";
   /** All are needed. */
   readonly permissions: readonly ("group.consume" | "group.manage" | "stream.publish")[];
+  /** It cannot create the group that it names, so the quota of groups does not apply. */
+  readonly createsNoGroup?: true;
   /** The handler may wait for long, and confirms the leadership itself afterwards. */
   readonly waits?: true;
 }

@@ -22,6 +22,7 @@ import { WriterPool } from "./outbox.ts";
 import { QuickRequest } from "./caches/quick_cache.ts";
 import { forwardServer } from "./forwarding/serve_forward.ts";
 import { subscriptionsOf } from "./streams/subscription_info.ts";
+import { Quotas } from "./quotas/quotas.ts";
 import { TurnQueue } from "./turn.ts";
 
 /** What a broker is made of. */
@@ -131,6 +132,7 @@ class BrokerServer implements RunningBroker {
         catalog.caches.sweep(this.#context.wallMs(), SWEEP_ENTRIES);
         catalog.caches.sweepLogs(this.#context.wallMs(), SWEEP_ENTRIES);
       }
+      this.#context.quotas?.sweep();
       for (const client of this.#connections) {
         client.reportDrops();
         client.endExpired();
@@ -158,6 +160,7 @@ class BrokerServer implements RunningBroker {
       log,
       metrics,
       pipeline: this.#pipeline,
+      quotas: Quotas.create(this.#options, nowMs),
       turn: new TurnQueue(pump),
       writers: new WriterPool(),
       quickRequest: new QuickRequest(),
@@ -293,6 +296,7 @@ class BrokerServer implements RunningBroker {
     this.#draining = true;
     clearInterval(this.#sweep);
     clearTimeout(this.#deadline);
+    this.#context.quotas?.close();
     const reason = "broker shutting down";
     this.#cutOff ||= [...this.#connections].some((client) => client.busy);
     for (const client of this.#connections) client.close(CLOSE_SHUTDOWN, reason);

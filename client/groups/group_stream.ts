@@ -32,8 +32,8 @@ export interface StreamRequest {
   readonly answer: GroupAnswer["type"];
   /** The message; `named` = the broker understands which delivery is meant. */
   message(requestId: bigint, named: boolean): Message;
-  /** Called when a broker answers that another one leads, and so has not applied the request. */
-  redirected?(): void;
+  /** Called after a redirect or a refusal for a quota: the broker has not applied the request. */
+  notApplied?(): void;
   /** The broker refused it because its disk is full. */
   refusedAsFull?(): void;
 }
@@ -159,12 +159,13 @@ export class GroupStream implements ChannelUser {
         return this.#answer(message);
       case "not_leader": {
         const call = this.#pending.takeOldest(message.type);
-        call.request.redirected?.();
+        call.request.notApplied?.();
         return call.resolve(new Redirect(message));
       }
       case "error": {
         const { call, error } = this.#pending.refused(message);
         if (message.detail?.reason === "disk_full") call.request.refusedAsFull?.();
+        if (message.detail?.reason === "tenant_quota") call.request.notApplied?.();
         return call.reject(error);
       }
       case "unsupported": {

@@ -110,7 +110,7 @@ export class JobProducer {
     return batch;
   }
 
-  /** Counts in `sent` how often the request went to a broker that did not redirect it. */
+  /** Counts in `sent` how often the request went to a broker that may have applied it. */
   async #send(
     jobs: readonly JobContent[],
     operation: string,
@@ -130,7 +130,7 @@ export class JobProducer {
         shard,
         feature: "consumerGroup",
         answer: "deno.job_added",
-        redirected: () => sent.count--,
+        notApplied: () => sent.count--,
         refusedAsFull: () => {
           // Delayed jobs are written apart from others, so some of several may have been added.
           const isPlain = jobs.every((job) =>

@@ -2,6 +2,7 @@
 // another when all open ones are busy, up to the maximum; among open ones the choice goes round
 // robin; concurrent callers share a dial (spec/client.md §13.1).
 
+import { OverloadedError } from "../failure/classes.ts";
 import type { Link } from "./link.ts";
 
 /** Settings of a pool. */
@@ -59,8 +60,14 @@ export class LinkPool {
     const open = this.#links.filter((link) => link.open);
     const wanted = index % this.#options.maximum;
     if (wanted < open.length) return open[wanted]!;
-    if (open.length === 0 || wanted >= open.length) return await this.#dial();
-    return open[0]!;
+    try {
+      return await this.#dial();
+    } catch (error) {
+      // Over a quota of connections, writers share those that are open.
+      const usable = error instanceof OverloadedError ? this.anyOpen : undefined;
+      if (usable === undefined) throw error;
+      return usable;
+    }
   }
 
   /** Takes a connection out that has ended. */

@@ -20,6 +20,7 @@ export const SERVER_PAGES: readonly string[] = [
   "metrics",
   "operations",
   "performance",
+  "quotas",
 ].map((name) => `${name}.md`);
 
 /** Writes `readme`, a path in the repository `root`, and the guides into the package `folder`. */

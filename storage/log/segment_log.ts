@@ -157,6 +157,16 @@ export class SegmentLog {
     return this.#state.bytes;
   }
 
+  /** Bytes of the records from `offset` on; those of a segment are taken to be of one size. */
+  bytesFrom(offset: number): number {
+    let sum = 0;
+    for (const { base, next, bytes } of [...this.#state.sealed, this.#state.active]) {
+      const records = next - Math.max(base, offset);
+      if (records > 0) sum += Math.ceil(bytes * records / (next - base));
+    }
+    return sum;
+  }
+
   /** Segment files. */
   get segments(): number {
     return this.#state.sealed.length + 1;

@@ -126,6 +126,11 @@ export class ShardGroups {
     return Math.round(bytes * (1 - journal.needed(base, tail).size / (tail - base)));
   }
 
+  /** Bytes of the journal's current entries: group state, delayed jobs, schedules and results. */
+  get journalBytes(): number {
+    return this.#on.journal.cache.sizes.liveBytes;
+  }
+
   /** Groups held in memory. */
   get size(): number {
     return this.#slots.size;

@@ -18,6 +18,7 @@ import type { LogCacheRequest } from "./log_cache_requests.ts";
 import type { Peer } from "../negotiation.ts";
 import type { OrderedAnswers } from "../ordered_answers.ts";
 import type { Outbox } from "../outbox.ts";
+import type { ClientQuota } from "../quotas/client_quota.ts";
 import { MAX_RECORD_BYTES } from "../record_forms.ts";
 import { QuickCache } from "./quick_cache.ts";
 import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
@@ -33,6 +34,7 @@ export class CacheRequests {
   readonly #peer: Peer;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
+  readonly #quota: ClientQuota | null;
   // The cache of the last request and what was granted on it: most streams stay with one.
   #namespace = "";
   #name = "";
@@ -50,6 +52,7 @@ export class CacheRequests {
     this.#peer = peer;
     this.#outbox = outbox;
     this.#answers = answers;
+    this.#quota = context.quotas?.of(peer.grants) ?? null;
     this.#logs = new LogCacheRequests(context, peer, outbox, answers);
   }
 
@@ -60,6 +63,7 @@ export class CacheRequests {
     const cache = this.#cache;
     if (quick === null || cache?.active !== true || !quick.read(payload, request)) return false;
     const { operation, key, value } = request;
+    if (this.#quota !== null && operation === "put") return false;
     const tooLarge = operation === "put" && value!.length > MAX_RECORD_BYTES;
     const rights = operation === "get" ? this.#readable : this.#writable;
     if (tooLarge || !coversKey(rights, key)) return false;
@@ -108,15 +112,25 @@ export class CacheRequests {
     } else {
       const shard = cacheShardOf(request.key, cache.definition.shards);
       const stores = "value" in request || request.type === "counter_add";
-      const tooLong = stores ? keyRefusal(this.#context, request.key) : null;
-      if (tooLong !== null) this.#fail(tooLong);
-      else if (isSentAway(this.#context, this.#peer)) this.#fail(REFUSAL.draining);
+      const refusal = (stores ? keyRefusal(this.#context, request.key) : null) ??
+        (isSentAway(this.#context, this.#peer) ? REFUSAL.draining : null) ??
+        (stores ? this.#charge(request, cache, shard) : null);
+      if (refusal !== null) this.#fail(refusal);
       else if (cache.elsewhere.has(shard) || this.#forwards?.holds(request)) {
         this.#serveElsewhere(request, shard);
       } else if (cache.logs === null) this.#serve(request, cache.shards[shard]!);
       else this.#serveOnLog(request, cache.logs[shard]!);
     }
     return request.request_id !== undefined;
+  }
+
+  /** Charges a write to the quotas, unless it is redirected: then the next broker does. */
+  #charge(request: CacheRequest, cache: Cache, shard: number): Refusal | null {
+    if (this.#quota === null || isTooLarge(request)) return null;
+    const isHere = !cache.elsewhere.has(shard);
+    if (!isHere && this.#context.forwards === null) return null;
+    const bytes = request.key.length + ("value" in request ? request.value.length : 0);
+    return this.#quota.write(1, bytes, isHere && cache.logs !== null);
   }
 
   #quickOnLog(

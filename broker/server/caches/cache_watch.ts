@@ -37,7 +37,7 @@ export async function watchCache(
   request: CacheWatchMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom();
+  const room = connection.makeRoom(peer);
   if (room !== null) await room;
   const wanted = find(context, peer, request);
   if ("code" in wanted) return refuse(context, peer, outbox, wanted);
@@ -47,7 +47,7 @@ export async function watchCache(
   const otherLog = identity?.refusal(request.log_id!, request.from_offset, peer.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const refusal = connection.reserveSubscription(id);
+  const refusal = connection.reserveSubscription(id, peer);
   if (refusal !== null) return refuse(context, peer, outbox, refusal);
   const { subscriberQueueBytes } = context.settings;
   const start = startOf(request, context.wallMs());

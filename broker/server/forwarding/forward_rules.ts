@@ -5,7 +5,7 @@
 import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
 import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
-import { REFUSAL } from "../refusal.ts";
+import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
 /** Brokers that are asked for one request, those asked twice included. */
@@ -80,6 +80,12 @@ function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
     case "storage_failed": {
       const refusal: Refusal = { code: codeIn(message, UNKNOWN_OUTCOMES) ?? "storage", message };
       return { kind: "refuse", outcome: "indeterminate", refusal };
+    }
+    case "overload": {
+      const prefix = `${QUOTA_REASON}: `;
+      if (!message.startsWith(prefix)) return null;
+      const refusal = overQuota(message.slice(prefix.length));
+      return { kind: "refuse", outcome: "refused", refusal };
     }
     case "unsupported":
       return { kind: "refuse", outcome: "refused", refusal: null };

@@ -21,7 +21,7 @@ import type {
 } from "./forward.ts";
 import { submitAlone } from "../streams/publish_request.ts";
 import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "../record_forms.ts";
-import { retryOf } from "../refusal.ts";
+import { QUOTA_REASON, retryOf } from "../refusal.ts";
 import { storageRefusal } from "../storage_refusal.ts";
 
 type Served = ForwardDone | ForwardRefused;
@@ -68,9 +68,24 @@ async function servePublish(
   const batch = { body, count, payloadBytes, blocks: blocks?.[0]?.slice() ?? null, publisher };
   const refusal = batchRefusal(shard, batch);
   if (refusal !== null) return refused("malformed", `${refusal.code}: ${refusal.message}`);
+  const bytes = payloadBytes + (batch.blocks?.length ?? 0);
+  const isStored = shard.served && shard.log !== null;
+  const overQuota = isStored ? chargeStored(context, grants, bytes, acked) : null;
+  if (overQuota !== null) return overQuota;
   // What one broker may have under way here is bounded where it is read.
   const budget = context.pipeline.createBudget();
   return answerTo(await submitAlone(context, { shard, batch, budget, acked }));
+}
+
+/** Only the quota of stored bytes applies here: the forwarding broker has charged the rates. */
+function chargeStored(
+  { quotas }: BrokerContext,
+  grants: Grants,
+  bytes: number,
+  isAcked = true,
+): ForwardRefused | null {
+  const refusal = quotas?.of(grants)?.writeForwarded(bytes, isAcked);
+  return refusal ? refused("overload", `${QUOTA_REASON}: ${refusal.message}`) : null;
 }
 
 function answerTo(outcome: PublishOutcome): Served {
@@ -117,6 +132,10 @@ async function serveCache(
   if (logs === null) return inMemory(cache.shards[shard], request, now, mayRead);
   const log = logs[shard]?.served;
   if (!log) return MOVED;
+  if (request.operation === "put" || request.operation === "counter_add") {
+    const overQuota = chargeStored(context, grants, request.key.length + request.value.length);
+    if (overQuota !== null) return overQuota;
+  }
   try {
     return await (request.operation === "counter_add" || request.operation === "counter_get"
       ? onCounters(await logs[shard]!.counters(), request, mayRead)

@@ -237,6 +237,11 @@ export class GroupRequests {
       hurry: this.#hurry.signal,
       gone: this.#gone.signal,
     };
+    const quota = this.#context.quotas?.of(this.#peer.grants);
+    if (quota && request.group !== undefined && !row.createsNoGroup) {
+      const refusal = quota.useGroup(shard, target.call.groups, request.group);
+      if (refusal !== null) return refusal;
+    }
     return await row.handle(request, target.call);
   }
 

@@ -17,6 +17,7 @@ import type { JobReference, JobView, NewJob, TickRule } from "../../core/mod.ts"
 import { LogIdentity } from "../log_identity.ts";
 import { featureRefusal, publisherOn } from "../record_forms.ts";
 import { forbidden, REFUSAL } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
 import type { JournalCall, Reply } from "../request_types.ts";
 
 const DEFAULT_DEDUPE_MS = 300_000;
@@ -41,6 +42,8 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   check(nameProblem("a producer", producer));
   const jobs = jobsOf(request.jobs, JOB_LIMITS.jobBytes, call);
   if (call.shard.log!.isOverfull) return REFUSAL.overfull;
+  const overQuota = chargeJobs(jobs, call);
+  if (overQuota !== null) return overQuota;
   const added = await call.groups.jobs.add({ producer, sequence, jobs }, keptGroup(request));
   const tenant = call.context.metrics.tenants.row(call.peer.tenant);
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
@@ -154,6 +157,8 @@ export async function putSchedule(request: wire.SchedulePutMessage, call: Journa
   check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
   const [body] = jobsOf([job], JOB_LIMITS.scheduledBytes, call);
+  const overQuota = chargeJobs([body!], call);
+  if (overQuota !== null) return overQuota;
   const rule: TickRule = { ...rest, ...every_ms !== undefined && { every_ms: Number(every_ms) } };
   return changed(
     request,
@@ -189,6 +194,13 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
 export function keptGroup({ group }: { readonly group?: string }): string | null {
   if (group !== undefined) check(nameProblem("the name of a group with settings", group));
   return group ?? null;
+}
+
+function chargeJobs(jobs: readonly NewJob[], { context, peer }: JournalCall): Refusal | null {
+  const quota = context.quotas?.of(peer.grants);
+  if (!quota) return null;
+  const bytes = jobs.reduce((sum, { payload, block }) => sum + payload.length + block.length, 0);
+  return quota.write(jobs.length, bytes, true);
 }
 
 function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: JournalCall): NewJob[] {

@@ -28,7 +28,8 @@ export type ManageRequest =
   | GroupDeleteMessage;
 
 /** Serves one request. @throws {GroupRefused} @throws {StorageError} */
-export async function manageGroup(request: ManageRequest, { groups }: JournalCall): Reply {
+export async function manageGroup(request: ManageRequest, call: JournalCall): Reply {
+  const { groups } = call;
   const group = groups.group(request.group);
   const { request_id } = request;
   switch (request.type) {
@@ -70,8 +71,11 @@ export async function manageGroup(request: ManageRequest, { groups }: JournalCal
         request_id,
       };
     }
-    case "group_delete":
-      return { type: "group_deleted", existed: await groups.delete(request.group), request_id };
+    case "group_delete": {
+      const existed = await groups.delete(request.group);
+      call.context.quotas?.groupDeleted(call.shard, request.group);
+      return { type: "group_deleted", existed, request_id };
+    }
   }
 }
 
@@ -95,6 +99,9 @@ export async function configureGroup(request: GroupConfigureMessage, call: Call)
     return { code: "invalid_request", message: "the stream has several leaders: name each shard" };
   }
   if (shards.some((shard) => catalog.groups!.holdOf(shard) !== null)) return REFUSAL.moving;
+  const quota = context.quotas?.of(grants);
+  const overQuota = quota?.useGroup(shards[0]!, await catalog.groups!.of(shards[0]!), group);
+  if (overQuota) return overQuota;
   const durable = await Promise.all(shards.map(async (shard) => {
     const groups = await catalog.groups!.of(shard);
     await confirmed(shard, groups.configure(group, { claims }));

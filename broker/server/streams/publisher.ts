@@ -34,6 +34,7 @@ import { isSentAway } from "../elsewhere.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
 import type { Outbox } from "../outbox.ts";
+import type { ClientQuota } from "../quotas/client_quota.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";
 import { PublishOrder } from "./publish_order.ts";
@@ -50,6 +51,9 @@ import type { PublishScope } from "./publish_scopes.ts";
  * further: its publisher feels it, where else the broker stored seconds of records.
  */
 const HELD_UP_BYTES = 512 * 1024;
+
+/** A publish that waits for a quota checks this often whether its connection has closed. */
+const THROTTLE_CHECK_MS = 250;
 
 /** What became of a publish frame, for the stream that carried it: a refusal is left to say. */
 export type PublishVerdict =
@@ -68,6 +72,9 @@ export class Publisher {
   readonly #tellsOffsets: boolean;
   readonly #tenant: TenantRow;
   readonly #order: PublishOrder;
+  readonly #quota: ClientQuota | null;
+  /** A publish waits for a quota, and its bytes are still in the read buffer. */
+  #isThrottled = false;
   #unanswered = 0;
   /** Bytes of publishes that may wait, handed to the pipeline and without an outcome. */
   #pendingBytes = 0;
@@ -95,6 +102,7 @@ export class Publisher {
     this.#order = new PublishOrder(peer, (answer) => this.#write(answer));
     this.#scopes = new PublishScopes(context.catalog.streams, peer);
     this.#tenant = context.metrics.tenants.row(peer.tenant);
+    this.#quota = context.quotas?.of(peer.grants) ?? null;
     this.#tellsOffsets = (peer.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
     this.#acksFollowWrite = context.settings.ackOnCommit || offers(peer, FEATURE_ACK_ON_COMMIT);
   }
@@ -108,7 +116,7 @@ export class Publisher {
   get full(): boolean {
     const window = this.peer.publishWindow || this.#context.settings.publishWindow || 256;
     return this.#waiting || this.#unanswered >= window || this.#heldUp ||
-      this.#forwards?.full === true;
+      this.#forwards?.full === true || this.#isThrottled;
   }
 
   get #heldUp(): boolean {
@@ -246,6 +254,43 @@ export class Publisher {
       now,
       stamp,
     );
+    if (this.#quota === null) this.#send(request, now);
+    else this.#sendWithinQuota(request, this.#quota);
+  }
+
+  #sendWithinQuota(request: PublishRequest, quota: ClientQuota, mayWait = true): void {
+    const { requestId, binary, acked, shard, batch, isNumbered } = request;
+    // A publish that is redirected is charged where it arrives.
+    if (shard.served || this.#canForward(request)) {
+      if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
+        return void this.#throttle(request, quota);
+      }
+      const bytes = batch.payloadBytes + (batch.blocks?.length ?? 0);
+      const refusal = quota.write(batch.count, bytes, shard.served && shard.log !== null, acked);
+      if (refusal !== null) return this.#turnAway(refusal, requestId, binary, acked, isNumbered);
+    }
+    this.#send(request, this.#context.nowMs());
+  }
+
+  /** Leaves the stream unread until the rates admit an unacknowledged publish. */
+  async #throttle(request: PublishRequest, quota: ClientQuota): Promise<void> {
+    this.#isThrottled = true;
+    quota.countDelay();
+    let isOpen: boolean;
+    do isOpen = await this.#context.quotas!.sleep(
+      Math.min(quota.waitMs, THROTTLE_CHECK_MS),
+    ); while (isOpen && !this.#budget.closed && quota.waitMs > 0);
+    if (isOpen) {
+      this.#sendWithinQuota(request, quota, false);
+      this.#context.pump();
+      this.#context.pipeline.ownPending();
+    } else this.#context.metrics.publish.result("dropped", 0);
+    this.#isThrottled = false;
+    this.#wakeReader();
+  }
+
+  #send(request: PublishRequest, now: number): void {
+    const { acked, shard, condition: stamp } = request;
     if (acked) this.#expect(request);
     this.#pendingBytes += this.#mayWait(request);
     this.#lastShard = shard;
@@ -289,16 +334,18 @@ export class Publisher {
 
   /** Has the shard's own broker take a publish; false: it is not for others, or cannot be sent. */
   #forward(request: PublishRequest): boolean {
-    const { forwards } = this.#context;
-    const { shard, condition, batch } = request;
-    // A producer's numbers do not travel: it is told where to go.
-    if (forwards === null || condition !== null || batch.count > MAX_FORWARDED_RECORDS) {
-      return false;
-    }
+    const { shard } = request;
+    if (!this.#canForward(request)) return false;
     if (shard.served && !this.#forwards!.holds(shard)) return false;
-    this.#forwards ??= new PublishForwards(this.#context, forwards, this.peer.token);
+    this.#forwards ??= new PublishForwards(this.#context, this.#context.forwards!, this.peer.token);
     this.#forwards.take(request);
     return true;
+  }
+
+  /** A producer's sequence numbers are not forwarded: it is redirected. */
+  #canForward({ condition, batch }: PublishRequest): boolean {
+    return this.#context.forwards !== null && condition === null &&
+      batch.count <= MAX_FORWARDED_RECORDS;
   }
 
   /** Does not write a publish: that is answered when it is acked, else counted. */

@@ -51,7 +51,7 @@ export async function subscribe(
   request: SubscribeMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom();
+  const room = connection.makeRoom(peer);
   if (room !== null) await room;
   const shard = shardFor(context, peer, request);
   if ("code" in shard) return refuse(context, peer, outbox, shard);
@@ -60,7 +60,7 @@ export async function subscribe(
   const otherLog = identity?.refusal(request.log_id!, next, peer.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const refusal = connection.reserveSubscription(id);
+  const refusal = connection.reserveSubscription(id, peer);
   if (refusal !== null) return refuse(context, peer, outbox, refusal);
   const content = contentFor(peer, shard, request);
   const { offsets } = content;

@@ -50,6 +50,10 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   const batch = { ...recordBatchOf(payloads), publisher };
   const refusal = isSentAway(context, peer) ? REFUSAL.draining : batchRefusal(shard, batch);
   if (refusal !== null) return refusal;
+  // A trim frees space, so no quota refuses it.
+  const quota = condition.kind === "trim" ? null : context.quotas?.of(peer.grants);
+  const overQuota = quota?.write(batch.count, batch.payloadBytes, true);
+  if (overQuota) return overQuota;
   const outcome = await submitAlone(context, { shard, batch, budget, condition, acked: true });
   if (request.type === "trim_before") return await trimmed(context, shard, request, outcome);
   const { publish, tenants } = context.metrics;

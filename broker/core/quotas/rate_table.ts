@@ -1,0 +1,86 @@
+// Token buckets for write rates, by key (spec/semantics.md §10.1). Pure: time is an argument.
+// Rules: a write is admitted while no bucket is in debt, and is then charged in full, so a batch
+// larger than the burst passes; a full bucket equals an absent one, and is removed.
+
+/** A rate limit; a rate of 0 is unlimited. */
+export interface RateLimits {
+  readonly publishMsgsPerSec: number;
+  readonly publishBytesPerSec: number;
+  /** A bucket's capacity, as time at its rate. */
+  readonly publishBurstMs: number;
+}
+
+/** The rate that is exceeded, and the whole milliseconds until a write is admitted again. */
+export interface RateExcess {
+  readonly limit: "publishMsgsPerSec" | "publishBytesPerSec";
+  readonly waitMs: number;
+}
+
+/** What is missing from full buckets at `atMs`, as the time that refills it. */
+interface Buckets {
+  messagesMs: number;
+  bytesMs: number;
+  atMs: number;
+}
+
+/** The buckets of tenants, or of principals. Times are monotonic milliseconds. */
+export class RateTable {
+  readonly #buckets = new Map<string, Buckets>();
+  readonly #maxKeys: number;
+  readonly #maxDebtMs: number;
+
+  /** Past `maxKeys` the oldest key is forgotten; debt past `maxDebtMs` is forgiven. */
+  constructor(maxKeys: number, maxDebtMs: number) {
+    this.#maxKeys = maxKeys;
+    this.#maxDebtMs = maxDebtMs;
+  }
+
+  /** Keys that have buckets. */
+  get size(): number {
+    return this.#buckets.size;
+  }
+
+  /** Why `key` may not write now; `null`: it may. */
+  excess(key: string, limits: RateLimits, nowMs: number): RateExcess | null {
+    const buckets = this.#buckets.get(key);
+    if (buckets === undefined) return null;
+    const { messagesMs, bytesMs, atMs } = buckets;
+    const debtMs = Math.max(messagesMs, bytesMs) - (nowMs - atMs) - limits.publishBurstMs;
+    if (debtMs <= 0) return null;
+    const limit = messagesMs >= bytesMs ? "publishMsgsPerSec" : "publishBytesPerSec";
+    return { limit, waitMs: Math.ceil(debtMs) };
+  }
+
+  /** Charges an admitted write. */
+  charge(key: string, limits: RateLimits, messages: number, bytes: number, nowMs: number): void {
+    const { publishMsgsPerSec, publishBytesPerSec, publishBurstMs } = limits;
+    if (publishMsgsPerSec === 0 && publishBytesPerSec === 0) return;
+    const buckets = this.#buckets.get(key) ?? this.#add(key, nowMs);
+    const [elapsedMs, maxMs] = [nowMs - buckets.atMs, publishBurstMs + this.#maxDebtMs];
+    const messagesMs = Math.max(0, buckets.messagesMs - elapsedMs);
+    const bytesMs = Math.max(0, buckets.bytesMs - elapsedMs);
+    buckets.messagesMs = Math.min(maxMs, messagesMs + costMs(messages, publishMsgsPerSec));
+    buckets.bytesMs = Math.min(maxMs, bytesMs + costMs(bytes, publishBytesPerSec));
+    buckets.atMs = nowMs;
+  }
+
+  /** Removes the buckets that are full again. */
+  sweep(nowMs: number): void {
+    for (const [key, { messagesMs, bytesMs, atMs }] of this.#buckets) {
+      if (nowMs - atMs >= Math.max(messagesMs, bytesMs)) this.#buckets.delete(key);
+    }
+  }
+
+  #add(key: string, nowMs: number): Buckets {
+    if (this.#buckets.size >= this.#maxKeys) {
+      this.#buckets.delete(this.#buckets.keys().next().value!);
+    }
+    const buckets = { messagesMs: 0, bytesMs: 0, atMs: nowMs };
+    this.#buckets.set(key, buckets);
+    return buckets;
+  }
+}
+
+function costMs(amount: number, perSecond: number): number {
+  return perSecond === 0 ? 0 : amount * 1000 / perSecond;
+}

@@ -1,0 +1,40 @@
+// What one connection takes of connection quotas (spec/semantics.md §10.2). Rule: it counts once
+// for each tenant and each principal that has authenticated on it, until it closes.
+
+import type { Refusal } from "../refusal.ts";
+import type { ClientQuota } from "./client_quota.ts";
+
+/** Principals that a connection counts for; a gateway may authenticate any number in its life. */
+export const MAX_PRINCIPALS = 1024;
+
+/** The quotas that one connection counts towards. */
+export class ConnectionSeats {
+  readonly #seats = {
+    tenant: new Map<string, ClientQuota>(),
+    principal: new Map<string, ClientQuota>(),
+  };
+
+  /** Counts the connection for a principal and its tenant, or returns why it cannot. */
+  take(quota: ClientQuota): Refusal | null {
+    const seats = this.#seats;
+    const scopes = (["principal", "tenant"] as const)
+      .filter((scope) => !seats[scope].has(quota.keys[scope]));
+    const refusal = quota.take("maxConnections", scopes);
+    if (refusal !== null) return refusal;
+    for (const scope of scopes) seats[scope].set(quota.keys[scope], quota);
+    if (seats.principal.size > MAX_PRINCIPALS) {
+      const [key, oldest] = seats.principal.entries().next().value!;
+      seats.principal.delete(key);
+      oldest.release("maxConnections", ["principal"]);
+    }
+    return null;
+  }
+
+  /** The connection has closed. */
+  release(): void {
+    for (const scope of ["principal", "tenant"] as const) {
+      for (const quota of this.#seats[scope].values()) quota.release("maxConnections", [scope]);
+      this.#seats[scope].clear();
+    }
+  }
+}

@@ -1,0 +1,24 @@
+// A connection counts once for each principal, and for a bounded number of them.
+
+import { silentLog } from "@felix/service";
+import { assertEquals } from "@std/assert";
+import type { Grants } from "../../auth/grants.ts";
+import { load } from "../../config/config_fixture.ts";
+import { makeParts } from "../../process/assemble.ts";
+import { ConnectionSeats, MAX_PRINCIPALS } from "./connection_seats.ts";
+import { Quotas } from "./quotas.ts";
+
+Deno.test("a gateway's connection counts for its newest principals, and once for a tenant", () => {
+  const env = { FELIX_TENANT_MAX_CONNECTIONS: "2", FELIX_PRINCIPAL_MAX_CONNECTIONS: "1" };
+  const quotas = Quotas.create(makeParts(load({ env }).settings, null, null, silentLog), () => 0)!;
+  const takes = (seats: ConnectionSeats, user: number, tenant = "t1") =>
+    seats.take(quotas.of({ tenant, subject: `${user}` } as Grants)!) === null;
+  const [gateway, second, third] = Array.from({ length: 3 }, () => new ConnectionSeats());
+  for (let user = 0; user <= MAX_PRINCIPALS; user++) {
+    assertEquals([takes(gateway!, user), takes(gateway!, user)], [true, true]);
+  }
+  assertEquals([takes(second!, 1), takes(second!, 0), takes(third!, -1)], [false, true, false]);
+  assertEquals(takes(third!, 1, "t2"), true);
+  gateway!.release();
+  assertEquals(takes(third!, 1), true);
+});
