@@ -13,6 +13,7 @@ import { asFelixError, judge } from "../link/retrier.ts";
 import { microtask } from "../microtask.ts";
 import { PendingCall } from "../pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { BrokerWriters } from "./broker_writers.ts";
 import { PublishWork } from "./publish_call.ts";
 import type { PublishCall, PublishRequest, PublishScope } from "./publish_call.ts";
@@ -26,6 +27,8 @@ import { StreamScope } from "./stream_scope.ts";
 
 /** Milliseconds without an answer after which a stream is given up, at least. */
 const STALL_MS = 30_000;
+/** Longest time for which a refusal for a quota also applies to later publishes to its shard. */
+const MAX_HOLD_MS = 1000;
 
 /** All publishes of one client. */
 export class Publisher implements LaneHost, WriterHost {
@@ -160,7 +163,12 @@ export class Publisher implements LaneHost, WriterHost {
       const { operation, resource, attempts } = call;
       const context = { operation, resource, broker, attempts };
       if (refusal.code === "stale_width") call.work.scope.route.forgetWidth();
-      return this.#failed(call, errorFromRefusal(refusal, context));
+      const error = errorFromRefusal(refusal, context);
+      if (refusal.reason === "tenant_quota") {
+        const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);
+        call.work.lane!.overQuota = { error, untilMs };
+      }
+      return this.#failed(call, error);
     }
     counters.publish.acked++;
     if (owner !== undefined) this.#forwarded(call, broker, owner);
@@ -277,7 +285,15 @@ export class Publisher implements LaneHost, WriterHost {
     const turn = roundRobin ? this.#turn++ % (publishConnections * publishStreams) : 0;
     const lane = scope.lane(shard, turn, () => new PublishLane(this, scope, shard, turn));
     call.work.lane = lane;
-    lane.enqueue(call);
+    const { overQuota } = lane;
+    if (overQuota === null || call.work.ack === 0) return lane.enqueue(call);
+    if (monotonicMs() >= overQuota.untilMs) {
+      lane.overQuota = null;
+      return lane.enqueue(call);
+    }
+    // The broker would refuse it too, at the expense of its other clients.
+    call.attempts++;
+    microtask(() => call.state !== "done" && this.#failed(call, overQuota.error));
   }
 
   #failed(call: PublishCall, error: FelixError): void {
@@ -287,7 +303,8 @@ export class Publisher implements LaneHost, WriterHost {
     if (decision.kind === "reject") return this.#reject(call, error);
     if (error.outcomeUnknown) call.ambiguous = true;
     const { route } = lane.scope;
-    if (lane.viaOwner && lane.shard !== null) route.forget(lane.shard, error.broker);
+    const isOwnerInDoubt = lane.viaOwner && error.detail?.reason !== "tenant_quota";
+    if (isOwnerInDoubt && lane.shard !== null) route.forget(lane.shard, error.broker);
     else if (error instanceof ShardUnavailableError) route.askAgain();
     if (decision.kind === "again") return this.#later(call, decision.delayMs);
     this.#again(call);

@@ -112,6 +112,35 @@ networkTest("of an owner that was lost others are asked before it is dialled aga
   assertEquals((await orders.publish("y", { timeoutMs: 20_000 })).attempts <= 2, true);
 });
 
+networkTest("an owner that refuses for a quota is asked again, not bypassed", async () => {
+  const memory = new MemoryBroker();
+  const features = (DEFAULT_FEATURES | FEATURE_SHARD_OWNERS | FEATURE_TOPOLOGY) >>> 0;
+  let refusals = 0;
+  await using owner = await ScriptedBroker.start({
+    publish(stream, { requestId }) {
+      if (refusals-- <= 0) return false;
+      const detail = { reason: "tenant_quota", retryAfterMs: 1n };
+      stream.refusePublish(requestId, "overloaded", "retry_after", detail);
+      return true;
+    },
+  }, { memory });
+  await using entry = await ScriptedBroker.start({
+    message(stream, message) {
+      if (message.type !== "shard_owners") return false;
+      const owners = [{ shard: 0, generation: 1n, node_id: "a", addr: owner.address }];
+      stream.send({ type: "shard_owners_view", owners, request_id: message.request_id });
+      return true;
+    },
+  }, { memory, features });
+  await using client = await connectTo(entry);
+  const orders = client.stream("orders");
+  while ((await orders.publish("x")).broker !== owner.address);
+  const asked = entry.of("shard_owners").length;
+  refusals = 1;
+  assertEquals((await orders.publish("y")).broker, owner.address);
+  assertEquals(entry.of("shard_owners").length, asked);
+});
+
 networkTest("shards beyond the limit share the pooled streams, hashed by name", async () => {
   const memory = new MemoryBroker({ wide: 8 });
   const streams = new Map<string, Set<BrokerStream>>();

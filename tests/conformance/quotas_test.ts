@@ -5,6 +5,7 @@ import { OverloadedError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { developmentPermissions } from "../../broker/dev/state.ts";
 import { connectTo } from "../support/dev_client.ts";
+import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 
@@ -192,6 +193,25 @@ Deno.test("quotas: a wait longer than the call's timeout is reported at once", a
   // A producer's calls have no timeout by default.
   const { idempotent: _, ...writes } = writesOf(client);
   for (const write of Object.values(writes)) await assertRefused(write, setting);
+});
+
+Deno.test("quotas: a client sends no publish during the retry time", async () => {
+  const setting = "FELIX_TENANT_PUBLISH_MSGS_PER_SEC";
+  await using broker = await start({ [setting]: "1" });
+  await using client = await connectTo(broker, ONCE);
+  const events = client.stream("events");
+  await events.publishBatch(numbers(100));
+  for (const text of numbers(50)) await assertRefused(() => events.publish(text), setting);
+  assert(await broker.metric("felix_quota_refusals_total") < 10);
+});
+
+testWithPermissions("quotas: the development command takes them", async () => {
+  const setting = "FELIX_TENANT_MAX_SUBSCRIPTIONS";
+  const env = { FELIX_QUOTA_OVERRIDES: "t1:tenant_max_subscriptions=1" };
+  await using broker = await DevBroker.start({ launcher: true, env });
+  await using client = await connectTo(broker, ONCE);
+  await client.stream("events").subscribe();
+  await assertRefused(() => client.stream("events").subscribe(), setting);
 });
 
 Deno.test("quotas: a busy client makes do with the connections that it has", async () => {

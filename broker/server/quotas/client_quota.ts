@@ -29,6 +29,9 @@ export interface QuotaLedger extends Readonly<Record<Held, ByScope<Tally>>> {
 
 const SCOPES = ["principal", "tenant"] as const;
 
+/** A client is asked to wait a tenth of the burst, up to this, so that it is refused less often. */
+const PAUSE_MS = 100;
+
 const UNITS: Readonly<Record<Limit, string>> = {
   publishMsgsPerSec: "messages per second",
   publishBytesPerSec: "bytes per second",
@@ -132,10 +135,11 @@ export class ClientQuota {
     const { rates } = this.#ledger;
     const own = rates.principal.excess(this.keys.principal, this.#limits.principal, nowMs);
     const shared = rates.tenant.excess(this.keys.tenant, this.#limits.tenant, nowMs);
-    if (shared !== null && shared.waitMs > (own?.waitMs ?? 0)) {
-      return this.#refuse("tenant", shared.limit, shared.waitMs);
-    }
-    return own && this.#refuse("principal", own.limit, own.waitMs);
+    const isShared = shared !== null && shared.waitMs > (own?.waitMs ?? 0);
+    const [scope, excess] = isShared ? ["tenant", shared] as const : ["principal", own] as const;
+    if (excess === null) return null;
+    const pauseMs = Math.min(PAUSE_MS, Math.floor(this.#limits[scope].publishBurstMs / 10));
+    return this.#refuse(scope, excess.limit, Math.max(excess.waitMs, pauseMs));
   }
 
   #store(bytes: number): Refusal | null {
