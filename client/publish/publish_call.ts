@@ -13,6 +13,8 @@ const HEADER_BYTES = 12;
 
 /** The way of a call to its shard; `PublishLane` is the one there is. */
 export interface CallLane {
+  /** The last refusal for a quota, and the monotonic time until which nothing is sent. */
+  overQuota: { readonly error: FelixError; readonly untilMs: number } | null;
   readonly scope: PublishScope;
   /** `null`: the stream's width is not known. */
   readonly shard: number | null;

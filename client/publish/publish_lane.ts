@@ -34,8 +34,7 @@ export class PublishLane implements CallLane {
   viaOwner = false;
   /** Calls given to the writer and not settled by it. */
   outstanding = 0;
-  /** The last refusal for a quota, and the monotonic time until which nothing is sent. */
-  overQuota: { readonly error: FelixError; readonly untilMs: number } | null = null;
+  overQuota: CallLane["overQuota"] = null;
   readonly #host: LaneHost;
   readonly #queue: Deque<PublishCall> = new Deque();
   #writer: PublishWriter | null = null;

@@ -4,8 +4,6 @@
 
 import type { FelixClient } from "@felix/client";
 import { OverloadedError } from "@felix/client/errors";
-import { mintDevelopmentToken } from "../../broker/dev/development_token.ts";
-import { developmentPermissions } from "../../broker/dev/state.ts";
 import type { Target } from "./cell.ts";
 import { sleep } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -78,12 +76,7 @@ async function main(seconds = 10, quota = 1000, batch = 10): Promise<void> {
     env: { FELIX_TENANT_PUBLISH_QUOTAS: `${NOISY}:0:${quota}` },
   });
   const target = { hostname: "127.0.0.1", port: broker.port, caFile: broker.caFile };
-  const token = await mintDevelopmentToken(broker.state, {
-    tenant: NOISY,
-    principal: "p:noisy",
-    permissions: developmentPermissions(NOISY),
-    ttlSeconds: 86_400,
-  });
+  const token = await broker.mintFullToken("p:noisy", NOISY);
   const perSecond = EXCESS * quota;
   const noise = { target: { ...target, tenant: NOISY, token }, perSecond, batch, seconds };
   await using neighbour = await connectFelix({ ...target, token: broker.token });

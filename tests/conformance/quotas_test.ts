@@ -3,7 +3,6 @@
 import type { ConnectOptions, FelixClient } from "@felix/client";
 import { OverloadedError } from "@felix/client/errors";
 import { assert, assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
-import { developmentPermissions } from "../../broker/dev/state.ts";
 import { connectTo } from "../support/dev_client.ts";
 import { testWithPermissions } from "../support/permissions.ts";
 import { poll } from "../support/poll.ts";
@@ -20,7 +19,7 @@ async function connectAs(
   subject: string,
   options: Partial<ConnectOptions> = ONCE,
 ): Promise<FelixClient> {
-  const token = await broker.mintToken(developmentPermissions(broker.tenant), subject);
+  const token = await broker.mintFullToken(subject);
   return await connectTo(broker, { token, ...options });
 }
 
@@ -168,7 +167,7 @@ Deno.test("quotas: every write is charged and refused, and an override exempts",
   }
 });
 
-Deno.test("quotas: clients wait for the retry time, and producers and queues keep order", async () => {
+Deno.test("quotas: clients wait and retry, and producers and queues keep order", async () => {
   await using broker = await start({
     FELIX_TENANT_PUBLISH_MSGS_PER_SEC: "100",
     FELIX_TENANT_PUBLISH_BURST_MS: "100",

@@ -284,6 +284,13 @@ export class DevBroker implements AsyncDisposable {
     return this.#machine?.sign(request) ?? mintDevelopmentToken(this.state, request);
   }
 
+  /** A token that may do everything in a tenant, by default the development one. */
+  mintFullToken(principal: string, tenant = this.tenant): Promise<string> {
+    const permissions = developmentPermissions(tenant);
+    const request = { tenant, principal, permissions, ttlSeconds: 3600 };
+    return this.#machine?.sign(request) ?? mintDevelopmentToken(this.state, request);
+  }
+
   /** Text of a page of the metrics listener. */
   async page(path: string): Promise<{ status: number; text: string }> {
     const running = this.#process;

@@ -37,7 +37,7 @@ Deno.test("rates: no interval admits more than its rate, the burst and one write
   }));
 });
 
-Deno.test("rates: the wait is exact, sweeps change nothing, and other keys are not affected", () => {
+Deno.test("rates: the wait is exact, sweeps change nothing, and keys are independent", () => {
   fc.assert(fc.property(limits, writes, (limits, writes) => {
     const [table, swept] = [new RateTable(10, Infinity), new RateTable(10, Infinity)];
     let nowMs = 0;
