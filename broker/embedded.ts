@@ -6,7 +6,6 @@ import { TokenGrants } from "./auth/permissions.ts";
 import type { Catalog as WholeCatalog } from "./catalog/catalog.ts";
 import { defaultSettings } from "./config/load.ts";
 import type { BrokerSettings as AllSettings } from "./config/settings.ts";
-import { DEFAULT_PEER_SETTINGS } from "./peers/mod.ts";
 import { startBroker as start } from "./server/server.ts";
 import type { BrokerOptions as AllOptions, RunningBroker } from "./server/server.ts";
 
@@ -21,77 +20,25 @@ const NO_QUOTA = {
   maxGroups: 0,
 } as const;
 
-/** Settings that came later, with their defaults. */
-export const LATER_SETTINGS = {
-  workers: 1,
-  tcpListener: "auto",
-  tcpIdleTimeoutMs: 60_000,
-  webOrigins: null,
-  webPlaintext: false,
-  webTrustedProxies: null,
-  tlsClientCa: null,
-  tlsCipherSuites: null,
-  readinessCatchUpMs: 0,
-  maxKeyBytes: 65_535,
-  nodeId: null,
-  nodeAdvertiseAddr: null,
-  nodeZone: null,
-  nodeCredentialsFile: null,
-  nodeToken: null,
-  nodeTokenFile: null,
-  nodeRefreshTokenFile: null,
-  controlplaneSyncIntervalMs: 2000,
-  internalTransport: "quic",
-  internal: {
-    bind: { hostname: "0.0.0.0", port: 5001 },
-    tls: null,
-    peers: DEFAULT_PEER_SETTINGS,
-    suspectAfterMs: 2000,
-    isLeaseStrict: false,
-    copies: { maxRebuilds: 1, rebuildBytesPerSecond: 0, moveBytesPerSecond: 0 },
-    moveHoldMs: 2000,
-    moveHoldMax: 1024,
-    quorumTimeoutMs: 5000,
-    partitionFile: null,
-    dialBind: null,
-  },
-  durableStorageDir: null,
-  fsyncMode: "on_commit",
-  fsyncIntervalMs: 250,
-  groupAckFsync: "on_commit",
-  jobMemoryBytes: 536_870_912,
-  segmentBytes: 268_435_456,
-  retentionBytes: null,
-  retentionSeconds: null,
-  retentionIntervalSeconds: 60,
-  recordHeaders: true,
-  recordPublishers: false,
-  indexSpacingBytes: 4096,
-  maxRecordsPerRead: 10_000,
-  verifyAllOnOpen: false,
-  diskReserveBytes: null,
-  scrubBytesPerSecond: 2_097_152,
-  scrubIntervalSeconds: 3600,
-  repairChecksumTail: false,
-  compactionBytesPerSecond: 67_108_864,
-  storageFaultFile: null,
-  groups: {
-    visibilityMs: 30_000,
-    maxVisibilityMs: 43_200_000,
-    maxWaitMs: 30_000,
-    maxAttempts: 5,
-    maxInFlight: 10_000,
-  },
-  quotas: {
-    tenant: { ...NO_QUOTA, maxStoredBytes: 0 },
-    principal: NO_QUOTA,
-    publishOverrides: null,
-    overrides: null,
-  },
-} as const satisfies Partial<AllSettings>;
+/** The settings of the first release, which programs may read without checking for `undefined`. */
+// deno-fmt-ignore
+type FirstSetting =
+  | "quicBind" | "quicAlpnBind" | "quicEngine" | "tlsCert" | "tlsKey" | "tlsRequireCert"
+  | "tlsCertExport" | "tlsRequireAlpn" | "metricsBind" | "keepaliveMs" | "maxIdleTimeoutMs"
+  | "controlplaneUrl" | "controlplaneCa" | "jwksFile" | "jwksUrl" | "jwksStaleMaxSeconds"
+  | "catalogFile" | "clientAdvertiseAddr" | "regionId" | "pubWorkersPerConn" | "pubQueueDepth"
+  | "publishInflightBytes" | "publishConnInflightBytes" | "publishWindow" | "pubIngressWait"
+  | "publishQueueWaitMs" | "ackOnCommit" | "ackWaitTimeoutMs" | "maxFrameBytes"
+  | "pubConnRecvWindow" | "pubStreamRecvWindow" | "preauthMaxFrameBytes"
+  | "preauthMaxStreamsPerConn" | "authTimeoutMs" | "maxClientConnections" | "maxConnectionsPerIp"
+  | "maxSubscriptionsPerConn" | "tenantMetricsMax" | "eventBatchMaxEvents" | "eventBatchMaxBytes"
+  | "eventBatchMaxDelayUs" | "subscriberQueueCapacity" | "subscriberQueueCapacityMax"
+  | "subscriberQueueBytes" | "subQueuePolicy" | "subFlushMaxItems" | "subMaxBytesPerWrite"
+  | "streamRingRecords" | "streamRingBytes" | "cacheMemoryBytes" | "shutdownDrainTimeoutMs"
+  | "shutdownPredrainMs" | "devFile" | "devInfo" | "log" | "logFormat" | "stopWithStdin";
 
-/** Every setting, as `docs/configuration.md` lists them; those that came later have defaults. */
-export type BrokerSettings = WithOptional<AllSettings, keyof typeof LATER_SETTINGS>;
+/** Every setting of `docs/configuration.md`. Those added since the first release are optional. */
+export type BrokerSettings = WithOptional<AllSettings, Exclude<keyof AllSettings, FirstSetting>>;
 
 /** What one broker serves; without `groups` it has no consumer groups. */
 export type Catalog = WithOptional<WholeCatalog, "groups">;

@@ -10,11 +10,10 @@ import { LOG, TOKENS } from "../tests/support/embedded.ts";
 import { ListedCatalog } from "./catalog/catalog.ts";
 import { createBrokerMetrics } from "./metrics/counters.ts";
 import { defaultSettings } from "./config/load.ts";
-import { allGrants, LATER_SETTINGS, startBroker } from "./embedded.ts";
+import { allGrants, startBroker } from "./embedded.ts";
 
 Deno.test("what an embedding program leaves out has the default of a process", () => {
   const settings = load().settings;
-  assertEquals({ ...settings, ...LATER_SETTINGS }, settings);
   assertEquals(defaultSettings(), { ...settings, jwksFile: null, catalogFile: null });
 });
 
