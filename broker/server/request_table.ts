@@ -27,7 +27,7 @@ const WRITE = {
   bytes: writeBytes,
   handle: answerWrite,
 } as const;
-const INSPECT = { owner: "journal", permissions: ["group.read"] } as const;
+const INSPECT = { owner: "journal", permissions: ["group.read"], createsNoGroup: true } as const;
 const CONSUME = { owner: "journal", permissions: ["group.consume"] } as const;
 const MANAGE = { owner: "journal", permissions: ["group.manage"] } as const;
 const PRODUCE = {
@@ -65,7 +65,7 @@ const REQUESTS: RequestTable = {
   group_discard: { ...MANAGE, handle: manageGroup },
   group_redrive: { ...MANAGE, handle: manageGroup },
   group_seek: { ...MANAGE, handle: manageGroup },
-  group_delete: { ...MANAGE, handle: manageGroup },
+  group_delete: { ...MANAGE, createsNoGroup: true, handle: manageGroup },
   group_configure: { owner: "handler", feature: "deno_jobs", handle: configureGroup },
 
   "deno.job_add": { ...PRODUCE, bytes: ({ jobs: all }) => jobs.bytesOf(all), handle: jobs.add },

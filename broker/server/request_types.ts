@@ -65,6 +65,8 @@ export interface JournalRow<Request> extends HandledRow<Request, JournalCall> {
   /** All are needed. */
   readonly permissions:
     readonly ("group.read" | "group.consume" | "group.manage" | "stream.publish")[];
+  /** It cannot create the group that it names, so the quota of groups does not apply. */
+  readonly createsNoGroup?: true;
   /** The handler may wait for long, and confirms the leadership itself afterwards. */
   readonly waits?: true;
 }

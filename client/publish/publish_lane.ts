@@ -34,6 +34,7 @@ export class PublishLane implements CallLane {
   viaOwner = false;
   /** Calls given to the writer and not settled by it. */
   outstanding = 0;
+  overQuota: CallLane["overQuota"] = null;
   readonly #host: LaneHost;
   readonly #queue: Deque<PublishCall> = new Deque();
   #writer: PublishWriter | null = null;
