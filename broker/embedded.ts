@@ -11,15 +11,6 @@ import type { BrokerOptions as AllOptions, RunningBroker } from "./server/server
 
 type WithOptional<T, Later extends keyof T> = Omit<T, Later> & Partial<Pick<T, Later>>;
 
-const NO_QUOTA = {
-  publishMsgsPerSec: 0,
-  publishBytesPerSec: 0,
-  publishBurstMs: 1000,
-  maxConnections: 0,
-  maxSubscriptions: 0,
-  maxGroups: 0,
-} as const;
-
 /** The settings of the first release, which programs may read without checking for `undefined`. */
 // deno-fmt-ignore
 type FirstSetting =

@@ -62,7 +62,9 @@ Deno.test("deleting a credential ends its clients and its users' clients", async
     assertInstanceOf(error, AuthError);
     assert(!error.retryable && error.message.includes("deleted"), error.message);
   }
-  await assertRejects(() => backend.stream("orders").publish("after"), AuthError, "deleted");
+  // Brokers learn of it one by one, and a publish that a stream's end cuts off is undecided.
+  const publish = () => backend.stream("orders").publish("after");
+  await poll(() => assertRejects(publish, AuthError, "deleted"), PATIENT);
   await assertRejects(() => tokenOf(backend), Error, "deleted");
 
   await using successor = await connect({ credentials: await create() });
@@ -71,8 +73,8 @@ Deno.test("deleting a credential ends its clients and its users' clients", async
   await successor.stream("orders").publish("again");
   for await (const event of unaffected) if (event.text() === "again") break;
   for (const address of addresses) {
-    const options = { ...reach, token, addresses: address };
-    await assertRejects(() => connect(options), AuthError, DELETED);
+    const visit = () => connect({ ...reach, token, addresses: address }).then((c) => c.close());
+    await poll(() => assertRejects(visit, AuthError, DELETED), PATIENT);
   }
 
   // The revoked clients are still open, so only the brokers can have closed their connections.
