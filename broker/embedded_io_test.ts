@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { grantsFrom } from "./auth/permissions.ts";
-import { load } from "./config/config_fixture.ts";
+import { load } from "./config/testing/config_fixture.ts";
 import { nativeTransport } from "@felix/transport";
 import { testCertificates } from "../tests/support/certificates.ts";
 import { LOG, TOKENS } from "../tests/support/embedded.ts";

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
-import { FelixError } from "./failure/felix_error.ts";
+import { FelixError } from "./errors/felix_error.ts";
 import { connectTo, networkTest } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";
 

@@ -1,14 +1,14 @@
 // The client: puts the parts together, keeps the clockwork going (time limits, discovery) and
 // ends everything in order (spec/client.md §3, §15).
 
-import { requireName } from "./bytes.ts";
+import { requireName } from "./internal/bytes.ts";
 import { CacheEngine } from "./cache/cache_engine.ts";
 import { FelixCache } from "./cache/cache_handle.ts";
 import type { CacheHandle } from "./cache/cache_handle.ts";
 import { FelixCounters } from "./cache/counter_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import { Watches } from "./cache/watches.ts";
-import { CallGuard } from "./call_guard.ts";
+import { CallGuard } from "./call/call_guard.ts";
 import type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
 import { creatingHandle } from "./create/creating_handle.ts";
 import { Creator } from "./create/creation.ts";
@@ -17,9 +17,9 @@ import {
   InvalidArgumentError,
   TimeoutError,
   UnsupportedError,
-} from "./failure/classes.ts";
-import { serves } from "./features.ts";
-import type { FeatureName } from "./features.ts";
+} from "./errors/classes.ts";
+import { serves } from "./config/features.ts";
+import type { FeatureName } from "./config/features.ts";
 import { FelixGroup } from "./groups/group_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
 import { Groups } from "./groups/groups.ts";
@@ -31,29 +31,29 @@ import { countQueues, findQueues } from "./jobs/list_queues.ts";
 import { FelixQueue } from "./jobs/queue_handle.ts";
 import { retentionOf } from "./jobs/queue_settings.ts";
 import type { QueueHandle, QueueOptions, QueueSummary } from "./jobs/queue_types.ts";
-import { withCredentials } from "./credential_options.ts";
-import * as known from "./known_options.ts";
-import type { Broker } from "./link/broker.ts";
-import type { ClientCore } from "./link/client_core.ts";
-import { controlPlaneLink } from "./link/control_plane_link.ts";
-import { Fleet } from "./link/fleet.ts";
-import { withRetries } from "./link/retrier.ts";
+import { withCredentials } from "./config/credential_options.ts";
+import * as known from "./internal/known_options.ts";
+import type { Broker } from "./connection/broker.ts";
+import type { ClientCore } from "./connection/client_core.ts";
+import { controlPlaneLink } from "./connection/control_plane_link.ts";
+import { Fleet } from "./connection/broker_set.ts";
+import { withRetries } from "./connection/retrier.ts";
 import { Counters } from "./metrics.ts";
 import type { ClientMetrics } from "./metrics.ts";
-import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
+import type { ConnectOptions, CredentialConnectOptions } from "./config/options.ts";
 import { Producers } from "./publish/idempotent_producer.ts";
 import { Publisher } from "./publish/publisher.ts";
 import { Queries } from "./routing/queries.ts";
 import type { Route } from "./routing/route.ts";
 import { Routes } from "./routing/routes.ts";
-import { TurnClock } from "./turn_clock.ts";
+import { TurnClock } from "./call/turn_clock.ts";
 import { backgroundInterval } from "./runtime/runtime.ts";
-import { resolveSettings } from "./settings.ts";
-import type { Settings } from "./settings.ts";
-import { FelixStream } from "./stream_handle.ts";
-import type { StreamHandle } from "./stream_handle.ts";
+import { resolveSettings } from "./config/settings.ts";
+import type { Settings } from "./config/settings.ts";
+import { FelixStream } from "./stream/stream_handle.ts";
+import type { StreamHandle } from "./stream/stream_handle.ts";
 import { Subscriptions } from "./subscribe/subscriptions.ts";
-import { startTimeout } from "./timeout.ts";
+import { startTimeout } from "./internal/timeout.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
 import { staticToken } from "./token/token_provider.ts";
 import type { TokenProvider } from "./token/token_provider.ts";

@@ -4,12 +4,12 @@
 import type { CacheHandle } from "./cache/cache_handle.ts";
 import type { CounterHandle } from "./cache/counter_handle.ts";
 import type { GroupHandle, GroupOptions, StreamGroupOptions } from "./groups/group_types.ts";
-import type { FeatureName } from "./features.ts";
+import type { FeatureName } from "./config/features.ts";
 import type { Inspector } from "./inspect/inspect_types.ts";
 import type { QueueHandle, QueueOptions, QueueSummary, SchemaInput } from "./jobs/queue_types.ts";
 import type { ClientStatus } from "./hooks.ts";
 import type { ClientMetrics } from "./metrics.ts";
-import type { StreamHandle } from "./stream_handle.ts";
+import type { StreamHandle } from "./stream/stream_handle.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
 

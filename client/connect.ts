@@ -2,8 +2,8 @@
 
 import { connect as connectWith } from "./client.ts";
 import type { FelixClient } from "./client_types.ts";
-import { ambientOptions } from "./configuration.ts";
-import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
+import { ambientOptions } from "./connect_from_environment.ts";
+import type { ConnectOptions, CredentialConnectOptions } from "./config/options.ts";
 
 /**
  * Connects to Felix. Resolves once one broker was reached and accepted the token.

@@ -3,8 +3,8 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects, assertThrows } from "@std/assert";
 import { connect } from "./client.ts";
-import { AuthError, ConnectionError, InvalidArgumentError } from "./failure/classes.ts";
-import type { ConnectOptions } from "./options.ts";
+import { AuthError, ConnectionError, InvalidArgumentError } from "./errors/classes.ts";
+import type { ConnectOptions } from "./config/options.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
 import { connectTo, networkTest, until } from "./testing/fixture.ts";
 import { testCertificates } from "../tests/support/certificates.ts";

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import type { FelixClient } from "./client_types.ts";
-import { NotFoundError } from "./failure/classes.ts";
+import { NotFoundError } from "./errors/classes.ts";
 import { connectTo, networkTest } from "./testing/fixture.ts";
 import { MemoryBroker } from "./testing/memory_broker.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";

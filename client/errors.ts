@@ -12,5 +12,5 @@
  *
  * @module
  */
-export * from "./failure/felix_error.ts";
-export * from "./failure/classes.ts";
+export * from "./errors/felix_error.ts";
+export * from "./errors/classes.ts";

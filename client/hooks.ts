@@ -1,8 +1,8 @@
 // How a program watches a client: a logger and hooks. The rule: neither may disturb the client; an
 // exception from a hook is logged once and dropped (spec/client.md §16).
 
-import type { FelixError } from "./failure/felix_error.ts";
-import { OptionNames, printWarning } from "./option_names.ts";
+import type { FelixError } from "./errors/felix_error.ts";
+import { OptionNames, printWarning } from "./internal/option_names.ts";
 import type { Offset } from "./types.ts";
 
 /** Named facts of a log line; the names are stable. */

@@ -2,7 +2,7 @@
 // sanitizers are on: what a closed client leaves behind fails the test.
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
-import { ClosedError, ConnectionError, OutcomeUnknownError } from "./failure/classes.ts";
+import { ClosedError, ConnectionError, OutcomeUnknownError } from "./errors/classes.ts";
 import type { BrokerStream } from "./testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "./testing/fixture.ts";
 import { ScriptedBroker } from "./testing/scripted_broker.ts";

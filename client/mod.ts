@@ -25,9 +25,9 @@
  * @module
  */
 export { connect } from "./connect.ts";
-export { configFromEnv, connectFromEnv } from "./configuration.ts";
+export { configFromEnv, connectFromEnv } from "./connect_from_environment.ts";
 export type { FelixClient, HandleOptions, NamespaceView } from "./client_types.ts";
-export type { StreamHandle } from "./stream_handle.ts";
+export type { StreamHandle } from "./stream/stream_handle.ts";
 export type { CacheHandle, CachePutOptions, CacheWriteOptions } from "./cache/cache_handle.ts";
 export type { CacheEntry } from "./cache/versioned.ts";
 export type { KeyPage, KeysOptions } from "./cache/cache_keys.ts";
@@ -54,7 +54,7 @@ export type {
   Verdict,
   WorkerRetry,
   WorkerStats,
-} from "./groups/worker_types.ts";
+} from "./groups/worker/worker_types.ts";
 export type * from "./jobs/queue_types.ts";
 export type {
   ConnectOptions,
@@ -63,9 +63,9 @@ export type {
   FlowLimits,
   PoolOptions,
   TlsOptions,
-} from "./options.ts";
+} from "./config/options.ts";
 export type { Credentials, CredentialsSource } from "./token/credentials.ts";
-export type { ReconnectPolicy } from "./retry_policy.ts";
+export type { ReconnectPolicy } from "./call/retry_policy.ts";
 export type { PublishOptions, PublishResult } from "./publish/publish_options.ts";
 export type {
   IdempotentProducer,
@@ -82,7 +82,7 @@ export type {
 } from "./publish/record_blocks.ts";
 export type { TrimOptions, TrimResult } from "./publish/trim.ts";
 export type { ShardChoice } from "./routing/shard_choice.ts";
-export type { ReadOptions, StoredRecord, StreamPage } from "./read/stream_page.ts";
+export type { ReadOptions, StoredRecord, StreamPage } from "./stream/stream_page.ts";
 export type { Batcher, BatcherOptions, WritableRecord } from "./publish/batcher.ts";
 export type { OverflowPolicy, SubscribeOptions } from "./subscribe/subscribe_options.ts";
 export type { Subscription, SubscriptionStats } from "./subscribe/subscription.ts";
@@ -94,7 +94,7 @@ export type {
   ShardPositions,
   StreamCheckpoint,
 } from "./subscribe/sharded_types.ts";
-export type { FeatureName } from "./features.ts";
+export type { FeatureName } from "./config/features.ts";
 export type { ClientHooks, ClientStatus, FelixLogger, LogFields } from "./hooks.ts";
 export type { ClientMetrics } from "./metrics.ts";
 export type { TokenProvider } from "./token/token_provider.ts";
@@ -112,7 +112,7 @@ export type {
   StartPosition,
   StreamRouting,
 } from "./types.ts";
-export type { FelixError } from "./failure/felix_error.ts";
+export type { FelixError } from "./errors/felix_error.ts";
 export type {
   ByteStream,
   CloseInfo,

@@ -6,8 +6,8 @@ import { FEATURE_IDEMPOTENT_PRODUCER, FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } f
 import { nativeTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import type { FelixClient } from "./client_types.ts";
-import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./failure/classes.ts";
-import type { ConnectOptions } from "./options.ts";
+import { ConnectionError, OutcomeUnknownError, TimeoutError } from "./errors/classes.ts";
+import type { ConnectOptions } from "./config/options.ts";
 import { connectTo, networkTest, until } from "./testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "./testing/scripted_broker.ts";
 import type { Script } from "./testing/scripted_broker.ts";

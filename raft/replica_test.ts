@@ -10,7 +10,7 @@ import { ReplicatedState } from "./machine/replicated_state.ts";
 import { RaftError } from "./raft_error.ts";
 import { Replica } from "./replica.ts";
 import type { Outcome } from "./replica.ts";
-import { ReplicaGroup, saved, sealed } from "./replica_fixture.ts";
+import { ReplicaGroup, saved, sealed } from "./testing/replica_fixture.ts";
 import { decodeSnapshot, encodeSnapshot, snapshotBody } from "./snapshot/format.ts";
 
 const NEVER = { everyEntries: Infinity, everyBytes: Infinity, keptEntries: 0 };

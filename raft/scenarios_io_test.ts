@@ -2,7 +2,7 @@
 // written anew with `deno test -A raft/scenarios_io_test.ts -- --update`; then review its diff.
 
 import { assertEquals } from "@std/assert";
-import { Scenario } from "./scenario_fixture.ts";
+import { Scenario } from "./testing/scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
 

@@ -18,7 +18,7 @@ export { EXIT } from "./process/exit.ts";
 export { exitOnInternalErrors } from "./process/internal_errors.ts";
 export { ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
-export { boundedText } from "./rights/bounded_text.ts";
+export { boundedText } from "./auth/bounded_text.ts";
 export {
   ALL_BROKER_ACTIONS,
   BROKER_ACTIONS,
@@ -27,8 +27,8 @@ export {
   splitKeys,
   splitPermission,
   VIEW_CLUSTER,
-} from "./rights/permission.ts";
-export * from "./rights/token_parts.ts";
+} from "./auth/permission.ts";
+export * from "./auth/token_parts.ts";
 export { readArguments } from "./settings/arguments.ts";
 export { ConfigError } from "./settings/config_error.ts";
 export type { ConfigErrorCode } from "./settings/config_error.ts";

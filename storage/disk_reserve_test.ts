@@ -4,10 +4,10 @@ import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { SimulatedDisk } from "./disk/simulated_disk.ts";
 import { DiskReserve } from "./disk_reserve.ts";
 import { StorageCounters } from "./log/storage_counters.ts";
-import { CacheLog } from "./projections/cache_log.ts";
+import { CacheLog } from "./projections/cache/cache_log.ts";
 import { CounterLog } from "./projections/counter_log.ts";
-import { Pace } from "./projections/pace.ts";
-import { ValueMemory } from "./projections/value_memory.ts";
+import { Pace } from "./projections/throttle.ts";
+import { ValueMemory } from "./projections/cache/value_memory.ts";
 import { StorageError } from "./storage_error.ts";
 import { LogStore } from "./store.ts";
 

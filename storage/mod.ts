@@ -30,11 +30,11 @@ export { shardDirectoryName, shardLabel } from "./format/shard_directory.ts";
 export type { ShardKey } from "./format/shard_directory.ts";
 export { encodeTrimBody } from "./format/trim_body.ts";
 export type { TrimBody } from "./format/trim_body.ts";
-export type { Trim } from "./log/landmarks.ts";
+export type { Trim } from "./log/metadata/landmarks.ts";
 export { EncodeBuffer } from "./log/encode_buffer.ts";
 export type { BodyShape, LogBody } from "./log/log_bodies.ts";
 export type { BodyPage, LogPage, ReadLimits, RunPage } from "./log/log_read.ts";
-export type { Generations } from "./log/generations.ts";
+export type { Generations } from "./log/metadata/generations.ts";
 export { OpenSegments } from "./log/open_segments.ts";
 export type { RetentionGuard, RetentionPolicy } from "./log/retention.ts";
 export { writeFileSynced } from "./log/segment.ts";
@@ -44,31 +44,31 @@ export { DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 export type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
 export { StorageCounters } from "./log/storage_counters.ts";
 export { decodeUtf8 } from "./format/utf8.ts";
-export { decodeChange } from "./projections/cache_change.ts";
-export { CacheEntry } from "./projections/cache_entry.ts";
-export { HeldValues, MAX_SLAB_VALUE_BYTES } from "./projections/held_values.ts";
-export { keyHash } from "./projections/key_bytes.ts";
-export type { KeyRange } from "./projections/key_bytes.ts";
-export { KeyTable } from "./projections/key_table.ts";
-export { CacheLog } from "./projections/cache_log.ts";
-export type { CacheEnvironment, VersionedValue } from "./projections/cache_log.ts";
+export { decodeChange } from "./projections/cache/cache_change.ts";
+export { CacheEntry } from "./projections/cache/cache_entry.ts";
+export { HeldValues, MAX_SLAB_VALUE_BYTES } from "./projections/cache/held_values.ts";
+export { keyHash } from "./projections/cache/key_bytes.ts";
+export type { KeyRange } from "./projections/cache/key_bytes.ts";
+export { KeyTable } from "./projections/cache/key_table.ts";
+export { CacheLog } from "./projections/cache/cache_log.ts";
+export type { CacheEnvironment, VersionedValue } from "./projections/cache/cache_log.ts";
 export type {
   CacheChange,
   CacheWatch,
   KeyFilter,
   WatchResult,
   WatchStart,
-} from "./projections/cache_watchers.ts";
-export type { CacheCondition, WriteResult } from "./projections/cache_writes.ts";
+} from "./projections/cache/cache_watchers.ts";
+export type { CacheCondition, WriteResult } from "./projections/cache/cache_writes.ts";
 export { CommitState } from "./projections/commit_state.ts";
 export type { StateValue } from "./projections/commit_state.ts";
 export { CounterLog } from "./projections/counter_log.ts";
 export { ownKeeper } from "./projections/ordered_writes.ts";
 export type { LogKeeper } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";
-export { Pace } from "./projections/pace.ts";
-export { UseOrder } from "./projections/use_order.ts";
-export { ValueMemory } from "./projections/value_memory.ts";
+export { Pace } from "./projections/throttle.ts";
+export { UseOrder } from "./projections/cache/use_order.ts";
+export { ValueMemory } from "./projections/cache/value_memory.ts";
 export { ProducerTable } from "./producers/producer_table.ts";
 export type { Admission, OfferedBatch } from "./producers/producer_table.ts";
 export type { PlannedCut } from "./recovery/directory_view.ts";

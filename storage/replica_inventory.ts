@@ -4,9 +4,9 @@
 // is durable before opening the log erases the evidence for it.
 
 import type { Disk } from "./disk/disk.ts";
-import { baseMarkerPath, recordedBase } from "./log/base_marker.ts";
-import { BALLOT_FILE } from "./log/generations.ts";
-import { readMark } from "./log/mark_file.ts";
+import { baseMarkerPath, recordedBase } from "./log/metadata/base_marker.ts";
+import { BALLOT_FILE } from "./log/metadata/generations.ts";
+import { readMark } from "./log/metadata/mark_file.ts";
 import { segmentFileName, segmentIds } from "./recovery/directory_view.ts";
 import { StorageError } from "./storage_error.ts";
 

@@ -2,9 +2,9 @@
 // the same ones optional. The codec casts between the two, so only a test can hold them together.
 
 import { assert, assertEquals } from "@std/assert";
-import type { JsonMember, JsonShape } from "./json_schema.ts";
-import { SCHEMAS } from "./schemas.ts";
-import * as shapes from "./value_shapes.ts";
+import type { JsonMember, JsonShape } from "./schemas/json_schema.ts";
+import { SCHEMAS } from "./schemas/schemas.ts";
+import * as shapes from "./messages/value_shapes.ts";
 
 const FILES = [
   "message_values.ts",

@@ -5,7 +5,7 @@ import { LogStore, SimulatedDisk } from "@felix/storage";
 import { ListedCatalog } from "./catalog.ts";
 import { CatalogError } from "./catalog_file.ts";
 import { parseCatalog } from "./parse_catalog.ts";
-import { freshCatalog } from "./catalog_fixture.ts";
+import { freshCatalog } from "./testing/catalog_fixture.ts";
 
 const YAML = `
 tenants:

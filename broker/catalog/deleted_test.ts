@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";
-import { freshCatalog } from "./catalog_fixture.ts";
+import { freshCatalog } from "./testing/catalog_fixture.ts";
 import type { ListedCatalog } from "./catalog.ts";
 import type { StreamShard } from "../core/mod.ts";
 import { streamShardKey } from "./shard_keys.ts";

@@ -2,10 +2,10 @@
 
 import { assertEquals } from "@std/assert";
 import { encodeTrimBody, LogStore, RecordKind, SimulatedDisk } from "@felix/storage";
-import { batchOf } from "../core/core_fixture.ts";
-import { PLAIN_POLL, textOf } from "../core/groups/group_fixture.ts";
+import { batchOf } from "../core/testing/core_fixture.ts";
+import { PLAIN_POLL, textOf } from "../core/queue/testing/group_fixture.ts";
 import type { StreamShard } from "../core/mod.ts";
-import { freshCatalog } from "./catalog_fixture.ts";
+import { freshCatalog } from "./testing/catalog_fixture.ts";
 import { parseCatalog } from "./parse_catalog.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "jobs", shard: 0 };

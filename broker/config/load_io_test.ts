@@ -2,7 +2,7 @@
 
 import { ConfigError, namesOf } from "@felix/service";
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { load, refusal } from "./config_fixture.ts";
+import { load, refusal } from "./testing/config_fixture.ts";
 import { loadConfig } from "./load.ts";
 import { SETTINGS } from "./table.ts";
 

@@ -2,8 +2,8 @@
 
 import type { ConfigErrorCode } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { refusal } from "./config_fixture.ts";
-import type { LoadOptions } from "./config_fixture.ts";
+import { refusal } from "./testing/config_fixture.ts";
+import type { LoadOptions } from "./testing/config_fixture.ts";
 
 /** Name, settings, code, and a part of the message. */
 const REFUSED: readonly [string, LoadOptions, ConfigErrorCode, string][] = [

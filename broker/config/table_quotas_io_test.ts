@@ -1,7 +1,7 @@
 // Which limits follow from the settings of quotas, and which settings are refused.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { load, refusal } from "./config_fixture.ts";
+import { load, refusal } from "./testing/config_fixture.ts";
 import { QuotaPolicy } from "./table_quotas.ts";
 
 const policyOf = (env: Record<string, string>) => new QuotaPolicy(load({ env }).settings.quotas);

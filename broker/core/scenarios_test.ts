@@ -12,11 +12,11 @@ import {
   streamIn,
   subscribed,
   TestPublish,
-} from "./core_fixture.ts";
-import { CacheRegistry } from "./cache_registry.ts";
-import { CacheMemory, CacheStore } from "./cache_store.ts";
+} from "./testing/core_fixture.ts";
+import { CacheRegistry } from "./cache/cache_registry.ts";
+import { CacheMemory, CacheStore } from "./cache/cache_store.ts";
 import { CoreError } from "./core_error.ts";
-import { noDeliveries, StreamRegistry } from "./stream_registry.ts";
+import { noDeliveries, StreamRegistry } from "./stream/stream_registry.ts";
 
 Deno.test("ST1: three subscribers get a batch of 5 in order; its frame is encoded once", () => {
   const encodeStats = { encodes: 0, shares: 0 };

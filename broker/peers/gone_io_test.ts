@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tcpTransport } from "@felix/transport";
 import { poll } from "../../tests/support/poll.ts";
-import { clusterTest, fence, type TestCluster } from "./peers_fixture.ts";
+import { clusterTest, fence, type TestCluster } from "./testing/peers_fixture.ts";
 
 /** Connects broker-a to broker-b through a relay that stands for the host of broker-b. */
 async function relayed(cluster: TestCluster, handshakeTimeoutMs: number) {

@@ -3,10 +3,10 @@
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordRun } from "@felix/storage";
 import { nativeTransport, TransportError } from "@felix/transport";
-import { assertNoneAsked, authority, clusterTest, SHARD } from "./peers_fixture.ts";
+import { assertNoneAsked, authority, clusterTest, SHARD } from "./testing/peers_fixture.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
-import { RawBroker } from "./raw_broker_fixture.ts";
+import { RawBroker } from "./testing/raw_broker_fixture.ts";
 
 const { tenant, namespace, name, shard } = SHARD;
 const ref = { tenant, namespace, name, shard, generation: 1 };

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { laneOf } from "./lanes.ts";
 import { decodeFrame } from "./protocol/mod.ts";
-import { VECTORS } from "./protocol/vectors_fixture.ts";
+import { VECTORS } from "./protocol/testing/vectors_fixture.ts";
 
 const FORWARDS = [1, 11, 22, 23, 34];
 const CONTROL = [5, 27, 29, 31, 33, 37, 38, 1000, 1001, 1002];

@@ -2,8 +2,8 @@
 
 export { PeerCounters } from "./counters.ts";
 export type { PeerFailure, RequestOutcome } from "./counters.ts";
-export { forwardError } from "./forwards.ts";
-export type { AnswerForward, ForwardMessage } from "./forwards.ts";
+export { forwardError } from "./forward_handler.ts";
+export type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
 export type { AnswerReplica } from "./inbound.ts";
 export { LeaderWatch } from "./leader_watch.ts";
 export { partitionFile } from "./partition.ts";

@@ -5,9 +5,9 @@ import type { Connection, IncomingConnection, Listener } from "@felix/transport"
 import { TransportError } from "@felix/transport";
 import type { ShardKey } from "@felix/storage";
 import type { Leadership, LogAnswer, LogRequest } from "../replication/mod.ts";
-import { readAnswer, requestMessage } from "./copy_messages.ts";
+import { readAnswer, requestMessage } from "./replication_messages.ts";
 import { PeerCounters } from "./counters.ts";
-import type { AnswerForward, ForwardMessage } from "./forwards.ts";
+import type { AnswerForward, ForwardMessage } from "./forward_handler.ts";
 import { Inbound } from "./inbound.ts";
 import type { AnswerReplica, InboundSetup } from "./inbound.ts";
 import type { PeerOutcome } from "./link.ts";

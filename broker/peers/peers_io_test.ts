@@ -10,7 +10,7 @@ import { poll, within } from "../../tests/support/poll.ts";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import type { LogRequest } from "../replication/mod.ts";
 import { partitionFile } from "./mod.ts";
-import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./peers_fixture.ts";
+import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
 
 clusterTest(
   "every request arrives as it was asked, with who asked, and so does its answer",

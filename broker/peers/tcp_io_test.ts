@@ -7,11 +7,11 @@ import type { Connection, Transport } from "@felix/transport";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { freeUdpPort } from "../../tests/support/free_ports.ts";
 import { poll } from "../../tests/support/poll.ts";
-import { assertNoneAsked, authority, clusterTest, fence } from "./peers_fixture.ts";
-import type { BrokerOptions, TestBroker } from "./peers_fixture.ts";
+import { assertNoneAsked, authority, clusterTest, fence } from "./testing/peers_fixture.ts";
+import type { BrokerOptions, TestBroker } from "./testing/peers_fixture.ts";
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
-import { RawStream } from "./raw_broker_fixture.ts";
+import { RawStream } from "./testing/raw_broker_fixture.ts";
 import { ALPN, CloseCode, type PeerCertificate } from "./setup.ts";
 
 const STORED = { kind: "stored", durable: 7 } as const;

@@ -3,7 +3,7 @@
 
 import type { Logger } from "@felix/service";
 import type { GroupCounters, GroupEnvironment, GroupSettings } from "../core/mod.ts";
-import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
+import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 
 /** The surroundings of the groups of one broker. */
 export function groupEnvironment(

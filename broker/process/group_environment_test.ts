@@ -4,7 +4,7 @@ import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { groupCounters } from "../core/mod.ts";
-import { GroupTracker } from "../core/groups/group_tracker.ts";
+import { GroupTracker } from "../core/queue/group/group_tracker.ts";
 import { groupEnvironment } from "./group_environment.ts";
 
 const HOUR_MS = 3_600_000;

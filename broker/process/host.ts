@@ -9,7 +9,7 @@ import { nativeTransport, tcpTransport } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import { quicheTransport } from "@felix/transport/quiche";
 import type { BrokerSettings } from "../config/settings.ts";
-import { followCaFile } from "./ca_file.ts";
+import { followCaFile } from "./cluster/ca_file.ts";
 import { replaceFile } from "./files.ts";
 import { faultyDisk } from "./storage_faults.ts";
 

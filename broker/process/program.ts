@@ -11,7 +11,7 @@ export type Program = "broker" | "controlplane" | "worker";
 const SOURCES: Readonly<Record<Program, string>> = {
   broker: "../main.ts",
   controlplane: "../../controlplane/main.ts",
-  worker: "./worker.ts",
+  worker: "./workers/worker.ts",
 };
 
 /**

@@ -7,13 +7,13 @@ import { resolve } from "@std/path";
 import type { CatalogShard } from "../catalog/catalog.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { measureLoopLag } from "../metrics/loop_lag.ts";
-import { ClusterClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
+import { ClusterClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import type { RunningBroker } from "../server/server.ts";
 import { keyFetch, listen, makeParts, metricsOf } from "./assemble.ts";
 import type { Parts } from "./assemble.ts";
 import { applyCatalog, reloadCatalog } from "./catalog_reload.ts";
 import { generatedCertificates, readTlsFiles } from "./certificates.ts";
-import { ClusterLink } from "./cluster_link.ts";
+import { ClusterLink } from "./cluster/cluster_node.ts";
 import { describeRunning, forgetRunning, touchRunning } from "./dev_file.ts";
 import { realHost } from "./host.ts";
 import type { BrokerHost, ProbeListener, StopRequests } from "./host.ts";
@@ -25,7 +25,7 @@ import type { Shutdown } from "./shutdown.ts";
 import { openStorage } from "./storage.ts";
 import { storeIdOf } from "./store_id.ts";
 import { VERSION } from "./version.ts";
-import { Workers } from "./workers.ts";
+import { Workers } from "./workers/workers.ts";
 
 const LAST_SCRAPE_MS = 1000;
 

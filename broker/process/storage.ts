@@ -7,7 +7,7 @@ import { LogStore, StorageError } from "@felix/storage";
 import type { Disk, RetentionPolicy } from "@felix/storage";
 import { resolve } from "@std/path";
 import type { BrokerSettings } from "../config/settings.ts";
-import { type BrokerClock, SYSTEM_CLOCK } from "../routing/cluster_clock.ts";
+import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { watchDisk } from "./disk_watch.ts";
 
 /** Between two measurements of free space. */

@@ -2,7 +2,7 @@
 // (spec/controlplane.md §3). Pure. Rule: who still copies counts for no majority.
 
 import type { ShardKey } from "@felix/storage";
-import type { ReplicaSet } from "./rules/judge_sender.ts";
+import type { ReplicaSet } from "./rules/check_sender.ts";
 
 /** An assignment, as much of it as its copies go by. */
 export interface AssignedCopies {

@@ -4,7 +4,7 @@
 
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
-import { CopyCounters } from "./copy_counters.ts";
+import { CopyCounters } from "./replication_counters.ts";
 import type { Leader } from "./leader.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";

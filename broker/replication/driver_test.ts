@@ -3,8 +3,8 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "@felix/storage";
-import { SHARD, TestDrivers } from "./driver_fixture.ts";
-import type { TestDriver } from "./driver_fixture.ts";
+import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import type { TestDriver } from "./testing/driver_fixture.ts";
 import type { LogRequest } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 

@@ -9,10 +9,10 @@ import { EMPTY_LOG } from "./messages.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { neededOf } from "./rules/best_log.ts";
-import type { ReplicaSet } from "./rules/judge_sender.ts";
+import type { ReplicaSet } from "./rules/check_sender.ts";
 import { isGroupLog, LOGS_OF } from "./shard_logs.ts";
 import type { ShardLogs } from "./shard_logs.ts";
-import { takeLead } from "./take_lead.ts";
+import { takeLead } from "./reconcile_logs.ts";
 
 /** Why an election was not won. */
 export type LostElection = "superseded" | "no_majority";

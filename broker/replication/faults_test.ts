@@ -3,9 +3,9 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
-import { CopiedLog } from "./copied_log.ts";
-import { SHARD, TestDrivers } from "./driver_fixture.ts";
-import type { TestDriver } from "./driver_fixture.ts";
+import { CopiedLog } from "./replica_log.ts";
+import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import type { TestDriver } from "./testing/driver_fixture.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import { neededOf } from "./rules/best_log.ts";
 

@@ -3,8 +3,8 @@
 
 import { assertEquals } from "@std/assert";
 import { RecordKind } from "@felix/storage";
-import { SHARD, TestDrivers } from "./driver_fixture.ts";
-import type { TestDriver } from "./driver_fixture.ts";
+import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import type { TestDriver } from "./testing/driver_fixture.ts";
 import { refusal } from "./messages.ts";
 
 const CURSORS = "group_cursors";

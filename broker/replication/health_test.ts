@@ -4,8 +4,8 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
 import type { SimulatedDisk } from "@felix/storage";
-import { SHARD, TestDrivers } from "./driver_fixture.ts";
-import type { TestDriver } from "./driver_fixture.ts";
+import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
+import type { TestDriver } from "./testing/driver_fixture.ts";
 import type { ShardLogName } from "./messages.ts";
 
 const LED_BY_B = { generation: 2, leader: "b", replicas: ["a", "c"] };

@@ -4,19 +4,19 @@
 
 import type { SegmentLog } from "@felix/storage";
 import { invariant } from "../core/mod.ts";
-import type { CopiedLog } from "./copied_log.ts";
+import type { CopiedLog } from "./replica_log.ts";
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 import { LogShipper } from "./log_shipper.ts";
 import type { FollowerState } from "./log_shipper.ts";
-import { MarkWaiters } from "./mark_waiters.ts";
+import { MarkWaiters } from "./commit_waiters.ts";
 import type { ShardLogName } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard, ShardLeader } from "./replica_setup.ts";
-import { votingFollowers } from "./rules/judge_sender.ts";
-import type { ReplicaSet } from "./rules/judge_sender.ts";
-import { majorityOf } from "./rules/quorum_mark.ts";
+import { votingFollowers } from "./rules/check_sender.ts";
+import type { ReplicaSet } from "./rules/check_sender.ts";
+import { majorityOf } from "./rules/high_watermark.ts";
 import { isGroupLog } from "./shard_logs.ts";
 
 /** Wait before a leadership round that too few answered is repeated. */

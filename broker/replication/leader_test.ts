@@ -1,7 +1,7 @@
 // A replica that leads, and what suspends or ends that (spec/replication.md §9.1, §9.3, §9.4).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { SHARD, TestDrivers } from "./driver_fixture.ts";
+import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 import { refusal } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 

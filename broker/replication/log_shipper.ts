@@ -4,15 +4,15 @@
 
 import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "./backoff.ts";
-import type { CopiedLog } from "./copied_log.ts";
+import type { CopiedLog } from "./replica_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import { isFullRefusal } from "./messages.ts";
 import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";
-import type { CopyPace } from "./copy_pace.ts";
+import type { CopyPace } from "./replication_throttle.ts";
 import { RecentRecords } from "./recent_records.ts";
 import { afterBootstrap, afterRefusal, afterStored, freshCursor } from "./rules/cursor.ts";
 import type { Cursor } from "./rules/cursor.ts";
-import { quorumMark } from "./rules/quorum_mark.ts";
+import { quorumMark } from "./rules/high_watermark.ts";
 
 /** Payload bytes of one batch, unless one record is larger. */
 const BATCH_BYTES = 1024 * 1024;

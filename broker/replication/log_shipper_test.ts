@@ -2,9 +2,9 @@
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
-import { CopiedLog } from "./copied_log.ts";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
-import type { CopyLimits } from "./copy_pace.ts";
+import { CopiedLog } from "./replica_log.ts";
+import { CopyPace, DEFAULT_COPY_LIMITS } from "./replication_throttle.ts";
+import type { CopyLimits } from "./replication_throttle.ts";
 import { LogShipper } from "./log_shipper.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };

@@ -3,10 +3,10 @@
 export { backoffMs } from "./backoff.ts";
 export { assignedShard } from "./assigned_shard.ts";
 export type { AssignedCopies, AssignedShard } from "./assigned_shard.ts";
-export { CopiedLog } from "./copied_log.ts";
-export { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
-export type { CopyLimits } from "./copy_pace.ts";
-export { CopyCounters } from "./copy_counters.ts";
+export { CopiedLog } from "./replica_log.ts";
+export { CopyPace, DEFAULT_COPY_LIMITS } from "./replication_throttle.ts";
+export type { CopyLimits } from "./replication_throttle.ts";
+export { CopyCounters } from "./replication_counters.ts";
 export { ReplicationDriver } from "./driver.ts";
 export type { DriverSetup, FollowerStanding, KnownLease } from "./driver.ts";
 export type { AskReplica, Later } from "./environment.ts";
@@ -22,7 +22,7 @@ export type {
   ShardLogName,
 } from "./messages.ts";
 export { refusal } from "./messages.ts";
-export type { ReplicaSet } from "./rules/judge_sender.ts";
+export type { ReplicaSet } from "./rules/check_sender.ts";
 export { CommitTracker, journalLeader, logKeeper } from "./commit_tracker.ts";
 export type { Leader, LeadState } from "./leader.ts";
 export type { CopyStanding, LeadPhase, Replica } from "./replica.ts";

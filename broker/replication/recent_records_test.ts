@@ -3,8 +3,8 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { LogStore, RecordKind, RecordRun, SimulatedDisk } from "@felix/storage";
-import { CopiedLog } from "./copied_log.ts";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "./copy_pace.ts";
+import { CopiedLog } from "./replica_log.ts";
+import { CopyPace, DEFAULT_COPY_LIMITS } from "./replication_throttle.ts";
 import { LogShipper } from "./log_shipper.ts";
 import { RecentRecords } from "./recent_records.ts";
 

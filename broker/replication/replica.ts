@@ -16,8 +16,8 @@ import type { Leadership, LogAnswer, LogRequest, Refusal, ShardLogName } from ".
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { isNewer } from "./rules/is_newer.ts";
-import { judgeSender, votingFollowers } from "./rules/judge_sender.ts";
-import type { ReplicaSet } from "./rules/judge_sender.ts";
+import { judgeSender, votingFollowers } from "./rules/check_sender.ts";
+import type { ReplicaSet } from "./rules/check_sender.ts";
 import { isGroupLog, LOGS_OF, ShardLogs } from "./shard_logs.ts";
 import type { LogFault } from "./shard_logs.ts";
 import { reportOf, reportOfLost, reportOfRestart } from "./shard_report.ts";

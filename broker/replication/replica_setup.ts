@@ -1,7 +1,7 @@
 // What the replicas of a broker need from the process around them.
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
-import type { CopyPace } from "./copy_pace.ts";
+import type { CopyPace } from "./replication_throttle.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
 

@@ -3,7 +3,7 @@
 // diff is the review.
 
 import { assertEquals } from "@std/assert";
-import { Scenario } from "./scenario_fixture.ts";
+import { Scenario } from "./testing/scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
 /** What files show of spec/cluster-tests.md §5. */

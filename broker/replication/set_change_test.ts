@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";
-import { assignmentOf, SHARD, TestDrivers } from "./driver_fixture.ts";
+import { assignmentOf, SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 
 /** How much is kept of one record, when only `told` has heard who is `joining`. */
 async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {

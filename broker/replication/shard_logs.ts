@@ -3,7 +3,7 @@
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogKind, SegmentLog } from "@felix/storage";
-import { CopiedLog } from "./copied_log.ts";
+import { CopiedLog } from "./replica_log.ts";
 import type { GroupLogName, ShardLogName } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";

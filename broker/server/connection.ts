@@ -12,7 +12,7 @@ import type {
 import type { ConnectionBudget } from "../core/mod.ts";
 import { AuthRefused, hasExpired } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
-import { AnswerBudget } from "./answer_budget.ts";
+import { AnswerBudget } from "./output/answer_budget.ts";
 import type { BrokerContext } from "./context.ts";
 import { peerOf } from "./negotiation.ts";
 import type { Peer } from "./negotiation.ts";

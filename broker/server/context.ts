@@ -8,11 +8,11 @@ import type { AuthRefusal, TokenVerifier } from "../auth/grants.ts";
 import type { BrokerMetrics } from "../metrics/counters.ts";
 import type { PublishPipeline } from "../core/mod.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { Forwards } from "./forwarding/forwards.ts";
-import type { WriterPool } from "./outbox.ts";
-import type { QuickRequest } from "./caches/quick_cache.ts";
+import type { Forwards } from "./forwarding/forwarder.ts";
+import type { WriterPool } from "./output/outbox.ts";
+import type { QuickRequest } from "./caches/cache_fast_path.ts";
 import type { Quotas } from "./quotas/quotas.ts";
-import type { TurnQueue } from "./turn.ts";
+import type { TurnQueue } from "./output/turn.ts";
 
 /** What a broker's process knows of its storage and certificates; absent: unknown. */
 export interface BrokerHealth {

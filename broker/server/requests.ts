@@ -8,8 +8,8 @@ import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
 import { type GroupRequest, GroupRequests } from "./queues/group_requests.ts";
 import type { Peer } from "./negotiation.ts";
-import { OrderedAnswers } from "./ordered_answers.ts";
-import type { Outbox } from "./outbox.ts";
+import { OrderedAnswers } from "./output/ordered_answers.ts";
+import type { Outbox } from "./output/outbox.ts";
 import { type ShardRequest, ShardRequests } from "./streams/shard_requests.ts";
 import { rowOf } from "./request_table.ts";
 

@@ -15,15 +15,15 @@ import { Session } from "./session.ts";
 import { atDistance } from "./alpn_addresses.ts";
 import type { BrokerContext, BrokerHealth } from "./context.ts";
 import type { ClusterView } from "./cluster_view.ts";
-import type { ForwardLinks } from "./forwarding/forward.ts";
-import { Forwards } from "./forwarding/forwards.ts";
+import type { ForwardLinks } from "./forwarding/types.ts";
+import { Forwards } from "./forwarding/forwarder.ts";
 import { type ClientListeners, type ListenerOptions, openListeners } from "./listeners.ts";
-import { WriterPool } from "./outbox.ts";
-import { QuickRequest } from "./caches/quick_cache.ts";
+import { WriterPool } from "./output/outbox.ts";
+import { QuickRequest } from "./caches/cache_fast_path.ts";
 import { forwardServer } from "./forwarding/serve_forward.ts";
 import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { Quotas } from "./quotas/quotas.ts";
-import { TurnQueue } from "./turn.ts";
+import { TurnQueue } from "./output/turn.ts";
 
 /** What a broker is made of. */
 export interface BrokerOptions extends ListenerOptions {

@@ -1,8 +1,8 @@
 // Where `new AdminClient()` without options finds the control plane: the environment, else the
 // development broker of this directory (spec/client.md §18).
 
-import { readDevelopment, tokenInFile } from "../development_file.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { readDevelopment, tokenInFile } from "../token/development_file.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { readLocalFile } from "../runtime/fetch.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 

@@ -2,8 +2,8 @@
 // listener of its own, opened by a secret that its operator set.
 
 import { staticToken } from "../token/token_provider.ts";
-import { Rest } from "./rest.ts";
-import type { Grouping, Policy } from "./rights.ts";
+import { Rest } from "./http/rest.ts";
+import type { Grouping, Policy } from "./rbac.ts";
 import type { Audience, TokenPair } from "./tokens.ts";
 import type { IdpIssuer } from "./trust.ts";
 

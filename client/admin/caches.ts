@@ -1,10 +1,10 @@
 // Caches of the catalog (spec/controlplane.md §4.2). Their keys and values are for the client.
 
-import type { Known } from "../option_names.ts";
-import { ensured } from "./ensured.ts";
+import type { Known } from "../internal/option_names.ts";
+import { ensured } from "./http/ensured.ts";
 import { createQuery, serializable } from "./resources.ts";
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 import type { Consistency } from "./streams.ts";
 
 /** A cache to be made. */

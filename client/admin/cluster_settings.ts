@@ -1,7 +1,7 @@
 // Cluster-wide settings and region bridges (spec/controlplane.md §9.10).
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** A setting that all members of the control plane share. */
 export interface ClusterSetting {

@@ -1,7 +1,7 @@
 // Credentials of a tenant: secrets that are exchanged for tokens (spec/auth.md §15).
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** A credential, without its secret. */
 export interface CredentialInfo {

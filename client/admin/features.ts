@@ -1,8 +1,8 @@
 // What the whole fleet can do (spec/controlplane.md §7.6). Rule: a feature is switched on once and
 // for good.
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** Something that brokers can do. */
 export interface FleetFeature {

@@ -1,8 +1,8 @@
 // The members of the control plane's Raft group, and emptying a broker that is being removed
 // (spec/controlplane.md §7.7). `felix cluster remove` combines these calls.
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 import type { ShardKey } from "./shards.ts";
 
 /** The identity of the Raft group. */

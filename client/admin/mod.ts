@@ -14,7 +14,7 @@
  */
 export { AdminClient } from "./admin_client.ts";
 export type { AdminOptions, ConsensusStatus, CredentialAdminOptions } from "./admin_client.ts";
-export { AdminError } from "./admin_error.ts";
+export { AdminError } from "./http/admin_error.ts";
 export { bootstrap, devToken } from "./bootstrap.ts";
 export type { BootstrapAccess, BootstrapSpec } from "./bootstrap.ts";
 export type { CacheInfo, CachePatch, Caches, CacheSpec } from "./caches.ts";
@@ -24,7 +24,7 @@ export type { Features, FinalizeReport, FleetFeature } from "./features.ts";
 export type { Lifecycle, NodeInfo, Nodes, NodeSpec } from "./nodes.ts";
 export type { Finding } from "./findings.ts";
 export type { Move, Placement, PlanEntry, ReplicationReport, ShardCopies } from "./placement.ts";
-export type { Grouping, Policy, Rights } from "./rights.ts";
+export type { Grouping, Policy, Rights } from "./rbac.ts";
 export type {
   MoveStep,
   ShardAssignment,
@@ -55,7 +55,7 @@ export type {
 } from "./tenants.ts";
 export type { Audience, DelegatedToken, ExchangeOptions, TokenPair, Tokens } from "./tokens.ts";
 export type { IdpIssuer, Issuers, Keys, SigningKey } from "./trust.ts";
-export * from "../failure/felix_error.ts";
+export * from "../errors/felix_error.ts";
 export type { Credentials, CredentialsSource } from "../token/credentials.ts";
 export type { TokenProvider } from "../token/token_provider.ts";
 export type { Eviction, MemberGroup, Members } from "./members.ts";

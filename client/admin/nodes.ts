@@ -1,7 +1,7 @@
 // Brokers as the control plane knows them (spec/controlplane.md §7).
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** Where a broker is in its life. */
 export type Lifecycle = "live" | "draining" | "down" | "left";

@@ -1,6 +1,6 @@
 // What placement does and would do (spec/controlplane.md §9.8).
 
-import type { Rest } from "./rest.ts";
+import type { Rest } from "./http/rest.ts";
 import type { ShardAssignment, ShardKey } from "./shards.ts";
 
 /** A step that placement would take next. */

@@ -1,6 +1,6 @@
 // What the calls for streams and caches share (spec/client.md §18).
 
-import type { Query } from "./rest.ts";
+import type { Query } from "./http/rest.ts";
 
 /**
  * Lets the control plane choose the consistency, unless one is given, of three or more replicas or

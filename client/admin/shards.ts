@@ -1,8 +1,8 @@
 // Who serves which shard, and how an operator moves one (spec/controlplane.md §6, §9.8).
 
-import { CursorError } from "../failure/classes.ts";
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { CursorError } from "../errors/classes.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 import type { KeyMapping } from "./streams.ts";
 
 /** Names a shard. */

@@ -1,12 +1,12 @@
 // Streams of the catalog (spec/controlplane.md §4.2). Rule: how keys are spread over a stream's
 // shards is said when it is made and stays; what it promises and keeps may change.
 
-import type { Known } from "../option_names.ts";
-import { ensured } from "./ensured.ts";
-import { catalogWord, snake } from "./names.ts";
+import type { Known } from "../internal/option_names.ts";
+import { ensured } from "./http/ensured.ts";
+import { catalogWord, snake } from "./http/names.ts";
 import { createQuery, serializable } from "./resources.ts";
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** When a write counts as done. */
 export type Consistency = "leader" | "quorum";

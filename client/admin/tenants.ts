@@ -1,7 +1,7 @@
 // Tenants and their namespaces (spec/controlplane.md §4.1).
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** A tenant. */
 export interface Tenant {

@@ -1,7 +1,7 @@
 // Tokens for clients, from an identity provider's token or from a refresh token (spec/auth.md §4,
 // §6).
 
-import type { Rest } from "./rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** New tokens. */
 export interface TokenPair {

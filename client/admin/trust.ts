@@ -1,8 +1,8 @@
 // Whom a tenant trusts: identity providers whose tokens it takes (spec/auth.md §5), and the keys
 // that sign its own (§3). A key itself never leaves the control plane.
 
-import { pathOf } from "./rest.ts";
-import type { Rest } from "./rest.ts";
+import { pathOf } from "./http/rest.ts";
+import type { Rest } from "./http/rest.ts";
 
 /** An identity provider. */
 export interface IdpIssuer {

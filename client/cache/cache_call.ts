@@ -1,8 +1,8 @@
 // What is asked of a cache, one request at a time.
 
 import type { Message } from "@felix/wire";
-import type { FeatureName } from "../features.ts";
-import type { CallWork, PendingCall } from "../pending_call.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { CallWork, PendingCall } from "../connection/pending_call.ts";
 import type { Route } from "../routing/route.ts";
 import type { CachePieces } from "./cache_frames.ts";
 

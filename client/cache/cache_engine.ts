@@ -2,16 +2,16 @@
 // again. The rule: few streams, because what costs is a read or a write and not a request; another
 // stream is opened only when each has plenty to do (spec/client.md §13.1).
 
-import { Deque } from "../deque.ts";
-import { ClosedError, ShardUnavailableError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { Broker } from "../link/broker.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { endedAtOnce } from "../link/link.ts";
-import { asFelixError, judge } from "../link/retrier.ts";
-import { microtask } from "../microtask.ts";
-import { PendingCall } from "../pending_call.ts";
+import { Deque } from "../internal/deque.ts";
+import { ClosedError, ShardUnavailableError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { endedAtOnce } from "../connection/connection.ts";
+import { asFelixError, judge } from "../connection/retrier.ts";
+import { microtask } from "../internal/microtask.ts";
+import { PendingCall } from "../connection/pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
 import type { CallOptions } from "../types.ts";
 import type { CacheAnswer, CacheCall, CacheRequest, CacheScope } from "./cache_call.ts";

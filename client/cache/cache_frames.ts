@@ -11,7 +11,7 @@ import {
   endFrame,
 } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
-import type { ValueSlab } from "../value_slab.ts";
+import type { ValueSlab } from "../internal/value_slab.ts";
 
 const encoder = new TextEncoder();
 

@@ -1,7 +1,7 @@
 // The short cuts for cache frames against the codec they stand in for. The codec is the reference:
 // whatever it writes or reads, the short cuts must too.
 
-import { ValueSlab } from "../value_slab.ts";
+import { ValueSlab } from "../internal/value_slab.ts";
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter, decodeFrame, decodeMessage, encodeMessage } from "@felix/wire";

@@ -1,13 +1,13 @@
 // A cache as the application holds it. A miss is `null`, never an error (spec/client.md §9).
 // Arguments are checked here, before a request exists.
 
-import { fromUtf8, requireKey, toBytes } from "../bytes.ts";
-import { CallGuard, checkTimeout } from "../call_guard.ts";
-import { InvalidArgumentError, UnsupportedError } from "../failure/classes.ts";
-import * as known from "../known_options.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { withRetries } from "../link/retrier.ts";
+import { fromUtf8, requireKey, toBytes } from "../internal/bytes.ts";
+import { CallGuard, checkTimeout } from "../call/call_guard.ts";
+import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
+import * as known from "../internal/known_options.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { withRetries } from "../connection/retrier.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Routes } from "../routing/routes.ts";

@@ -11,8 +11,8 @@ import {
   ProtocolError,
   TimeoutError,
   UnsupportedError,
-} from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
+} from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";

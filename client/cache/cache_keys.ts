@@ -1,7 +1,7 @@
 // One page of a cache's keys: the first keys of every shard, merged.
 
-import { requireText } from "../bytes.ts";
-import { checkNumber } from "../groups/worker_options.ts";
+import { requireText } from "../internal/bytes.ts";
+import { checkNumber } from "../groups/worker/worker_options.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";

@@ -2,8 +2,8 @@
 // anybody can be asked; when it has to give up, `failure` says why and everybody who reads its
 // changes is told (spec/client.md §9).
 
-import { ClosedError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
+import { ClosedError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import { ChangeReader } from "./change_reader.ts";
 import { MirrorState } from "./mirror_state.ts";

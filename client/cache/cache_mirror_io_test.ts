@@ -2,7 +2,7 @@
 // (spec/client.md §9; scenarios of spec/semantics.md §12 by number).
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { AuthError, ClosedError } from "../failure/classes.ts";
+import { AuthError, ClosedError } from "../errors/classes.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { inTurn, watchBroker } from "../testing/watches.ts";
 import { LiveMirror } from "./cache_mirror.ts";

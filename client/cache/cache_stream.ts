@@ -1,15 +1,15 @@
 // One stream that carries cache requests, many at a time. The usual answers are read in place;
-// what is unanswered, and how answers find their request, is in `link/unanswered.ts`.
+// what is unanswered, and how answers find their request, is in `connection/unanswered.ts`.
 
-import { ValueSlab } from "../value_slab.ts";
+import { ValueSlab } from "../internal/value_slab.ts";
 import { decodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { ProtocolError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import { serves } from "../features.ts";
-import type { Channel, ChannelUser } from "../link/channel.ts";
-import type { Link } from "../link/link.ts";
-import { Unanswered } from "../link/unanswered.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import { serves } from "../config/features.ts";
+import type { Channel, ChannelUser } from "../connection/channel.ts";
+import type { Link } from "../connection/connection.ts";
+import { Unanswered } from "../connection/unanswered.ts";
 import type { CacheAnswer, CacheCall, CacheKind } from "./cache_call.ts";
 import { appendKeyRequest, appendPut, glance, quickValue, rawValue } from "./cache_frames.ts";
 import type { QuickAnswer } from "./cache_frames.ts";

@@ -2,7 +2,7 @@
 // and sent to a worker like any data.
 
 import type { CacheEventMessage } from "@felix/wire";
-import { fromUtf8 } from "../bytes.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
 import type { CacheChangeItem } from "./watch_types.ts";
 
 /** Latest time that a `Date` holds, in Unix milliseconds. */

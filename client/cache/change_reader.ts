@@ -1,7 +1,7 @@
 // The changes of a mirror as one reader sees them. The rule: a reader that falls behind holds at
 // most one change for each key, the newest; what came and went unseen is not told.
 
-import { Deque } from "../deque.ts";
+import { Deque } from "../internal/deque.ts";
 import type { CacheChange } from "./mirror_state.ts";
 
 interface Waiter {

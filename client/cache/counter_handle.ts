@@ -2,11 +2,11 @@
 // been applied is never sent again, because a second application would count twice
 // (spec/client.md §10).
 
-import { requireKey } from "../bytes.ts";
-import { checkTimeout } from "../call_guard.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
-import * as known from "../known_options.ts";
-import type { OptionNames } from "../option_names.ts";
+import { requireKey } from "../internal/bytes.ts";
+import { checkTimeout } from "../call/call_guard.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import * as known from "../internal/known_options.ts";
+import type { OptionNames } from "../internal/option_names.ts";
 import type { CallOptions } from "../types.ts";
 import { CacheRequest, operationOf } from "./cache_call.ts";
 import type { CacheScope, OtherRequest } from "./cache_call.ts";

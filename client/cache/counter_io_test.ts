@@ -9,7 +9,7 @@ import {
   OutcomeUnknownError,
   ProtocolError,
   UnsupportedError,
-} from "../failure/classes.ts";
+} from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";

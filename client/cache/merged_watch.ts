@@ -2,8 +2,8 @@
 // that is given up takes nothing, and nothing ends without an item that says why
 // (spec/client.md §9).
 
-import { CallGuard } from "../call_guard.ts";
-import { Deque } from "../deque.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { Deque } from "../internal/deque.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { ShardWatch } from "./shard_watch.ts";
 import type { FeedItem } from "./watch_types.ts";

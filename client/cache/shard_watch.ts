@@ -4,15 +4,15 @@
 
 import { decodeMessage } from "@felix/wire";
 import type { CacheEventMessage } from "@felix/wire";
-import { parseToldAddress } from "../address.ts";
-import type { BrokerAddress } from "../address.ts";
-import { CallGuard } from "../call_guard.ts";
-import { Deque } from "../deque.ts";
-import { ClosedError, CursorError, SubscriptionLostError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import { asFelixError } from "../link/retrier.ts";
-import { backoffDelayMs } from "../retry_policy.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import { parseToldAddress } from "../internal/address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { Deque } from "../internal/deque.ts";
+import { ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import { asFelixError } from "../connection/retrier.ts";
+import { backoffDelayMs } from "../call/retry_policy.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { breach, endOf, logIdIn, readEventStream } from "../subscribe/read_event_stream.ts";
 import type { FrameReceiver, StreamContext, StreamEnd } from "../subscribe/read_event_stream.ts";
 import { ChangeItem } from "./change_item.ts";

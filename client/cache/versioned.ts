@@ -3,7 +3,7 @@
 
 import { FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { CacheCondition, Message } from "@felix/wire";
-import { fromUtf8 } from "../bytes.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { ShardAnswer } from "../routing/ask_shard.ts";

@@ -10,7 +10,7 @@ import {
   InvalidArgumentError,
   TimeoutError,
   UnsupportedError,
-} from "../failure/classes.ts";
+} from "../errors/classes.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { brief, inTurn, items, watch, watchBroker } from "../testing/watches.ts";

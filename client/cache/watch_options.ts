@@ -1,7 +1,7 @@
 // Checks the settings of a watch before anything is asked (spec/client.md §9).
 
-import { requireText } from "../bytes.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { requireText } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import type { Offset } from "../types.ts";
 import type { WatchOptions } from "./watch_types.ts";
 

@@ -2,12 +2,12 @@
 // per start and then only sent, by every retry and every redirect hop alike.
 
 import type { CacheWatchMessage } from "@felix/wire";
-import type { BrokerAddress } from "../address.ts";
-import type { CallGuard } from "../call_guard.ts";
-import { ProtocolError, UnsupportedError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { Link } from "../link/link.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import type { CallGuard } from "../call/call_guard.ts";
+import { ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { Link } from "../connection/connection.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import { openEventStream } from "../subscribe/open_event_stream.ts";
 import type { OpenEventStream } from "../subscribe/open_event_stream.ts";

@@ -4,7 +4,7 @@
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import type { Message } from "@felix/wire";
-import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../failure/classes.ts";
+import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { inTurn, items, watch, watchBroker } from "../testing/watches.ts";

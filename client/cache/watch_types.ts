@@ -1,7 +1,7 @@
 // What a watch of a cache takes and gives (spec/client.md §9). Offsets of a watch are sparse: a
 // jump means nothing, only `lagged` says that something was missed.
 
-import type { FelixError } from "../failure/felix_error.ts";
+import type { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions, Offset } from "../types.ts";
 
 /** Settings of `CacheHandle.watch`: `key` or `prefix`, not both. */

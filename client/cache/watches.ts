@@ -1,9 +1,9 @@
 // All watches of one client: opens them, one shard each or all, and ends them with it. One that
 // ends leaves the set, so that nothing is kept for it.
 
-import { CallGuard } from "../call_guard.ts";
-import { ClosedError, InvalidArgumentError } from "../failure/classes.ts";
-import { withRetries } from "../link/retrier.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
+import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";

@@ -4,16 +4,16 @@
 import { join } from "@std/path";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import { DEVELOPMENT_FILE } from "../development_file.ts";
-import type { ConnectOptions } from "../options.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { DEVELOPMENT_FILE } from "../token/development_file.ts";
+import type { ConnectOptions } from "../config/options.ts";
 import { connectionOptions } from "./connection.ts";
 import { chosenContext, CONTEXT_CREDENTIALS, contextsPath, readContexts } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
 import { FlagValues, misused } from "./flags.ts";
 import type { CommandHost } from "./host.ts";
-import { bytesMember, joinBytes, jsonLine, printable } from "./text.ts";
-import { visible } from "./visible_text.ts";
+import { bytesMember, joinBytes, jsonLine, printable } from "./output/text.ts";
+import { visible } from "./output/visible_text.ts";
 import { decodeFile } from "../runtime/decode_file.ts";
 
 /** Quick enough for a person who waits, patient enough for a slow network. */

@@ -6,7 +6,7 @@ import { arity } from "./command.ts";
 import type { Command } from "./command.ts";
 import { FlagValues, GENERAL_FLAGS, misused } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
-import { didYouMean } from "../nearest.ts";
+import { didYouMean } from "../internal/nearest.ts";
 
 /** A command line that was understood. */
 export type Parsed =

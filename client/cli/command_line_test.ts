@@ -1,13 +1,13 @@
 // Command lines as people write them, mistakes included, and what help and tables of commands say.
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { readClaim, readPosition } from "./arguments.ts";
 import { arity } from "./command.ts";
 import { parseCommandLine } from "./command_line.ts";
 import { COMMANDS, TOPICS } from "./commands.ts";
 import { GENERAL_FLAGS } from "./flags.ts";
-import { helpText } from "./help.ts";
+import { helpText } from "./output/help.ts";
 
 function parsed(line: string) {
   const result = parseCommandLine(COMMANDS, line.split(" ").filter((word) => word !== ""));

@@ -3,10 +3,10 @@
 // every broker is on this machine, so that a folder from elsewhere can neither add trusted
 // certificates for a broker that matters nor send a token away.
 
-import { configFromEnv, developmentOptions, present } from "../configuration.ts";
-import { credentialOptions } from "../credential_options.ts";
-import { parseDevelopment } from "../development_file.ts";
-import type { ConnectOptions } from "../options.ts";
+import { configFromEnv, developmentOptions, present } from "../connect_from_environment.ts";
+import { credentialOptions } from "../config/credential_options.ts";
+import { parseDevelopment } from "../token/development_file.ts";
+import type { ConnectOptions } from "../config/options.ts";
 import { tokenFile } from "../token/token_file.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
 import { misused } from "./flags.ts";

@@ -1,7 +1,7 @@
 // Where a command connects, for every place that may say it.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { connectionOptions } from "./connection.ts";
 import { FlagValues } from "./flags.ts";
 

@@ -1,8 +1,8 @@
 // `felix console`: the web console on this machine, signed in as the command is. Rule: the tokens
 // go only to the browser that opens the printed link.
 
-import { InvalidArgumentError } from "../failure/classes.ts";
-import type { ConnectOptions } from "../options.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { ConnectOptions } from "../config/options.ts";
 import { adminOptions } from "./admin/access.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";

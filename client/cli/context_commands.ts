@@ -2,14 +2,14 @@
 // environment happened to say, and nobody else may read the file.
 
 import { resolve } from "@std/path";
-import { NotFoundError } from "../failure/classes.ts";
+import { NotFoundError } from "../errors/classes.ts";
 import { YES } from "./arguments.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
 import { CONTEXT_FLAGS, contextsPath, contextsText } from "./contexts.ts";
 import type { Contexts } from "./contexts.ts";
 import { misused } from "./flags.ts";
-import { table } from "./text.ts";
+import { table } from "./output/text.ts";
 
 async function keep(call: Call, contexts: Contexts): Promise<void> {
   const path = contextsPath(call.flags, call.host.environment);

@@ -3,7 +3,7 @@
 // understood is an error, because a setting that is silently left out connects to the wrong place.
 
 import { FlagValues, misused } from "./flags.ts";
-import { didYouMean } from "../nearest.ts";
+import { didYouMean } from "../internal/nearest.ts";
 
 /** Flags that a context may hold. */
 export const CONTEXT_FLAGS = [

@@ -1,7 +1,7 @@
 // The file of contexts: what is written is read again, and nothing in it is passed over in silence.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { chosenContext, contextsPath, contextsText, readContexts } from "./contexts.ts";
 import { FlagValues } from "./flags.ts";
 

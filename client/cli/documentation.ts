@@ -7,7 +7,7 @@ import { COMMANDS, TOPICS } from "./commands.ts";
 import { EXIT_CODES } from "./exit_code.ts";
 import { GENERAL_FLAGS } from "./flags.ts";
 import type { FlagTable } from "./flags.ts";
-import { flagLines, usageOf } from "./help.ts";
+import { flagLines, usageOf } from "./output/help.ts";
 
 const INTRODUCTION = `<!-- deno-fmt-ignore-file -->
 

@@ -2,7 +2,7 @@
 // follows from an error's own code and never from its text.
 
 import { TransportError } from "@felix/transport";
-import { FelixError } from "../failure/felix_error.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { OutputClosedError } from "./host.ts";
 
 /** What the codes mean, for help and documentation. */

@@ -1,7 +1,7 @@
 // The flags of commands, as data and as one command line has them. Rule: a flag's name means the
 // same in every command that has it.
 
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 
 /** A flag. */
 export interface Flag {

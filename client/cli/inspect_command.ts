@@ -6,7 +6,7 @@ import type { InspectedShard, InspectedSubscription } from "../inspect/inspect_t
 import { readShard } from "./admin/shard_commands.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
-import { duration, table } from "./text.ts";
+import { duration, table } from "./output/text.ts";
 
 /** How long one broker of several is waited for. */
 const ANSWER_MS = 10_000;

@@ -5,11 +5,11 @@ import { Call } from "./call.ts";
 import { parseCommandLine } from "./command_line.ts";
 import { COMMANDS } from "./commands.ts";
 import { exitCodeOf } from "./exit_code.ts";
-import { helpText } from "./help.ts";
-import type { OtherCommands } from "./help.ts";
+import { helpText } from "./output/help.ts";
+import type { OtherCommands } from "./output/help.ts";
 import type { CommandHost } from "./host.ts";
-import { jsonLine } from "./text.ts";
-import { visible } from "./visible_text.ts";
+import { jsonLine } from "./output/text.ts";
+import { visible } from "./output/visible_text.ts";
 
 /** Runs `felix ARGS` and resolves to the exit code. */
 export async function runCommand(

@@ -2,11 +2,11 @@
 // broker that stands alone tells neither owners nor brokers: then it serves everything itself.
 
 import type { FelixClient } from "../client_types.ts";
-import { NotFoundError } from "../failure/classes.ts";
+import { NotFoundError } from "../errors/classes.ts";
 import type { BrokerInfo, ShardOwner } from "../types.ts";
 import type { Call } from "./call.ts";
 import type { Command } from "./command.ts";
-import { table } from "./text.ts";
+import { table } from "./output/text.ts";
 
 async function brokersOf(client: FelixClient): Promise<readonly BrokerInfo[]> {
   if (client.supports("topology")) return await client.refreshTopology();

@@ -1,7 +1,7 @@
 // A handle whose calls wait, in their order, until its stream or cache exists. Handles without
 // `{ create: true }` are not wrapped, so their calls pay nothing for it.
 
-import { CallGuard } from "../call_guard.ts";
+import { CallGuard } from "../call/call_guard.ts";
 import type { Creation } from "../routing/route.ts";
 import type { CallOptions } from "../types.ts";
 

@@ -1,16 +1,16 @@
 // `{ create: true }`: creates a missing stream or cache through the control plane, and waits until
 // brokers serve it (spec/client.md §19). What exists is left as it is and needs no permission.
 
-import { AdminError } from "../admin/admin_error.ts";
+import { AdminError } from "../admin/http/admin_error.ts";
 import { cachesOver } from "../admin/caches.ts";
 import { streamsOver } from "../admin/streams.ts";
 import { namespacesOver } from "../admin/tenants.ts";
-import { CallGuard } from "../call_guard.ts";
-import { ClosedError, InvalidArgumentError, NotFoundError } from "../failure/classes.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import { controlPlaneLink } from "../link/control_plane_link.ts";
-import { withRetries } from "../link/retrier.ts";
-import type { ControlPlaneAccess } from "../options.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ClosedError, InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import { controlPlaneLink } from "../connection/control_plane_link.ts";
+import { withRetries } from "../connection/retrier.ts";
+import type { ControlPlaneAccess } from "../config/options.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Creation, Route } from "../routing/route.ts";
 

@@ -2,18 +2,18 @@
 // a repeated request that finds its work done counts as done.
 
 import { decodeRecordBlock, type GroupExtendedMessage, type GroupRecord } from "@felix/wire";
-import { fromUtf8, timeOf, toBytes } from "../bytes.ts";
-import { InvalidArgumentError, StaleClaimError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import * as known from "../known_options.ts";
+import { fromUtf8, timeOf, toBytes } from "../internal/bytes.ts";
+import { InvalidArgumentError, StaleClaimError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import * as known from "../internal/known_options.ts";
 import type { Counters } from "../metrics.ts";
-import type { OptionNames } from "../option_names.ts";
+import type { OptionNames } from "../internal/option_names.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
-import type { AckBatches } from "./ack_batches.ts";
+import type { AckBatches } from "./worker/ack_batches.ts";
 import type { AckOutcome, HeldClaim } from "./claim_types.ts";
-import type { ErrorText } from "./describe_error.ts";
+import type { ErrorText } from "./worker/describe_error.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";
 import {

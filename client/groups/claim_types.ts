@@ -1,7 +1,7 @@
 // A claimed record as the application sees it (spec/client.md §11).
 
 import type { BytesLike, CallOptions, Offset } from "../types.ts";
-import type { ErrorText } from "./describe_error.ts";
+import type { ErrorText } from "./worker/describe_error.ts";
 
 /** What the ack of a job carries. */
 export interface AckOutcome {

@@ -2,16 +2,16 @@
 // exists. A group exists once per shard; the handle makes one of them (spec/client.md §11.1).
 
 import type { Message } from "@felix/wire";
-import { requireText } from "../bytes.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import * as known from "../known_options.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import { requireText } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import * as known from "../internal/known_options.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Answered } from "../routing/ask_shard.ts";
 import { askRouting, refreshRouting } from "../routing/stream_routing.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions, StartPosition } from "../types.ts";
-import { AckBatches } from "./ack_batches.ts";
+import { AckBatches } from "./worker/ack_batches.ts";
 import { FelixClaim, wasDoneBefore } from "./claim.ts";
 import type { ClaimParts } from "./claim.ts";
 import type { Claim, ClaimControl, DeadLetter, HeldClaim, RecordReference } from "./claim_types.ts";
@@ -28,12 +28,12 @@ import type {
 import type { Groups } from "./groups.ts";
 import type { PollRequest } from "./polls.ts";
 import { readDeadLetters } from "./read_dead_letters.ts";
-import { RemovalWatch } from "./removal_watch.ts";
-import { ClaimWorker, type WorkerHandler } from "./worker.ts";
-import { checkNumber, resolveWorker } from "./worker_options.ts";
-import type { WorkerSettings } from "./worker_options.ts";
-import type { PollOrder } from "./worker_plan.ts";
-import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker_types.ts";
+import { RemovalWatch } from "./worker/removal_watch.ts";
+import { ClaimWorker, type WorkerHandler } from "./worker/worker.ts";
+import { checkNumber, resolveWorker } from "./worker/worker_options.ts";
+import type { WorkerSettings } from "./worker/worker_options.ts";
+import type { PollOrder } from "./worker/worker_plan.ts";
+import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
 
 /** Milliseconds that a claim holds unless somebody says otherwise. */
 const VISIBILITY_MS = 30_000;

@@ -1,7 +1,7 @@
 // What is asked rarely of a group: dead letters, positions, state.
 
 import type { Message } from "@felix/wire";
-import type { FeatureName } from "../features.ts";
+import type { FeatureName } from "../config/features.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Answered } from "../routing/ask_shard.ts";

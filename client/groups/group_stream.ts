@@ -1,5 +1,5 @@
 // A stream to a broker that carries requests of all groups, many at a time. What is asked in one
-// turn leaves in one write; how answers find their request is in `link/unanswered.ts`. Rule:
+// turn leaves in one write; how answers find their request is in `connection/unanswered.ts`. Rule:
 // nothing that the broker may hold open goes this way, for it would hold up all that follows.
 
 import { decodeMessage } from "@felix/wire";
@@ -10,13 +10,13 @@ import type {
   JobAddedMessage,
   Message,
 } from "@felix/wire";
-import { ProtocolError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { FeatureName } from "../features.ts";
-import type { Channel, ChannelUser } from "../link/channel.ts";
-import type { Link } from "../link/link.ts";
-import { Unanswered } from "../link/unanswered.ts";
-import type { PipelinedCall } from "../link/unanswered.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { Channel, ChannelUser } from "../connection/channel.ts";
+import type { Link } from "../connection/connection.ts";
+import { Unanswered } from "../connection/unanswered.ts";
+import type { PipelinedCall } from "../connection/unanswered.ts";
 import { Redirect } from "../routing/ask_leader.ts";
 import { groupResource } from "./group_scope.ts";
 import type { GroupScope } from "./group_scope.ts";

@@ -2,8 +2,8 @@
 // answers come in order and a moving shard holds its own back. Rule: one that is stuck is ended, so
 // that what waits there is asked elsewhere.
 
-import type { Broker } from "../link/broker.ts";
-import { endedAtOnce } from "../link/link.ts";
+import type { Broker } from "../connection/broker.ts";
+import { endedAtOnce } from "../connection/connection.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Route } from "../routing/route.ts";
 import type { GroupScope } from "./group_scope.ts";

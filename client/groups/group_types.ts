@@ -4,7 +4,7 @@
 
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 import type { Claim, ClaimControl, DeadLetter, RecordReference } from "./claim_types.ts";
-import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker_types.ts";
+import type { ClaimHandler, GroupWorker, GroupWorkerOptions } from "./worker/worker_types.ts";
 
 /** Which part of a group, and as whom. */
 export interface StreamGroupOptions {

@@ -1,15 +1,15 @@
 // The consumer-group part of one client: what all groups share, and the order in which it ends.
 // Workers stop first, then what they settled is waited for, then nothing more is taken.
 
-import { ClosedError } from "../failure/classes.ts";
+import { ClosedError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
 import { backgroundTimeout } from "../runtime/runtime.ts";
 import { GroupStreams } from "./group_streams.ts";
 import { Polls } from "./polls.ts";
 import { Settles } from "./settles.ts";
-import type { ClaimWorker } from "./worker.ts";
-import type { GroupWorker } from "./worker_types.ts";
+import type { ClaimWorker } from "./worker/worker.ts";
+import type { GroupWorker } from "./worker/worker_types.ts";
 
 /** Part of a client's time to close that handlers may use. */
 const PATIENCE = 0.8;

@@ -3,9 +3,9 @@
 // asking once more.
 
 import type { GroupListEntry } from "@felix/wire";
-import { CallGuard } from "../call_guard.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import { withRetries } from "../link/retrier.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Route } from "../routing/route.ts";
 import type { Routes } from "../routing/routes.ts";

@@ -3,7 +3,7 @@
 import { assertEquals, assertRejects } from "@std/assert";
 import { GROUP_LIST, readGroupListRequest } from "@felix/wire";
 import type { GroupListEntry, Message } from "@felix/wire";
-import { NotFoundError, StaleClaimError, UnsupportedError } from "../failure/classes.ts";
+import { NotFoundError, StaleClaimError, UnsupportedError } from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";

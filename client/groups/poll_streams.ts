@@ -2,9 +2,9 @@
 // rule: a stream whose poll was answered is kept for the next one, at most a few to a broker,
 // because a new stream costs a round trip for `auth` (spec/wire.md §1.4).
 
-import type { Broker } from "../link/broker.ts";
-import type { Channel } from "../link/channel.ts";
-import type { Link } from "../link/link.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { Channel } from "../connection/channel.ts";
+import type { Link } from "../connection/connection.ts";
 
 /** Idle streams kept to one broker. */
 const KEPT_STREAMS = 8;

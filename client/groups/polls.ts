@@ -4,16 +4,16 @@
 // last poll brought something, the next one need not wait and shares a stream with others.
 
 import type { GroupPollMessage, GroupRecord, GroupRecordsMessage } from "@felix/wire";
-import { CallGuard } from "../call_guard.ts";
-import { ProtocolError, UnsupportedError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import { serves } from "../features.ts";
-import type { FeatureName } from "../features.ts";
-import type { Broker } from "../link/broker.ts";
-import type { Channel } from "../link/channel.ts";
-import { exchange } from "../link/one_shot.ts";
-import { withRetries } from "../link/retrier.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { serves } from "../config/features.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { Channel } from "../connection/channel.ts";
+import { exchange } from "../connection/one_shot.ts";
+import { withRetries } from "../connection/retrier.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";

@@ -1,7 +1,7 @@
 // The dead letters of one shard with their records, a page at a time (spec/client.md §11.1).
 
-import { fromUtf8 } from "../bytes.ts";
-import { UnsupportedError } from "../failure/classes.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 import type { DeadLetter } from "./claim_types.ts";
 import { askGroup } from "./group_requests.ts";

@@ -2,10 +2,10 @@
 // on one stream, straight away while all is well; only a request that failed, or one with a signal
 // or a time limit of its own, pays for retries. Each is safe to send twice.
 
-import { CallGuard } from "../call_guard.ts";
-import { ClosedError, OutcomeUnknownError } from "../failure/classes.ts";
-import type { Broker } from "../link/broker.ts";
-import { withRetries } from "../link/retrier.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ClosedError, OutcomeUnknownError } from "../errors/classes.ts";
+import type { Broker } from "../connection/broker.ts";
+import { withRetries } from "../connection/retrier.ts";
 import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { CallOptions } from "../types.ts";

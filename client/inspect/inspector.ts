@@ -7,11 +7,11 @@ import type {
   SubscriptionCursor,
   SubscriptionInfo,
 } from "@felix/wire";
-import { parseAddress } from "../address.ts";
-import { requireName } from "../bytes.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
+import { parseAddress } from "../internal/address.ts";
+import { requireName } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type {
   InspectedBroker,

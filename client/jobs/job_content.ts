@@ -2,10 +2,10 @@
 // about one job is refused here, because the jobs of several calls share a request.
 
 import { JOB_LIMITS, type JobContent, jobProblem } from "@felix/wire";
-import { fromUtf8, requireText, toBytes } from "../bytes.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
-import { checkNumber } from "../groups/worker_options.ts";
-import { ValueSlab } from "../value_slab.ts";
+import { fromUtf8, requireText, toBytes } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { checkNumber } from "../groups/worker/worker_options.ts";
+import { ValueSlab } from "../internal/value_slab.ts";
 import type { JobCodec, JobName, JobOptions, JobSchema, SchemaResult } from "./queue_types.ts";
 
 const encoder = new TextEncoder();

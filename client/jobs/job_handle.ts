@@ -3,11 +3,11 @@
 // is used again.
 
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
-import { fromUtf8 } from "../bytes.ts";
-import { CallGuard } from "../call_guard.ts";
-import { JobError, NotFoundError, StaleClaimError } from "../failure/classes.ts";
-import { isPassing } from "../groups/worker_plan.ts";
-import * as known from "../known_options.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { JobError, NotFoundError, StaleClaimError } from "../errors/classes.ts";
+import { isPassing } from "../groups/worker/worker_plan.ts";
+import * as known from "../internal/known_options.ts";
 import type { CallOptions } from "../types.ts";
 import { decoded } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";

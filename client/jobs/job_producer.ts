@@ -2,12 +2,12 @@
 // its sequence, so jobs arrive once and in order. What is added meanwhile shares the next request.
 
 import { JOB_LIMITS, type JobAddedMessage, type JobContent, type JobReceipt } from "@felix/wire";
-import { Deque } from "../deque.ts";
-import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
+import { Deque } from "../internal/deque.ts";
+import { NotFoundError, OutcomeUnknownError, ProtocolError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { groupFields, groupResource, type GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
-import { microtask } from "../microtask.ts";
+import { microtask } from "../internal/microtask.ts";
 import type { StreamRouting } from "../types.ts";
 
 /** A request is closed at this size; one job may be larger. */

@@ -2,12 +2,12 @@
 // at once, because another attempt would end the same way; work that succeeded is never failed.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { fromUtf8 } from "../bytes.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
 import type { FelixClaim } from "../groups/claim.ts";
 import type { Claim } from "../groups/claim_types.ts";
-import { describeError } from "../groups/describe_error.ts";
-import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker_types.ts";
-import { AckWith, isVerdict } from "../groups/worker_verdict.ts";
+import { describeError } from "../groups/worker/describe_error.ts";
+import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker/worker_types.ts";
+import { AckWith, isVerdict } from "../groups/worker/worker_verdict.ts";
 import { encode, outputOf, refuse } from "./job_content.ts";
 import { positionId } from "./job_handle.ts";
 import type { QueueLink } from "./queue_link.ts";

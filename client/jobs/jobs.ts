@@ -2,8 +2,8 @@
 // that wait for results.
 
 import { type JobContent, type JobReceipt, shardForKey } from "@felix/wire";
-import { checkTimeout, watchCall } from "../call_guard.ts";
-import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../failure/classes.ts";
+import { checkTimeout, watchCall } from "../call/call_guard.ts";
+import { OutcomeUnknownError, OverloadedError, TimeoutError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import type { Groups } from "../groups/groups.ts";
 import type { Route } from "../routing/route.ts";

@@ -2,9 +2,9 @@
 // leaders. Rule: the counts are those of `queue.counts()`, never of only some shards.
 
 import type { QueueEntry } from "@felix/wire";
-import { parseToldAddress } from "../address.ts";
-import { NotFoundError } from "../failure/classes.ts";
-import type { Fleet } from "../link/fleet.ts";
+import { parseToldAddress } from "../internal/address.ts";
+import { NotFoundError } from "../errors/classes.ts";
+import type { Fleet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { CallOptions } from "../types.ts";
 import type { QueueHandle, QueueSummary } from "./queue_types.ts";

@@ -2,12 +2,12 @@
 // that does not exist shows at the first call.
 
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
-import { requireKey, requireText, routingKey } from "../bytes.ts";
-import { NotFoundError } from "../failure/classes.ts";
+import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
+import { NotFoundError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
-import type { GroupWorker } from "../groups/worker_types.ts";
-import * as known from "../known_options.ts";
-import type { ClientCore } from "../link/client_core.ts";
+import type { GroupWorker } from "../groups/worker/worker_types.ts";
+import * as known from "../internal/known_options.ts";
+import type { ClientCore } from "../connection/client_core.ts";
 import { blocksOf } from "../publish/record_blocks.ts";
 import type { CallOptions } from "../types.ts";
 import {

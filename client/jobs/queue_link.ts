@@ -1,7 +1,7 @@
 // Sends the rare requests of one queue to the leaders of its shards. All are safe to repeat.
 
 import type { Message } from "@felix/wire";
-import { CallGuard } from "../call_guard.ts";
+import { CallGuard } from "../call/call_guard.ts";
 import { FelixGroup } from "../groups/group_handle.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
 import { askShard, type ShardAnswer, type ShardFields } from "../routing/ask_shard.ts";

@@ -2,8 +2,8 @@
 // add up to it, so it is never exceeded, and underused when the load is uneven.
 
 import { type GroupLimits, JOB_LIMITS } from "@felix/wire";
-import { UnsupportedError } from "../failure/classes.ts";
-import { didYouMean } from "../nearest.ts";
+import { UnsupportedError } from "../errors/classes.ts";
+import { didYouMean } from "../internal/nearest.ts";
 import type { CallOptions } from "../types.ts";
 import { refuse, whole } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";

@@ -1,6 +1,6 @@
 // A job queue as the application sees it (spec/jobs.md §7).
 
-import type { GroupWorker, GroupWorkerOptions, Verdict } from "../groups/worker_types.ts";
+import type { GroupWorker, GroupWorkerOptions, Verdict } from "../groups/worker/worker_types.ts";
 import type { HeadersLike } from "../publish/record_blocks.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 

@@ -2,11 +2,11 @@
 // share requests. Rule: a new wait starts at once, however many others are pending.
 
 import { JOB_LIMITS, type JobEntry, type JobPageMessage, type JobWaitedMessage } from "@felix/wire";
-import { Deque } from "../deque.ts";
-import { UnsupportedError } from "../failure/classes.ts";
+import { Deque } from "../internal/deque.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import type { GroupScope } from "../groups/group_scope.ts";
-import { isPassing } from "../groups/worker_plan.ts";
-import { microtask } from "../microtask.ts";
+import { isPassing } from "../groups/worker/worker_plan.ts";
+import { microtask } from "../internal/microtask.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallOptions } from "../types.ts";
 

@@ -1,7 +1,7 @@
 // Waits for results on a broker that does not know `deno.job_wait`.
 
 import { assertEquals } from "@std/assert";
-import { UnsupportedError } from "../failure/classes.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import { ResultWaits, type WaitLink } from "./result_waits.ts";
 
 Deno.test("after `unsupported`, each job is waited for alone", async () => {

@@ -1,12 +1,12 @@
 // Collects records into frames: per shard, in order, until a frame is full or its time is over.
 // What is added is never reordered within a shard.
 
-import { routingKey } from "../bytes.ts";
-import { Deque } from "../deque.ts";
-import { ClosedError, InvalidArgumentError } from "../failure/classes.ts";
+import { routingKey } from "../internal/bytes.ts";
+import { Deque } from "../internal/deque.ts";
+import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
 import { captureContext } from "../runtime/tracing.ts";
 import type { InContext } from "../runtime/tracing.ts";
-import { startTimeout } from "../timeout.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { AckMode, BytesLike } from "../types.ts";
 import { ACK_BYTE, checkPublishOptions, resultOfRecord } from "./publish_options.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";

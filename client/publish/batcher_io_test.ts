@@ -3,8 +3,8 @@
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { recordViews } from "@felix/wire";
-import { ClosedError, InvalidArgumentError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
+import { ClosedError, InvalidArgumentError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";

@@ -1,10 +1,10 @@
 // The publish streams to one broker: one for each of the first shards that were published to, and a
 // fixed number that all others share (spec/client.md §13.2).
 
-import { serves } from "../features.ts";
-import type { Broker } from "../link/broker.ts";
-import type { Link } from "../link/link.ts";
-import type { PoolSettings } from "../settings.ts";
+import { serves } from "../config/features.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { Link } from "../connection/connection.ts";
+import type { PoolSettings } from "../config/settings.ts";
 import { PublishWriter } from "./publish_writer.ts";
 import type { Window, WriterHost } from "./publish_writer.ts";
 import type { PublishLane } from "./publish_lane.ts";

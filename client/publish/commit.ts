@@ -1,8 +1,8 @@
 // An event and changes to keyed state as one record, and reading that state (spec/client.md §5.8).
 // A commit whose outcome is unknown is never sent again.
 
-import { fromUtf8, requireText, routingKey, toBytes } from "../bytes.ts";
-import type { FeatureName } from "../features.ts";
+import { fromUtf8, requireText, routingKey, toBytes } from "../internal/bytes.ts";
+import type { FeatureName } from "../config/features.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Queries } from "../routing/queries.ts";

@@ -1,22 +1,22 @@
 // An idempotent producer: its id, its shards, and who of a client's producers is to be waited for
 // when the client closes (spec/client.md §6).
 
-import { routingKey } from "../bytes.ts";
-import type { ByteBudget } from "../byte_budget.ts";
-import { CallGuard, checkTimeout } from "../call_guard.ts";
+import { routingKey } from "../internal/bytes.ts";
+import type { ByteBudget } from "../internal/byte_budget.ts";
+import { CallGuard, checkTimeout } from "../call/call_guard.ts";
 import {
   ClosedError,
   InvalidArgumentError,
   ProducerError,
   ProtocolError,
   UnsupportedError,
-} from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import * as known from "../known_options.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { oneShot } from "../link/one_shot.ts";
-import { withRetries } from "../link/retrier.ts";
+} from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import * as known from "../internal/known_options.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { oneShot } from "../connection/one_shot.ts";
+import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { Routes } from "../routing/routes.ts";
 import { namedShard } from "../routing/shard_choice.ts";

@@ -2,9 +2,9 @@
 // caller may give it up, but once it has a number it is kept and finished, because nothing else may
 // ever be sent under that number (spec/client.md §6).
 
-import type { BudgetWaiter } from "../byte_budget.ts";
-import { watchCall } from "../call_guard.ts";
-import { OutcomeUnknownError, TimeoutError } from "../failure/classes.ts";
+import type { BudgetWaiter } from "../internal/byte_budget.ts";
+import { watchCall } from "../call/call_guard.ts";
+import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 import type { FrameContent } from "./publish_frame.ts";
 import type { PublishResult } from "./publish_options.ts";

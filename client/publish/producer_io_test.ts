@@ -18,7 +18,7 @@ import {
   OutcomeUnknownError,
   ProducerError,
   UnsupportedError,
-} from "../failure/classes.ts";
+} from "../errors/classes.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";

@@ -3,23 +3,23 @@
 // is sent again, in order, under the same numbers. What a caller was told is refused is never sent
 // again, and what it was told is in doubt is kept (spec/client.md §6, §12.5).
 
-import type { ByteBudget } from "../byte_budget.ts";
-import { Deque } from "../deque.ts";
-import { errorFromRefusal } from "../failure/broker_failure.ts";
+import type { ByteBudget } from "../internal/byte_budget.ts";
+import { Deque } from "../internal/deque.ts";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
 import {
   ClosedError,
   NotLeaderError,
   OutcomeUnknownError,
   ProducerError,
-} from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { asFelixError, judge } from "../link/retrier.ts";
-import type { RetryState } from "../link/retrier.ts";
+} from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { asFelixError, judge } from "../connection/retrier.ts";
+import type { RetryState } from "../connection/retrier.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
-import { startTimeout } from "../timeout.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { ProducerBatch } from "./producer_batch.ts";
 import { ProducerStream } from "./producer_stream.ts";
 import type { PublishAnswer } from "./publish_answer.ts";

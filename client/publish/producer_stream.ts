@@ -3,9 +3,9 @@
 // sends again on another one (spec/client.md §6, spec/wire.md §8.3).
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
-import { ConnectionError, ProtocolError, UnsupportedError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { Channel, ChannelUser } from "../link/channel.ts";
+import { ConnectionError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { Channel, ChannelUser } from "../connection/channel.ts";
 import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
 import type { ProducerBatch } from "./producer_batch.ts";
 import { readAnswer } from "./publish_answer.ts";

@@ -4,10 +4,10 @@
 import { decodeMessage, decodePublishAck, FLAG_BINARY_PUBLISH_ACK } from "@felix/wire";
 import { FLAG_BINARY_PUBLISH_ACK_OFFSET } from "@felix/wire";
 import type { RefusedReason } from "@felix/wire";
-import { errorFromRefusal } from "../failure/broker_failure.ts";
-import type { BrokerRefusal } from "../failure/broker_failure.ts";
-import { ProtocolError } from "../failure/classes.ts";
-import { refusalOf } from "../link/refusal.ts";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
+import type { BrokerRefusal } from "../errors/broker_failure.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import { refusalOf } from "../connection/refusal.ts";
 
 /** An answer to one publish. */
 export interface PublishAnswer {

@@ -5,8 +5,8 @@ import { assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter, decodeFrame, encodeMessage, encodePublishAck } from "@felix/wire";
 import type { Message, PublishAck } from "@felix/wire";
-import { FelixError } from "../failure/felix_error.ts";
-import { ProtocolError } from "../failure/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { ProtocolError } from "../errors/classes.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 

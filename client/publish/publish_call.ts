@@ -1,9 +1,9 @@
 // One publish and the way that it takes. The rule: it holds its bytes of the budget until it is
 // settled (spec/client.md §5.2).
 
-import type { BudgetWaiter } from "../byte_budget.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { CallWork, PendingCall } from "../pending_call.ts";
+import type { BudgetWaiter } from "../internal/byte_budget.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { CallWork, PendingCall } from "../connection/pending_call.ts";
 import { framePayloadBytes } from "./publish_frame.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import type { RecordBlocks } from "./record_blocks.ts";

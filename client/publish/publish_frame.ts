@@ -4,10 +4,10 @@
 
 import { encodeMessage, encodePublishScoped } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
-import type { BrokerRefusal } from "../failure/broker_failure.ts";
-import { UnsupportedError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { Channel } from "../link/channel.ts";
+import type { BrokerRefusal } from "../errors/broker_failure.ts";
+import { UnsupportedError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { Channel } from "../connection/channel.ts";
 import type { RecordBlocks } from "./record_blocks.ts";
 import type { StreamScope } from "./stream_scope.ts";
 

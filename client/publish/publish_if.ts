@@ -2,8 +2,8 @@
 // order of the others: who names the offset has seen the answers to what came before.
 
 import type { PublishRefusedMessage } from "@felix/wire";
-import type { FailureContext } from "../failure/broker_failure.ts";
-import { OffsetMismatchError, ProtocolError } from "../failure/classes.ts";
+import type { FailureContext } from "../errors/broker_failure.ts";
+import { OffsetMismatchError, ProtocolError } from "../errors/classes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";

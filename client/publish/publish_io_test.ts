@@ -10,8 +10,8 @@ import {
   OutcomeUnknownError,
   OverloadedError,
   TimeoutError,
-} from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
+} from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { BrokerStream } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";

@@ -2,10 +2,10 @@
 // a time, and the writer changes only when nothing of the old one is unanswered, so that order is
 // kept (spec/client.md §13.2).
 
-import { Deque } from "../deque.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import { endedAtOnce } from "../link/link.ts";
-import { startTimeout } from "../timeout.ts";
+import { Deque } from "../internal/deque.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import { endedAtOnce } from "../connection/connection.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { CallLane, PublishCall, PublishScope } from "./publish_call.ts";
 import type { PublishWriter } from "./publish_writer.ts";
 

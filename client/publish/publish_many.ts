@@ -1,7 +1,7 @@
 // Records of mixed routing keys in one call (spec/client.md §5.7). A frame has one key, so each key
 // gets a frame: the broker then places every record itself, whatever width the client believes in.
 
-import { routingKey } from "../bytes.ts";
+import { routingKey } from "../internal/bytes.ts";
 import { resultOfRecord } from "./publish_options.ts";
 import type { PublishOptions, PublishResult } from "./publish_options.ts";
 import { hasFields, headerPairs } from "./record_blocks.ts";

@@ -1,8 +1,8 @@
 // What publishing takes and gives (spec/client.md §5). Contradictions are refused here, before a
 // call exists.
 
-import { checkTimeout } from "../call_guard.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { checkTimeout } from "../call/call_guard.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ShardChoice } from "../routing/shard_choice.ts";
 import type { AckMode, CallOptions, Offset } from "../types.ts";
 import type { RecordFields } from "./record_blocks.ts";

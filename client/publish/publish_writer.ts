@@ -2,13 +2,13 @@
 // the granted window of acked ones is unanswered, and when the stream ends every frame that was
 // appended has an unknown outcome, every other one goes back to its lane (spec/client.md §5.2).
 
-import { Deque } from "../deque.ts";
-import { ConnectionError, ProtocolError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import { serves } from "../features.ts";
-import type { Channel, ChannelUser } from "../link/channel.ts";
-import type { Link } from "../link/link.ts";
-import { NumberedQueue } from "../numbered_queue.ts";
+import { Deque } from "../internal/deque.ts";
+import { ConnectionError, ProtocolError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import { serves } from "../config/features.ts";
+import type { Channel, ChannelUser } from "../connection/channel.ts";
+import type { Link } from "../connection/connection.ts";
+import { NumberedQueue } from "../internal/numbered_queue.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallLane, PublishCall } from "./publish_call.ts";
 import { readAnswer } from "./publish_answer.ts";

@@ -2,16 +2,16 @@
 // (first come first served), lane of its shard, writer, answer. The rule: a frame whose outcome is
 // unknown is never sent again unless the caller asked for `atLeastOnce` (spec/client.md §5).
 
-import { ByteBudget } from "../byte_budget.ts";
-import { errorFromRefusal } from "../failure/broker_failure.ts";
-import { ClosedError, InvalidArgumentError, ShardUnavailableError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { Broker } from "../link/broker.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { asFelixError, judge } from "../link/retrier.ts";
-import { microtask } from "../microtask.ts";
-import { PendingCall } from "../pending_call.ts";
+import { ByteBudget } from "../internal/byte_budget.ts";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
+import { ClosedError, InvalidArgumentError, ShardUnavailableError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { asFelixError, judge } from "../connection/retrier.ts";
+import { microtask } from "../internal/microtask.ts";
+import { PendingCall } from "../connection/pending_call.ts";
 import type { Routes } from "../routing/routes.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { BrokerWriters } from "./broker_writers.ts";

@@ -4,8 +4,8 @@
 
 import { encodeRecordBlock, RESERVED_HEADER_PREFIX } from "@felix/wire";
 import type { RecordHeader } from "@felix/wire";
-import { requireName, requireText, toBytes } from "../bytes.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { requireName, requireText, toBytes } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { activeTrace } from "../runtime/tracing.ts";
 import type { BytesLike } from "../types.ts";
 

@@ -3,8 +3,8 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import * as wire from "@felix/wire";
-import { fromUtf8 } from "../bytes.ts";
-import { InvalidArgumentError, UnsupportedError } from "../failure/classes.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
+import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import { EventQueue } from "../subscribe/event_queue.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";

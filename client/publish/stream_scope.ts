@@ -2,7 +2,7 @@
 // wait for the route wait here, in order.
 
 import { ByteWriter, encodeScope } from "@felix/wire";
-import { Deque } from "../deque.ts";
+import { Deque } from "../internal/deque.ts";
 import type { Route } from "../routing/route.ts";
 
 /** One stream as publishes see it; `Call` and `Lane` are what it holds for them. */

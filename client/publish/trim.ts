@@ -1,7 +1,7 @@
 // Gives up the oldest records of a shard (spec/client.md §5.9). A trim is a write at one offset:
 // like one it is never sent again when its outcome is unknown.
 
-import { toBytes } from "../bytes.ts";
+import { toBytes } from "../internal/bytes.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import { askShard } from "../routing/ask_shard.ts";
 import type { Route } from "../routing/route.ts";

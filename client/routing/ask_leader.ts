@@ -3,14 +3,14 @@
 // one that cannot serve yet sends the request back to the entry once (spec/client.md §12.4).
 
 import type { NotLeaderMessage } from "@felix/wire";
-import { parseToldAddress } from "../address.ts";
-import type { BrokerAddress } from "../address.ts";
-import { ConnectionError, NotLeaderError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import type { Broker } from "../link/broker.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import type { Attempt } from "../link/retrier.ts";
+import { parseToldAddress } from "../internal/address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import { ConnectionError, NotLeaderError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import type { Attempt } from "../connection/retrier.ts";
 import type { Route } from "./route.ts";
 import type { Routes } from "./routes.ts";
 

@@ -2,19 +2,19 @@
 // must not be applied twice is not sent again when its outcome is unknown.
 
 import type { Message } from "@felix/wire";
-import { CallGuard } from "../call_guard.ts";
+import { CallGuard } from "../call/call_guard.ts";
 import {
   ConnectionError,
   OutcomeUnknownError,
   ProtocolError,
   UnsupportedError,
-} from "../failure/classes.ts";
-import { cursorError } from "../failure/cursor_error.ts";
-import { serves } from "../features.ts";
-import type { FeatureName } from "../features.ts";
-import type { Broker } from "../link/broker.ts";
-import { oneShot } from "../link/one_shot.ts";
-import { withRetries } from "../link/retrier.ts";
+} from "../errors/classes.ts";
+import { cursorError } from "../errors/cursor_error.ts";
+import { serves } from "../config/features.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { Broker } from "../connection/broker.ts";
+import { oneShot } from "../connection/one_shot.ts";
+import { withRetries } from "../connection/retrier.ts";
 import type { CallOptions } from "../types.ts";
 import { askLeader, Redirect } from "./ask_leader.ts";
 import type { LeaderContext } from "./ask_leader.ts";

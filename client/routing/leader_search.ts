@@ -1,9 +1,9 @@
 // Asks several brokers who leads the shards of a stream or cache. A broker that is cut off from its
 // cluster keeps giving outdated answers, so the newest generation wins (spec/client.md §12.3).
 
-import type { Broker } from "../link/broker.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ShardOwner } from "../types.ts";
 import type { Queries } from "./queries.ts";

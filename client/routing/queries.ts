@@ -9,13 +9,13 @@ import type {
   QueuePageMessage,
   ShardOwnersViewMessage,
 } from "@felix/wire";
-import { NotFoundError, ProtocolError, UnsupportedError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { FeatureName } from "../features.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import type { Broker } from "../link/broker.ts";
-import { oneShot } from "../link/one_shot.ts";
+import { NotFoundError, ProtocolError, UnsupportedError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import type { Broker } from "../connection/broker.ts";
+import { oneShot } from "../connection/one_shot.ts";
 import type { AckDurability, BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
 
 /** Answers that name their question. */

@@ -3,7 +3,7 @@
 // (spec/client.md §12.3).
 
 import { shardForKey } from "@felix/wire";
-import type { BrokerAddress } from "../address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { StreamRouting } from "../types.ts";
 

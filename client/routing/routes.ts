@@ -1,14 +1,14 @@
 // All routes of one client and how they are filled. The rule: not knowing is no failure; what
 // cannot be asked or is not answered in time goes through the entry broker, which forwards.
 
-import { parseToldAddress } from "../address.ts";
-import { CallGuard } from "../call_guard.ts";
-import { ProtocolError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
-import type { Broker } from "../link/broker.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import type { Fleet } from "../link/fleet.ts";
-import { isLeaderChange } from "../retry_policy.ts";
+import { parseToldAddress } from "../internal/address.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { isLeaderChange } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { LeaderSearch } from "./leader_search.ts";
 import type { Queries } from "./queries.ts";

@@ -1,6 +1,6 @@
 // How a caller says which shard is meant, and where in it: by a routing key or by number, not both.
 
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import type { BytesLike, Offset } from "../types.ts";
 
 /** Which shard of a stream is meant; with neither member, shard 0. */

@@ -1,9 +1,9 @@
 // Asks how many shards a stream has, which is remembered, and what an ack on it is worth.
 
-import { CallGuard } from "../call_guard.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import { withRetries } from "../link/retrier.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import { withRetries } from "../connection/retrier.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { AckDurability, CallOptions, StreamRouting } from "../types.ts";
 import type { Queries } from "./queries.ts";

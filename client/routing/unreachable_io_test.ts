@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { FEATURE_SHARD_OWNERS, FEATURE_TOPOLOGY } from "@felix/wire";
-import { ConnectionError } from "../failure/classes.ts";
+import { ConnectionError } from "../errors/classes.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { DEFAULT_FEATURES, ScriptedBroker } from "../testing/scripted_broker.ts";
 

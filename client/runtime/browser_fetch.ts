@@ -1,7 +1,7 @@
 // What a bundler puts in place of `fetch.ts` for browsers (spec/client.md §1), which have neither
 // files nor root certificates of a page's own.
 
-import { UnsupportedError } from "../failure/classes.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import type { TrustingFetch } from "./fetch.ts";
 
 function unsupported(feature: string): UnsupportedError {

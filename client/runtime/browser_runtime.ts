@@ -2,9 +2,9 @@
 // exports and imports nothing of Deno or Node: no files, no environment, and only WebSocket.
 
 import { browserDialer } from "@felix/transport/browser";
-import { UnsupportedError } from "../failure/classes.ts";
-import { microtask } from "../microtask.ts";
-import { startTimeout } from "../timeout.ts";
+import { UnsupportedError } from "../errors/classes.ts";
+import { microtask } from "../internal/microtask.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import type { Dialer } from "./fallback.ts";
 import type { TransportName } from "./runtime.ts";
 

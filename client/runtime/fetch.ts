@@ -1,7 +1,7 @@
 // `fetch` with root certificates of one's own, and reading a file. Apart from `runtime.ts`, so that
 // a program that needs no QUIC loads none. Browser bundles have `browser_fetch.ts` instead.
 
-import { UnsupportedError } from "../failure/classes.ts";
+import { UnsupportedError } from "../errors/classes.ts";
 import { decodeFile } from "./decode_file.ts";
 
 /** A `fetch` with connections of its own. */

@@ -14,8 +14,8 @@ import {
   webSocketTransport,
 } from "@felix/transport";
 import type { Transport } from "@felix/transport";
-import { UnsupportedError } from "../failure/classes.ts";
-import { startTimeout } from "../timeout.ts";
+import { UnsupportedError } from "../errors/classes.ts";
+import { startTimeout } from "../internal/timeout.ts";
 import { type Dialer, quicFirst, tcpFirst } from "./fallback.ts";
 import { decodeFile } from "./decode_file.ts";
 

@@ -1,7 +1,7 @@
 // One subscription over all shards of a stream (spec/client.md §7.5).
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { FelixError } from "../failure/felix_error.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import { connectTo, networkTest } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";

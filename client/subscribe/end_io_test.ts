@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
 import { FEATURE_HI_SUBSCRIBE_END } from "@felix/wire";
-import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../failure/classes.ts";
+import { AuthError, ClosedError, CursorError, SubscriptionLostError } from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, networkTest } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";

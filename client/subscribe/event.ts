@@ -3,7 +3,7 @@
 
 import { decodeRecordBlock, JOB_STAMP_HEADER } from "@felix/wire";
 import type { RecordBlock } from "@felix/wire";
-import { fromUtf8, timeOf } from "../bytes.ts";
+import { fromUtf8, timeOf } from "../internal/bytes.ts";
 import { withTrace } from "../runtime/tracing.ts";
 import type { Offset } from "../types.ts";
 

@@ -2,12 +2,12 @@
 // finds gaps, and opens the subscription again after moves, losses and lags. The rule: what is in
 // the buffer has no gap that is not counted, and history is never dropped (spec/client.md §7).
 
-import { parseToldAddress } from "../address.ts";
-import type { BrokerAddress } from "../address.ts";
-import { CallGuard } from "../call_guard.ts";
-import { ClosedError, CursorError, NotFoundError, TimeoutError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import { parseToldAddress } from "../internal/address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ClosedError, CursorError, NotFoundError, TimeoutError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import { placeOf } from "./event.ts";

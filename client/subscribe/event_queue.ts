@@ -1,7 +1,7 @@
 // The buffer between the network and the application: batches as they came, counted in events and
 // bytes. Its owner decides what happens when it is full.
 
-import { Deque } from "../deque.ts";
+import { Deque } from "../internal/deque.ts";
 import { eventBytes, ReceivedEvent } from "./event.ts";
 import type { EventOrigin, QueuedBatch } from "./event.ts";
 

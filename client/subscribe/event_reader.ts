@@ -10,7 +10,7 @@ import {
   FLAG_BINARY_EVENT_BATCH_SHARED,
   recordViews,
 } from "@felix/wire";
-import type { EventStream } from "../link/event_router.ts";
+import type { EventStream } from "../connection/event_router.ts";
 import type { EventRun } from "./event.ts";
 import { PayloadSlab } from "./payload_slab.ts";
 import { breach, endOf, logIdIn, readEventStream } from "./read_event_stream.ts";

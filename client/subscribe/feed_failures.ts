@@ -1,8 +1,8 @@
 // The two failures that end a subscription which could have gone on: both say where to go on from,
 // so that an application can open it again without losing or repeating anything.
 
-import { SubscriptionLaggedError, SubscriptionLostError } from "../failure/classes.ts";
-import { FelixError } from "../failure/felix_error.ts";
+import { SubscriptionLaggedError, SubscriptionLostError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 
 /** Records are missing and `onGap` is `throw`; `next` is the first offset not received. */
 export function laggedError(

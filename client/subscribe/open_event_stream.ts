@@ -3,18 +3,18 @@
 // cannot get lost (spec/client.md §7.1, §12.4).
 
 import type { CacheWatchStartedMessage, Message, SubscribedMessage } from "@felix/wire";
-import type { BrokerAddress } from "../address.ts";
-import type { CallGuard } from "../call_guard.ts";
-import { ProtocolError } from "../failure/classes.ts";
-import { cursorError } from "../failure/cursor_error.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { Broker } from "../link/broker.ts";
-import type { EventStream } from "../link/event_router.ts";
-import type { Link } from "../link/link.ts";
-import { oneShot } from "../link/one_shot.ts";
-import { withRetries } from "../link/retrier.ts";
-import type { Attempt } from "../link/retrier.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import type { CallGuard } from "../call/call_guard.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import { cursorError } from "../errors/cursor_error.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { Broker } from "../connection/broker.ts";
+import type { EventStream } from "../connection/event_router.ts";
+import type { Link } from "../connection/connection.ts";
+import { oneShot } from "../connection/one_shot.ts";
+import { withRetries } from "../connection/retrier.ts";
+import type { Attempt } from "../connection/retrier.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import { askLeader, Redirect } from "../routing/ask_leader.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Route } from "../routing/route.ts";

@@ -1,11 +1,11 @@
 // Opens a subscription: an event stream that begins with `subscribe` (spec/client.md §7.1).
 
 import type { SubscribeMessage } from "@felix/wire";
-import { UnsupportedError } from "../failure/classes.ts";
-import { serves } from "../features.ts";
-import type { FeatureName } from "../features.ts";
-import type { EventStream } from "../link/event_router.ts";
-import type { Link } from "../link/link.ts";
+import { UnsupportedError } from "../errors/classes.ts";
+import { serves } from "../config/features.ts";
+import type { FeatureName } from "../config/features.ts";
+import type { EventStream } from "../connection/event_router.ts";
+import type { Link } from "../connection/connection.ts";
 import { openEventStream } from "./open_event_stream.ts";
 import type { EventStreamRequest } from "./open_event_stream.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";

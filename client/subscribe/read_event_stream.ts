@@ -3,11 +3,11 @@
 
 import { assertKnownFlags } from "@felix/wire";
 import type { Message, ShardMovedMessage } from "@felix/wire";
-import { errorFromRefusal } from "../failure/broker_failure.ts";
-import { ProtocolError } from "../failure/classes.ts";
-import type { FelixError } from "../failure/felix_error.ts";
-import type { EventStream } from "../link/event_router.ts";
-import { refusalOf } from "../link/refusal.ts";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
+import { ProtocolError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { EventStream } from "../connection/event_router.ts";
+import { refusalOf } from "../connection/refusal.ts";
 
 /** Why an event stream ended. */
 export type StreamEnd =

@@ -2,7 +2,7 @@
 // of §22 in brackets; traps 4, 5 and 8 of §23).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { SubscriptionLaggedError } from "../failure/classes.ts";
+import { SubscriptionLaggedError } from "../errors/classes.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";

@@ -2,7 +2,7 @@
 // of several shards in memory stands behind the broker.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError, NotFoundError } from "../failure/classes.ts";
+import { InvalidArgumentError, NotFoundError } from "../errors/classes.ts";
 import { connectTo, networkTest } from "../testing/fixture.ts";
 import { ScriptedBroker } from "../testing/scripted_broker.ts";
 import { accepting, wide } from "../testing/shards.ts";

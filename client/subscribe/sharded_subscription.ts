@@ -1,12 +1,12 @@
 // One subscription per shard, merged. The rule: shards take turns, a lost shard says so and is
 // opened again behind its own last offset while the others go on (spec/client.md §8).
 
-import { CallGuard } from "../call_guard.ts";
-import { Deque } from "../deque.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
-import type { ClientCore } from "../link/client_core.ts";
-import { asFelixError } from "../link/retrier.ts";
-import { backoffDelayMs } from "../retry_policy.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { Deque } from "../internal/deque.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import { asFelixError } from "../connection/retrier.ts";
+import { backoffDelayMs } from "../call/retry_policy.ts";
 import type { CallOptions, Offset, StartPosition, StreamRouting } from "../types.ts";
 import type { FelixEvent } from "./event.ts";
 import type { MoveListener } from "./event_feed.ts";

@@ -1,7 +1,7 @@
 // What a subscription to several shards takes and gives (spec/client.md §8). Positions and
 // checkpoints are plain values that an application can keep anywhere.
 
-import type { FelixError } from "../failure/felix_error.ts";
+import type { FelixError } from "../errors/felix_error.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { FelixEvent } from "./event.ts";
 import type { SubscribeOptions } from "./subscribe_options.ts";

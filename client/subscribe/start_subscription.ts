@@ -1,10 +1,10 @@
 // Opens a subscription at a start position, or at another one when that cannot be read and the
 // application allows it (`onCursorError`, spec/client.md §7.3).
 
-import type { BrokerAddress } from "../address.ts";
-import type { CallGuard } from "../call_guard.ts";
-import { CursorError } from "../failure/classes.ts";
-import type { ResolvedPolicy } from "../retry_policy.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import type { CallGuard } from "../call/call_guard.ts";
+import { CursorError } from "../errors/classes.ts";
+import type { ResolvedPolicy } from "../call/retry_policy.ts";
 import type { Route } from "../routing/route.ts";
 import type { StartPosition } from "../types.ts";
 import type { EventOrigin } from "./event.ts";

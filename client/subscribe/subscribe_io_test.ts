@@ -8,7 +8,7 @@ import {
   NotFoundError,
   TimeoutError,
   UnsupportedError,
-} from "../failure/classes.ts";
+} from "../errors/classes.ts";
 import type { EventSender } from "../testing/broker_stream.ts";
 import { connectTo, networkTest, until } from "../testing/fixture.ts";
 import { MemoryBroker } from "../testing/memory_broker.ts";

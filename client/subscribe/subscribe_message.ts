@@ -2,7 +2,7 @@
 // sent, by every retry and every redirect hop alike.
 
 import type { SubscribeMessage } from "@felix/wire";
-import { serves } from "../features.ts";
+import { serves } from "../config/features.ts";
 import type { StartPosition } from "../types.ts";
 import type { EventOrigin } from "./event.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";

@@ -1,7 +1,7 @@
 // What `subscribe` takes, and its defaults (spec/client.md §7). Refused before anything is asked of
 // a broker: what cannot be meant.
 
-import { InvalidArgumentError } from "../failure/classes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import { requireOffset } from "../routing/shard_choice.ts";
 import type { CallOptions, Offset, StartPosition } from "../types.ts";
 

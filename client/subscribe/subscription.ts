@@ -2,9 +2,9 @@
 // `EventFeed` fills a shard's buffer and keeps it alive, this file hands out. The rule: one
 // that ends because of a fault says so; iteration never just stops because a connection died.
 
-import { CallGuard } from "../call_guard.ts";
-import { Deque } from "../deque.ts";
-import { ClosedError } from "../failure/classes.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { Deque } from "../internal/deque.ts";
+import { ClosedError } from "../errors/classes.ts";
 import type { CallOptions, Offset } from "../types.ts";
 import type { FelixEvent, ReceivedEvent } from "./event.ts";
 import type { FeedStats } from "./event_feed.ts";

@@ -4,7 +4,7 @@
 import { assert } from "@std/assert";
 import { connect } from "../client.ts";
 import type { FelixClient } from "../client_types.ts";
-import type { ConnectOptions } from "../options.ts";
+import type { ConnectOptions } from "../config/options.ts";
 import type { ScriptedBroker } from "./scripted_broker.ts";
 
 /** Connects to a broker with quick retries. */

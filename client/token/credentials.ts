@@ -2,9 +2,9 @@
 // (spec/auth.md §15). Rule: the secret goes only to the file's own control planes, and never
 // appears in an error.
 
-import { AdminError } from "../admin/admin_error.ts";
-import { receive } from "../admin/receive.ts";
-import { AuthError, ConnectionError, InvalidArgumentError } from "../failure/classes.ts";
+import { AdminError } from "../admin/http/admin_error.ts";
+import { receive } from "../admin/http/receive.ts";
+import { AuthError, ConnectionError, InvalidArgumentError } from "../errors/classes.ts";
 import { fetchTrusting, readLocalFile } from "../runtime/fetch.ts";
 import { refreshingToken } from "./refreshing_token.ts";
 import type { TokenProvider } from "./token_provider.ts";

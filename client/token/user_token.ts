@@ -1,7 +1,7 @@
 // Tokens that a backend creates for its own users (spec/auth.md §16).
 
-import type { Rest } from "../admin/rest.ts";
-import { InvalidArgumentError } from "../failure/classes.ts";
+import type { Rest } from "../admin/http/rest.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
 import type { CallOptions } from "../types.ts";
 
 /** Whom a token is for, and what it allows. */

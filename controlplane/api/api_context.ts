@@ -1,7 +1,7 @@
 // What the routes of the API share.
 
 import type { Caller, Callers } from "../auth/caller.ts";
-import type { IdentityProviders } from "../auth/identity_provider.ts";
+import type { IdentityProviders } from "../auth/providers/identity_provider.ts";
 import type { TokenDelegation } from "../auth/token_delegation.ts";
 import type { TokenExchange } from "../auth/token_exchange.ts";
 import type { TokenEvents } from "../auth/token_state.ts";

@@ -4,29 +4,29 @@
 import { consoleSite } from "@felix/console";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { ApiContext, ApiVariables } from "./api_context.ts";
-import { addAssignmentRoute } from "./assignment_routes.ts";
-import { addBackupRoutes } from "./backup_routes.ts";
+import { addAssignmentRoute } from "./routes/assignment_routes.ts";
+import { addBackupRoutes } from "./routes/backup_routes.ts";
 import { createBaseApp } from "./base_app.ts";
 import type { BaseOptions } from "./base_app.ts";
-import { addCredentialRoutes, brokerAddresses } from "./credential_routes.ts";
+import { addCredentialRoutes, brokerAddresses } from "./routes/credential_routes.ts";
 import { docsPage } from "./docs_page.ts";
 import type { ApiDocument } from "./docs_page.ts";
-import { addFeedRoutes } from "./feed_routes.ts";
-import { addFleetRoutes } from "./fleet_routes.ts";
-import { addIssuerRoutes } from "./issuer_routes.ts";
-import { addKeyRoutes } from "./key_routes.ts";
-import { addMemberRoutes } from "./member_routes.ts";
-import { addMembershipRoutes } from "./membership_routes.ts";
-import { addNamespaceRoutes } from "./namespace_routes.ts";
-import { addNodeRoutes } from "./node_routes.ts";
-import { addPlacementRoutes } from "./placement_routes.ts";
-import { addRbacRoutes } from "./rbac_routes.ts";
-import { addResourceRoutes } from "./resource_routes.ts";
-import { addSettingRoutes } from "./setting_routes.ts";
-import { addStatusRoutes } from "./status_routes.ts";
-import { addSystemRoutes } from "./system_routes.ts";
-import { addTenantRoutes } from "./tenant_routes.ts";
-import { addTokenRoutes } from "./token_routes.ts";
+import { addFeedRoutes } from "./routes/feed_routes.ts";
+import { addFleetRoutes } from "./routes/fleet_routes.ts";
+import { addIssuerRoutes } from "./routes/issuer_routes.ts";
+import { addKeyRoutes } from "./routes/key_routes.ts";
+import { addMemberRoutes } from "./routes/member_routes.ts";
+import { addMembershipRoutes } from "./routes/membership_routes.ts";
+import { addNamespaceRoutes } from "./routes/namespace_routes.ts";
+import { addNodeRoutes } from "./routes/node_routes.ts";
+import { addPlacementRoutes } from "./routes/placement_routes.ts";
+import { addRbacRoutes } from "./routes/rbac_routes.ts";
+import { addResourceRoutes } from "./routes/resource_routes.ts";
+import { addSettingRoutes } from "./routes/setting_routes.ts";
+import { addStatusRoutes } from "./routes/status_routes.ts";
+import { addSystemRoutes } from "./routes/system_routes.ts";
+import { addTenantRoutes } from "./routes/tenant_routes.ts";
+import { addTokenRoutes } from "./routes/token_routes.ts";
 
 /** What the API is given besides its context. */
 export interface AppOptions extends ApiContext, BaseOptions {

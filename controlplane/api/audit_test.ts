@@ -1,7 +1,7 @@
 // What the audit log is told, and what it is spared. See spec/auth.md §13.
 
 import { assertEquals } from "@std/assert";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 import { limitRefusals } from "./audit.ts";
 import type { AuditEvent } from "./audit_event.ts";
 

@@ -2,7 +2,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import { labIssuer } from "../auth/testing/provider_lab.ts";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 
 const TENANT = "/v1/tenants/t1";
 

@@ -6,7 +6,7 @@
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { Context } from "@hono/hono";
-import type { IdentityProviders } from "../auth/identity_provider.ts";
+import type { IdentityProviders } from "../auth/providers/identity_provider.ts";
 import { parseObjectOf } from "../auth/rbac_object.ts";
 import { isOneOfSecrets } from "../auth/refresh_secret.ts";
 import { Refused } from "../auth/refusal.ts";

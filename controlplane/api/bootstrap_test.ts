@@ -3,7 +3,7 @@
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { labIssuer } from "../auth/testing/provider_lab.ts";
-import { ask, TestApi } from "./api_fixture.ts";
+import { ask, TestApi } from "./testing/api_fixture.ts";
 import { createBootstrapApp } from "./bootstrap_app.ts";
 import type { BootstrapAttempt } from "./bootstrap_app.ts";
 

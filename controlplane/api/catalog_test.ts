@@ -2,7 +2,7 @@
 // spec/controlplane.md §2, §4.1, §5.
 
 import { assert, assertEquals } from "@std/assert";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 
 Deno.test("tenants are created, shown, listed and deleted by operators alone", async () => {
   const api = await TestApi.open();

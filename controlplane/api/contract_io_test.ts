@@ -1,11 +1,11 @@
 // The contract of the API on the stores there are.
 
 import { NOW } from "../auth/testing/token_lab.ts";
-import { startGroup } from "../store/group_fixture.ts";
+import { startGroup } from "../store/testing/group_fixture.ts";
 import type { RaftStore } from "../store/raft_store.ts";
 import { MemoryStore } from "../store/memory_store.ts";
-import { TestApi } from "./api_fixture.ts";
-import { checkContract } from "./contract_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
+import { checkContract } from "./testing/contract_fixture.ts";
 
 Deno.test("every route: no token, wrong audience, wrong right, missing, success", async () => {
   await checkContract(new MemoryStore(() => NOW * 1000), NOW * 1000);

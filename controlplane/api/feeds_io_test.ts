@@ -6,8 +6,8 @@ import { poll } from "../../tests/support/poll.ts";
 import { NOW } from "../auth/testing/token_lab.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { StoreUnavailable } from "../store/metadata_store.ts";
-import { streamOf } from "../state/machine_fixture.ts";
-import { TestApi } from "./api_fixture.ts";
+import { streamOf } from "../state/testing/machine_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { StateWaiters } from "./state_waiters.ts";
 

@@ -3,12 +3,12 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ACTIONS } from "../auth/permissions.ts";
-import { streamOf } from "../state/machine_fixture.ts";
+import { streamOf } from "../state/testing/machine_fixture.ts";
 import { keyOf } from "../state/table.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
-import { madeUpRequests } from "./request_fixture.ts";
+import { madeUpRequests } from "./testing/request_fixture.ts";
 
 const PERMISSIONS = ACTIONS.flatMap((action) => [`${action}:tenant:t1`, `${action}:cluster:*`]);
 

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { shardKey } from "../state/metadata.ts";
-import { placedApi } from "./placed_fixture.ts";
+import { placedApi } from "./testing/placed_fixture.ts";
 
 const NODE = { node_id: "n9", region: "local" };
 

@@ -7,7 +7,7 @@ import { parseSeed } from "../process/seed_file.ts";
 import { levelOf } from "../state/command_level.ts";
 import { CommandRefused } from "../state/command_refused.ts";
 import { MemoryStore } from "../store/memory_store.ts";
-import { ask, TestApi } from "./api_fixture.ts";
+import { ask, TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 
 Deno.test("a seed applies once, and never brings back what was deleted", async () => {

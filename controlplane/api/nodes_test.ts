@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { NodeSpec } from "../model/records.ts";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 
 async function open(): Promise<{ api: TestApi; viewer: string; manager: string }> {
   const api = await TestApi.open();

@@ -1,7 +1,7 @@
 // What operators ask about shards, over HTTP (spec/controlplane.md §9.8).
 
 import { assertEquals } from "@std/assert";
-import { placedApi } from "./placed_fixture.ts";
+import { placedApi } from "./testing/placed_fixture.ts";
 
 const SHARD = { tenant_id: "t1", namespace: "ns", shard: 0, kind: "stream" };
 

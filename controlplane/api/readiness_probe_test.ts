@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { readinessProbe } from "./readiness_probe.ts";
 

@@ -2,7 +2,7 @@
 // spec/controlplane.md §4.2, §4.3.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 
 const PATH = "/v1/tenants/t1/namespaces/ns";
 const STREAM = {

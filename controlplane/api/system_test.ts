@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { MetadataStore } from "../store/metadata_store.ts";
-import { TestApi } from "./api_fixture.ts";
+import { TestApi } from "./testing/api_fixture.ts";
 import { createApp } from "./app.ts";
 import { whyNotReady } from "./readiness.ts";
 

@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { effectivePermissions } from "./effective_permissions.ts";
 import { formatPermission } from "./permissions.ts";
-import { groupsOfIssuers, groupSubject, withUnscopedGroups } from "./provider_groups.ts";
+import { groupsOfIssuers, groupSubject, withUnscopedGroups } from "./providers/provider_groups.ts";
 import type { Grouping, Policy } from "../model/records.ts";
 
 /** `subject action object` in words. */

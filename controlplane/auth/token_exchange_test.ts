@@ -5,7 +5,7 @@ import type { Narrowing, RefreshToken } from "../model/records.ts";
 import { verifyToken } from "./felix_token.ts";
 import type { TokenClaims } from "./felix_token.ts";
 import { principalId } from "./principal_id.ts";
-import { groupSubject } from "./provider_groups.ts";
+import { groupSubject } from "./providers/provider_groups.ts";
 import { createSigningKey } from "./signing_keys.ts";
 import { MemoryTokenState } from "./testing/memory_token_state.ts";
 import {

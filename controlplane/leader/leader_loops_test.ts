@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
-import { streamOf } from "../state/machine_fixture.ts";
+import { streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { LeaderDesk } from "./leader_desk.ts";

@@ -3,10 +3,10 @@
 // when it comes too late it is chosen anew.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
-import { planAdoption } from "../placement/adoption.ts";
-import type { AdoptRequest } from "../placement/adoption.ts";
-import { planEviction } from "../placement/eviction.ts";
-import type { HeldShard } from "../placement/eviction.ts";
+import { planAdoption } from "../placement/rules/adoption.ts";
+import type { AdoptRequest } from "../placement/rules/adoption.ts";
+import { planEviction } from "../placement/rules/eviction.ts";
+import type { HeldShard } from "../placement/rules/eviction.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
 import { countBehind, listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";

@@ -5,7 +5,7 @@ import { assertEquals } from "@std/assert";
 import { DEFAULT_PLACEMENT_POLICY } from "../placement/input.ts";
 import { countLacking, listReplication } from "../placement/listings.ts";
 import type { Command } from "../state/command.ts";
-import { streamOf } from "../state/machine_fixture.ts";
+import { streamOf } from "../state/testing/machine_fixture.ts";
 import { MemoryStore } from "../store/memory_store.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { NodeLiveness } from "./node_liveness.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { countBehind } from "./listings.ts";
-import { Cluster, streamOf } from "./placement_fixture.ts";
+import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 
 Deno.test("a replica is behind until a current report shows it near its leader", () => {
   const cluster = new Cluster(["a", "b", "c"]);

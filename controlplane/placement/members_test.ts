@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
 import { trackJoins } from "./join_progress.ts";
 import { abandonShard } from "./operator_moves.ts";
-import { Cluster, streamOf } from "./placement_fixture.ts";
+import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const KEY = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" } as const;

@@ -6,7 +6,7 @@ import type { ReplicaReport, Stream } from "../model/records.ts";
 import { trackJoins } from "./join_progress.ts";
 import { listReplication } from "./listings.ts";
 import { keepCopy, requestMove } from "./operator_moves.ts";
-import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
+import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };

@@ -4,11 +4,11 @@
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { hasRoom } from "./choose.ts";
-import { followersUnder } from "./cut_over.ts";
+import { followersUnder } from "./rules/cut_over.ts";
 import { assign, type Decision, revise, UNPLACEABLE } from "./decision.ts";
 import { currentReport, isHalted, lastOffset, learnerOf, mayReceive, members } from "./evidence.ts";
-import { placeAnew } from "./first_placement.ts";
-import { handOver } from "./in_memory.ts";
+import { placeAnew } from "./rules/first_placement.ts";
+import { handOver } from "./rules/in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, moveRefusal, openPass, type Pass } from "./pass.ts";
 import { decide, toStep } from "./plan.ts";
@@ -16,7 +16,7 @@ import { PlacementRefusal } from "./refusal.ts";
 import { canBeServed, canKeep } from "./remedy.ts";
 import { canDrop, isSettled } from "./settled.ts";
 import { compareKeys, keyText, type Shard } from "./shard.ts";
-import { beginMove } from "./start_move.ts";
+import { beginMove } from "./rules/start_move.ts";
 
 /** A step that an operator asked for. */
 export interface RequestedStep extends PlannedStep {

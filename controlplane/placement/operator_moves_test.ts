@@ -5,7 +5,7 @@ import type { ShardKey } from "../model/records.ts";
 import type { PlacementInput } from "./input.ts";
 import { listMoves, listReplication } from "./listings.ts";
 import { abandonShard, cancelMove, keepCopy, requestMove } from "./operator_moves.ts";
-import { Cluster, streamOf } from "./placement_fixture.ts";
+import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { PlacementRefusal, type RefusalCode } from "./refusal.ts";
 
 const KEY: ShardKey = { tenant_id: "t1", namespace: "ns", stream: "s", shard: 0, kind: "stream" };

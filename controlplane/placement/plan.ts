@@ -3,18 +3,18 @@
 // to rest.
 
 import { type Decision, WAITING, waiting } from "./decision.ts";
-import { planSetChange } from "./change_set.ts";
-import { hasLostLeader, planFailover } from "./failover.ts";
-import { placeAnew } from "./first_placement.ts";
-import { planImpairedLeader } from "./impaired_leader.ts";
-import { planInMemory } from "./in_memory.ts";
+import { planSetChange } from "./rules/change_set.ts";
+import { hasLostLeader, planFailover } from "./rules/failover.ts";
+import { placeAnew } from "./rules/first_placement.ts";
+import { planImpairedLeader } from "./rules/impaired_leader.ts";
+import { planInMemory } from "./rules/in_memory.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
 import { isMoving, openingPass, type Pass } from "./pass.ts";
 import { planningOrder } from "./planning_order.ts";
-import { planRunningMove } from "./running_moves.ts";
+import { planRunningMove } from "./rules/running_moves.ts";
 import type { Shard } from "./shard.ts";
 import { atOnce, SLICE, type Slices } from "./slices.ts";
-import { planLeaderMove } from "./start_move.ts";
+import { planLeaderMove } from "./rules/start_move.ts";
 
 /** What to do about one shard; `null`: it stays as it is. */
 export function decide(pass: Pass, shard: Shard): Decision | null {

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { Cache, Stream } from "../model/records.ts";
 import type { PlacementInput, PlannedStep } from "./input.ts";
-import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
+import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 import { keyText } from "./shard.ts";
 

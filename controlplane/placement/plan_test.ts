@@ -2,7 +2,7 @@
 // without looking into the steps of a move (`moves_test.ts`).
 
 import { assert, assertEquals } from "@std/assert";
-import { cacheOf, Cluster, streamOf } from "./placement_fixture.ts";
+import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const names = (count: number) => Array.from({ length: count }, (_, index) => `s${index}`);

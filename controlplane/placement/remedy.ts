@@ -4,7 +4,7 @@
 import type { ShardAssignment } from "../model/records.ts";
 import { furthest } from "./choose.ts";
 import { currentReport, isHalted, isHaltedNow, members, reportLifetimeMs } from "./evidence.ts";
-import { hasItsDisk } from "./failover.ts";
+import { hasItsDisk } from "./rules/failover.ts";
 import type { Pass } from "./pass.ts";
 import type { Shard } from "./shard.ts";
 

@@ -1,7 +1,7 @@
 // Chooses the brokers to which a restore sends each shard (spec/backup.md §4). Pure.
 
 import type { Cache, ShardKey, Stream } from "../model/records.ts";
-import { placeAnew } from "./first_placement.ts";
+import { placeAnew } from "./rules/first_placement.ts";
 import type { PlacementInput } from "./input.ts";
 import { openPass } from "./pass.ts";
 import { PlacementRefusal } from "./refusal.ts";

@@ -5,7 +5,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { Stream } from "../model/records.ts";
 import type { JoinPosition } from "./input.ts";
 import { trackJoins } from "./join_progress.ts";
-import { Cluster, streamOf } from "./placement_fixture.ts";
+import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };

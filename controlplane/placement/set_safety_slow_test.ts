@@ -8,10 +8,10 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { learnerOf, members } from "./evidence.ts";
-import { markLostCopy } from "./kept_report.ts";
+import { markLostCopy } from "./stored_report.ts";
 import { cancelMove, requestMove } from "./operator_moves.ts";
 import { isMoving } from "./pass.ts";
-import { Cluster, streamOf } from "./placement_fixture.ts";
+import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { PlacementRefusal } from "./refusal.ts";
 import { keyText } from "./shard.ts";
 

@@ -2,7 +2,7 @@
 
 import { type CertificateWatch, gauge } from "@felix/service";
 import { assertStringIncludes } from "@std/assert";
-import { TestApi } from "../api/api_fixture.ts";
+import { TestApi } from "../api/testing/api_fixture.ts";
 import type { MetadataStore } from "../store/metadata_store.ts";
 import { InstanceMetrics } from "./instance_metrics.ts";
 

@@ -14,8 +14,8 @@ import {
   TEXT,
 } from "@felix/service";
 import type { Kind } from "@felix/service";
-import { isProviderAlgorithm } from "../auth/identity_provider.ts";
-import type { ProviderPolicy } from "../auth/identity_provider.ts";
+import { isProviderAlgorithm } from "../auth/providers/identity_provider.ts";
+import type { ProviderPolicy } from "../auth/providers/identity_provider.ts";
 
 const ALGORITHMS: Kind<ProviderPolicy["algorithms"]> = {
   takes: "ES256, ...",

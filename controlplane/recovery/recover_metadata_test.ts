@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { ShardAssignment } from "../model/records.ts";
-import { Cluster, streamOf } from "../placement/placement_fixture.ts";
+import { Cluster, streamOf } from "../placement/testing/placement_fixture.ts";
 import { addCredential } from "../state/credential_commands.ts";
 import { Metadata, shardKey } from "../state/metadata.ts";
 import { removedMembers } from "../state/removed_members.ts";

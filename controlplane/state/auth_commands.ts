@@ -2,7 +2,7 @@
 // Rule: whether a caller may hand out a right is decided here, against the rules of this very
 // moment, so that no role can gain a right between the check and the write.
 
-import { needsClusterRight } from "../auth/issuer_administration.ts";
+import { needsClusterRight } from "../auth/providers/issuer_administration.ts";
 import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../auth/rbac_administration.ts";
 import { namesPrefix, parseObject, parseObjectOf } from "../auth/rbac_object.ts";
 import type { RbacObject } from "../auth/rbac_object.ts";

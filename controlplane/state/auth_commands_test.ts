@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { Policy, RefreshToken } from "../model/records.ts";
-import { keyOf, TestMachine } from "./machine_fixture.ts";
+import { keyOf, TestMachine } from "./testing/machine_fixture.ts";
 
 const BOOTSTRAP = {
   op: "bootstrap_tenant_auth",

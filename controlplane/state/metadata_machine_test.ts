@@ -5,7 +5,7 @@ import type { ShardAssignment } from "../model/records.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import type { Command } from "./command.ts";
-import { keyOf, shardOf, streamOf, TestMachine } from "./machine_fixture.ts";
+import { keyOf, shardOf, streamOf, TestMachine } from "./testing/machine_fixture.ts";
 import { MetadataMachine } from "./metadata_machine.ts";
 
 Deno.test("what hangs on a tenant goes with it, in the order of the names", () => {

@@ -4,7 +4,7 @@
 
 import type { Lifecycle, Node, NodeSpec, ShardAssignment } from "../model/records.ts";
 import type { Moment, NodeCommand } from "./command.ts";
-import { markLostCopy } from "../placement/kept_report.ts";
+import { markLostCopy } from "../placement/stored_report.ts";
 import { shardKey } from "./metadata.ts";
 import type { Metadata } from "./metadata.ts";
 import { CommandRefused } from "./command_refused.ts";

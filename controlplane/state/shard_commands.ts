@@ -7,7 +7,7 @@ import type { AssignmentWrite, Moment, ShardCommand } from "./command.ts";
 import { bareShardKey, shardKey } from "./metadata.ts";
 import type { Metadata } from "./metadata.ts";
 import { learnerOf } from "../placement/evidence.ts";
-import { keepReport } from "../placement/kept_report.ts";
+import { keepReport } from "../placement/stored_report.ts";
 import { carrySettled } from "../placement/settled.ts";
 import { CommandRefused } from "./command_refused.ts";
 import type { RefusalCode } from "./command_refused.ts";

@@ -1,12 +1,12 @@
 // Which findings a cluster has, and that a healthy one under load has none.
 
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { placedApi } from "../api/placed_fixture.ts";
+import { placedApi } from "../api/testing/placed_fixture.ts";
 import type { NodeHealth } from "../model/node_schemas.ts";
 import { trackTails } from "../placement/in_sync.ts";
 import type { RecentTails } from "../placement/input.ts";
 import { listReplication } from "../placement/listings.ts";
-import { cacheOf, Cluster, streamOf } from "../placement/placement_fixture.ts";
+import { cacheOf, Cluster, streamOf } from "../placement/testing/placement_fixture.ts";
 import type { Finding } from "./finding.ts";
 import { type Evidence, findingsOf } from "./findings.ts";
 

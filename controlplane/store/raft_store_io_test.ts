@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import type { Rotation } from "../auth/token_state.ts";
 import { createRefreshCredential, newFamilyId } from "../auth/refresh_secret.ts";
 import { createSigningKey } from "../auth/signing_keys.ts";
-import { startGroup } from "./group_fixture.ts";
+import { startGroup } from "./testing/group_fixture.ts";
 import type { RaftStore } from "./raft_store.ts";
 
 const seconds = Math.floor(Date.now() / 1000);

@@ -13,7 +13,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   dev: "broker/dev/dev.ts",
   felix: "felix.ts",
   server: "broker/machine/main.ts",
-  worker: "broker/process/worker.ts",
+  worker: "broker/process/workers/worker.ts",
 };
 /** What a person starts, by the name of its task. */
 const COMMANDS = ["broker", "controlplane", "dev", "felix", "server"];

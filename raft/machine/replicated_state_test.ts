@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { saved, sealed } from "../replica_fixture.ts";
+import { saved, sealed } from "../testing/replica_fixture.ts";
 import { decodeKeyValueAnswer, KeyValueMachine } from "./key_value_machine.ts";
 import type { KeyValueAnswer, KeyValueCommand } from "./key_value_machine.ts";
 import { ReplicatedState } from "./replicated_state.ts";

@@ -8,7 +8,7 @@ import { decodeKeyValueAnswer, encodeKeyValueCommand } from "../machine/key_valu
 import { sealEnvelope } from "../machine/envelope.ts";
 import { RaftError } from "../raft_error.ts";
 import { pause } from "./deadline.ts";
-import { TestGroup } from "./member_fixture.ts";
+import { TestGroup } from "./testing/member_fixture.ts";
 import { MAX_COMMAND_BYTES } from "./raft_member.ts";
 import type { RaftMember } from "./raft_member.ts";
 import { answerRequest } from "./routes.ts";

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
-import { TestGroup } from "./member_fixture.ts";
+import { TestGroup } from "./testing/member_fixture.ts";
 
 Deno.test("raft member: not ready when the leader's first message is a snapshot", async () => {
   await using group = await TestGroup.of(3);

@@ -4,7 +4,7 @@
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
 import { poll, within } from "../../tests/support/poll.ts";
 import type { Message } from "../core/messages.ts";
-import { CountingLink, Hearer, messageOf } from "./peers_fixture.ts";
+import { CountingLink, Hearer, messageOf } from "./testing/peers_fixture.ts";
 
 const NOTHING = new Uint8Array(0);
 const MIB = 1024 * 1024;

@@ -8,11 +8,11 @@ import { ByteWriter } from "./byte_writer.ts";
 import { FrameKind, MAX_FRAME_BYTES } from "./frames.ts";
 import { encodeMessage } from "./message_codec.ts";
 import type { PeerListener } from "./peer_listener.ts";
-import { CountingLink, Hearer, identityOf, messageOf } from "./peers_fixture.ts";
+import { CountingLink, Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
 import { encodeRequest, writeFrame } from "./requests.ts";
 import type { PeerAnswer } from "./requests.ts";
 import { askMember } from "./ask_member.ts";
-import { MEMBER_TLS, STRANGER_TLS } from "./tls_fixture.ts";
+import { MEMBER_TLS, STRANGER_TLS } from "./testing/tls_fixture.ts";
 
 const NOTHING = new Uint8Array(0);
 const REFUSALS: readonly [string, Record<string, string>, number][] = [

@@ -3,8 +3,8 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { answeredInTurn, memoryGrowthMib } from "../../tests/support/tls_probes.ts";
 import { peerHeaders } from "./access.ts";
-import { CountingLink, Hearer, identityOf } from "./peers_fixture.ts";
-import { MEMBER_TLS } from "./tls_fixture.ts";
+import { CountingLink, Hearer, identityOf } from "./testing/peers_fixture.ts";
+import { MEMBER_TLS } from "./testing/tls_fixture.ts";
 
 for (
   const [name, headers] of [["a member", peerHeaders(identityOf(1), 2)], [
@@ -13,7 +13,7 @@ for (
   ]] as const
 ) {
   Deno.test(`raft listener: memory stays bounded under a large body of ${name}`, async () => {
-    const fixture = import.meta.resolve("./peers_fixture.ts");
+    const fixture = import.meta.resolve("./testing/peers_fixture.ts");
     const source = `const { Hearer } = await import("${fixture}");
       const listener = await new Hearer().listen(0, ${JSON.stringify(MEMBER_TLS)});`;
     const lines = Object.entries({ ...headers, host: "a", "content-length": 2 ** 29 })

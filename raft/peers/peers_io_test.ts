@@ -4,7 +4,7 @@
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
 import { Peers } from "./peers.ts";
-import { Hearer, identityOf, messageOf } from "./peers_fixture.ts";
+import { Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
 
 Deno.test({
   name: "a member is reached where it is, and not at all after the end",

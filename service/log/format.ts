@@ -44,7 +44,7 @@ export function textLine(event: LogEvent): string {
   return `${visible(parts.join(" "))}\n`;
 }
 
-/** `text` on one line, with the escapes of `client/cli/visible_text.ts`. */
+/** `text` on one line, with the escapes of `client/cli/output/visible_text.ts`. */
 function visible(text: string): string {
   return text.replace(HIDDEN, (character) => {
     const short = { "\n": "\\n", "\r": "\\r", "\t": "\\t" }[character];

@@ -7,7 +7,7 @@ import { RealDisk } from "./real_disk.ts";
 
 Deno.test("the real disk: without free descriptors a file is used while it is synced", async () => {
   await using folder = await temporaryFolder("felix-descriptors-");
-  const program = import.meta.resolve("./no_descriptors_fixture.ts");
+  const program = import.meta.resolve("./testing/no_descriptors_fixture.ts");
   const run = [Deno.execPath(), "run", "--allow-read", "--allow-write", program, folder.path];
   const { code, stdout, stderr } = await new Deno.Command("sh", {
     args: ["-c", 'ulimit -n 100 && exec "$@"', "sh", ...run],

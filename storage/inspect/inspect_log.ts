@@ -5,7 +5,7 @@
 import type { Disk } from "../disk/disk.ts";
 import type { DurableMark } from "../format/durable_mark.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
-import { readMark } from "../log/mark_file.ts";
+import { readMark } from "../log/metadata/mark_file.ts";
 import { DirectoryView } from "../recovery/directory_view.ts";
 import { planDirectory } from "../recovery/recover.ts";
 import type { RecoveryPlan, RecoverySettings } from "../recovery/recovery_plan.ts";

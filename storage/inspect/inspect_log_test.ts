@@ -9,7 +9,7 @@ import { LogDump } from "./dump_log.ts";
 import type { DumpRange } from "./dump_log.ts";
 import { inspectLog } from "./inspect_log.ts";
 import type { LogInspection } from "./inspect_log.ts";
-import { contents, flipBit, lengthen, segmentPath, writeTestLog } from "./log_fixture.ts";
+import { contents, flipBit, lengthen, segmentPath, writeTestLog } from "./testing/log_fixture.ts";
 
 async function inspect(disk: SimulatedDisk, directory: string): Promise<LogInspection> {
   const before = contents(disk);

@@ -8,7 +8,14 @@ import { planDirectory } from "../recovery/recover.ts";
 import { CorruptionError } from "../storage_error.ts";
 import { LogDump } from "./dump_log.ts";
 import { inspectLog } from "./inspect_log.ts";
-import { contents, flipBit, lengthen, ROOT, segmentPath, writeTestLog } from "./log_fixture.ts";
+import {
+  contents,
+  flipBit,
+  lengthen,
+  ROOT,
+  segmentPath,
+  writeTestLog,
+} from "./testing/log_fixture.ts";
 import { recordJson } from "./record_text.ts";
 import { repairLog } from "./repair_log.ts";
 

@@ -3,7 +3,7 @@
 
 import { basename, dirname } from "node:path";
 import type { Disk } from "../disk/disk.ts";
-import { MARK_FILE } from "../log/mark_file.ts";
+import { MARK_FILE } from "../log/metadata/mark_file.ts";
 import { segmentIds } from "../recovery/directory_view.ts";
 
 const SUBROOTS: readonly string[] = ["caches", "counters", "groups", "dead-letters"];

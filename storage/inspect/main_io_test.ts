@@ -4,7 +4,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { RealDisk } from "../disk/real_disk.ts";
-import { writeTestLog } from "./log_fixture.ts";
+import { writeTestLog } from "./testing/log_fixture.ts";
 
 async function felix(here: string, ...args: string[]) {
   const main = new URL("./main.ts", import.meta.url).href;

@@ -3,8 +3,8 @@
 
 import type { Disk } from "../disk/disk.ts";
 import { EncodeBuffer } from "../log/encode_buffer.ts";
-import { REPLICA_FILE } from "../log/generations.ts";
-import { readMark } from "../log/mark_file.ts";
+import { REPLICA_FILE } from "../log/metadata/generations.ts";
+import { readMark } from "../log/metadata/mark_file.ts";
 import { OpenSegments } from "../log/open_segments.ts";
 import { SegmentLog } from "../log/segment_log.ts";
 import type { LogEnvironment, LogSettings } from "../log/settings.ts";

@@ -16,7 +16,7 @@ import {
   segmentPath,
   textRecord,
   writeTestLog,
-} from "./log_fixture.ts";
+} from "./testing/log_fixture.ts";
 import { runCommand } from "./run_command.ts";
 
 async function run(disk: Disk, ...args: string[]) {

@@ -4,10 +4,10 @@
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { encodeRecord, RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
 import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
-import { LANDMARKS_FILE } from "../log/landmark_state.ts";
-import { MARK_FILE } from "../log/mark_file.ts";
-import { PRODUCERS_FILE } from "../log/producer_state.ts";
-import { SNAPSHOT_FILE } from "../log/snapshot_file.ts";
+import { LANDMARKS_FILE } from "../log/metadata/landmark_state.ts";
+import { MARK_FILE } from "../log/metadata/mark_file.ts";
+import { PRODUCERS_FILE } from "../log/metadata/producer_state.ts";
+import { SNAPSHOT_FILE } from "../log/metadata/snapshot_file.ts";
 import { writeAll } from "../log/segment.ts";
 import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";

@@ -1,5 +1,5 @@
-// Text that others wrote, for a person's eyes. Pure. Rule: whoever names a thing decides neither
-// where a line ends nor what a terminal does. `client/cli/visible_text.ts` has the same escapes.
+// Escapes names from a data directory for a terminal, so that they cannot break lines or send
+// control sequences. Pure. The escapes are those of `client/cli/output/visible_text.ts`.
 
 /** What a terminal would act on, or not show: joiners within words and pictures do no harm. */
 const HIDDEN = /[[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{DI}\ufff9-\ufffb]--[\u200c\u200d\ufe0f]]/gv;

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { MAX_PAYLOAD_BYTES } from "../format/record.ts";
 import { CorruptionError, OffsetMismatchError, StorageError } from "../storage_error.ts";
-import { bodyOf } from "./body_fixture.ts";
+import { bodyOf } from "./testing/body_fixture.ts";
 import { EncodeBuffer } from "./encode_buffer.ts";
 import { OpenSegments } from "./open_segments.ts";
 import { SegmentLog } from "./segment_log.ts";

@@ -8,13 +8,13 @@ import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 import { FileWindow } from "../recovery/file_window.ts";
 import { readRecord, scanSegment } from "../recovery/segment_scan.ts";
 import { CorruptionError, StorageError } from "../storage_error.ts";
-import { moveRecordedBase } from "./base_marker.ts";
-import { removeDerived } from "./derived_file.ts";
-import { openLandmarks, removeLandmarksAfter } from "./landmark_state.ts";
+import { moveRecordedBase } from "./metadata/base_marker.ts";
+import { removeDerived } from "./metadata/derived_file.ts";
+import { openLandmarks, removeLandmarksAfter } from "./metadata/landmark_state.ts";
 import type { LogState } from "./log_state.ts";
-import { openProducers, removeProducersAfter } from "./producer_state.ts";
+import { openProducers, removeProducersAfter } from "./metadata/producer_state.ts";
 import { newActive } from "./roll.ts";
-import { SNAPSHOT_FILE } from "./snapshot_file.ts";
+import { SNAPSHOT_FILE } from "./metadata/snapshot_file.ts";
 
 /** Removes every record from `offset` on; nothing to do at the tail or behind it. */
 export async function truncateLog(state: LogState, offset: number): Promise<void> {

@@ -4,7 +4,7 @@
 // waited when it began.
 
 import { StorageError } from "../storage_error.ts";
-import type { SyncPace } from "./sync_pace.ts";
+import type { SyncPace } from "./inline_sync_policy.ts";
 
 interface Waiter {
   readonly target: number;

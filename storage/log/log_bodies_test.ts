@@ -8,7 +8,7 @@ import { encodeCommitBody } from "../format/commit_body.ts";
 import { BODY_HEADROOM_BYTES, RecordKind } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
 import { CorruptionError, StorageError, TrimmedError } from "../storage_error.ts";
-import { payloadsOf } from "./body_fixture.ts";
+import { payloadsOf } from "./testing/body_fixture.ts";
 import { EncodeBuffer } from "./encode_buffer.ts";
 import type { LogBody } from "./log_bodies.ts";
 import { OpenSegments } from "./open_segments.ts";

@@ -2,10 +2,10 @@
 // together cover every offset in [base, tail) once, in order (README S1).
 
 import { StorageError, TrimmedError } from "../storage_error.ts";
-import type { Generations } from "./generations.ts";
+import type { Generations } from "./metadata/generations.ts";
 import { GroupCommit } from "./group_commit.ts";
-import { Landmarks } from "./landmarks.ts";
-import type { MarkFile } from "./mark_file.ts";
+import { Landmarks } from "./metadata/landmarks.ts";
+import type { MarkFile } from "./metadata/mark_file.ts";
 import type { ProducerTable } from "../producers/producer_table.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
 import type { LogEnvironment } from "./settings.ts";

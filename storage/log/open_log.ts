@@ -3,11 +3,11 @@
 
 import { applyPlan, planOf } from "../recovery/recover.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
-import { Generations, readPromises } from "./generations.ts";
-import { openLandmarks } from "./landmark_state.ts";
+import { Generations, readPromises } from "./metadata/generations.ts";
+import { openLandmarks } from "./metadata/landmark_state.ts";
 import { LogState } from "./log_state.ts";
-import { MarkFile } from "./mark_file.ts";
-import { openProducers } from "./producer_state.ts";
+import { MarkFile } from "./metadata/mark_file.ts";
+import { openProducers } from "./metadata/producer_state.ts";
 import { createSegment, segmentOf } from "./segment.ts";
 import { checkLogSettings } from "./settings.ts";
 import type { LogEnvironment } from "./settings.ts";

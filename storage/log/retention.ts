@@ -3,7 +3,7 @@
 // without a gap; readers lose a segment before its file goes; the active segment stays until it has
 // been left for a new one, which a policy asks for long before the segment is full.
 
-import { moveRecordedBase } from "./base_marker.ts";
+import { moveRecordedBase } from "./metadata/base_marker.ts";
 import { removeSegment } from "./cut.ts";
 import type { LogState } from "./log_state.ts";
 import type { Segment } from "./segment.ts";

@@ -3,9 +3,9 @@
 // that cannot be made (disk full) only refuses the append, and the next append tries again.
 
 import { StorageError } from "../storage_error.ts";
-import { saveLandmarks } from "./landmark_state.ts";
+import { saveLandmarks } from "./metadata/landmark_state.ts";
 import type { LogState } from "./log_state.ts";
-import { saveProducers } from "./producer_state.ts";
+import { saveProducers } from "./metadata/producer_state.ts";
 import { createSegment, writeFileSynced } from "./segment.ts";
 import type { ActiveSegment } from "./segment.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";

@@ -12,8 +12,8 @@ import { batchOfBody, batchOfRecords } from "./append_batch.ts";
 import type { AppendBatch, NewRecords } from "./append_batch.ts";
 import { beginGeneration } from "./begin_generation.ts";
 import { resetLog, truncateLog } from "./cut.ts";
-import type { Generations } from "./generations.ts";
-import type { Landmarks } from "./landmarks.ts";
+import type { Generations } from "./metadata/generations.ts";
+import type { Landmarks } from "./metadata/landmarks.ts";
 import type { BodyShape } from "./log_bodies.ts";
 import { readBodies, readLog, readRun, readSome } from "./log_read.ts";
 import type { BodyPage, LogPage, ReadLimits, RunPage } from "./log_read.ts";
@@ -32,9 +32,9 @@ import {
 import type { RetentionGuard, RetentionPolicy } from "./retention.ts";
 import { rollSegment } from "./roll.ts";
 import { writeAll } from "./segment.ts";
-import { SnapshotFile } from "./snapshot_file.ts";
+import { SnapshotFile } from "./metadata/snapshot_file.ts";
 import type { StoredBatch } from "./stored_records.ts";
-import { verifyMetadata } from "./verify_metadata.ts";
+import { verifyMetadata } from "./metadata/verify_metadata.ts";
 import { EXTENDED_VERSION } from "../format/record.ts";
 
 /** Records that are written and may not be durable yet. */

@@ -8,7 +8,7 @@ import { StorageError } from "../storage_error.ts";
 import type { EncodeBuffer } from "./encode_buffer.ts";
 import type { OpenSegments } from "./open_segments.ts";
 import type { StorageCounters } from "./storage_counters.ts";
-import type { SyncPace } from "./sync_pace.ts";
+import type { SyncPace } from "./inline_sync_policy.ts";
 
 /** When written bytes are made to reach the device (spec/storage.md §8.1). */
 export type FsyncMode = "none" | "periodic" | "on_commit";

@@ -6,7 +6,7 @@
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 import type { OrderedWrites } from "./ordered_writes.ts";
-import type { Pace } from "./pace.ts";
+import type { Pace } from "./throttle.ts";
 
 /** A log is compacted when it holds more than this many times its live bytes. */
 const WASTE_FACTOR = 4;

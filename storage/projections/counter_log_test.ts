@@ -5,7 +5,7 @@ import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
 import { CounterLog } from "./counter_log.ts";
-import { Pace } from "./pace.ts";
+import { Pace } from "./throttle.ts";
 
 const KEY = { tenant: "t1", namespace: "default", name: "hits", shard: 0 };
 

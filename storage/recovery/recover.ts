@@ -4,7 +4,7 @@
 
 import type { Disk } from "../disk/disk.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
-import { MARK_FILE, readMark } from "../log/mark_file.ts";
+import { MARK_FILE, readMark } from "../log/metadata/mark_file.ts";
 import { writeFileSynced } from "../log/segment.ts";
 import { DirectoryView, indexFileName, segmentFileName } from "./directory_view.ts";
 import { isSettled, planRecovery } from "./recovery_plan.ts";

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
 import { FrameReader } from "./frame_reader.ts";
 import { ProtocolError } from "./protocol_error.ts";
-import { vector, VECTORS } from "./vectors_fixture.ts";
+import { vector, VECTORS } from "./testing/vectors_fixture.ts";
 
 /** Hands `bytes` over in reads of at most `most`, in memory that is taken away as engines do. */
 function* read(reader: FrameReader, bytes: Uint8Array, most: number, inPlace = false) {

@@ -5,8 +5,8 @@
 import type { ByteWriter } from "@felix/wire";
 import { BodyReader } from "./body_reader.ts";
 import type { BodyCodec } from "./body_writer.ts";
-import { COPIES } from "./copies.ts";
-import type { Copy } from "./copies.ts";
+import { COPIES } from "./replication.ts";
+import type { Copy } from "./replication.ts";
 import { FORWARDS } from "./forwards.ts";
 import type { Forward } from "./forwards.ts";
 import { INTRODUCTIONS } from "./introductions.ts";

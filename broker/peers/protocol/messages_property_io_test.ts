@@ -8,8 +8,8 @@ import fc from "fast-check";
 import { decodeFrame, encodeFrame } from "./frames.ts";
 import type { PeerMessage } from "./frames.ts";
 import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
-import { VECTORS } from "./vectors_fixture.ts";
-import { payloadRunOf } from "./vectors_fixture.ts";
+import { VECTORS } from "./testing/vectors_fixture.ts";
+import { payloadRunOf } from "./testing/vectors_fixture.ts";
 
 /** Objects as a decoder makes them. */
 function object<Model extends object>(

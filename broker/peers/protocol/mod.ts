@@ -1,7 +1,7 @@
 // The door to the bytes that brokers exchange.
 
 export type { ShardRef } from "./body_reader.ts";
-export { bootstrapKind, bootstrappedLog } from "./copies.ts";
+export { bootstrapKind, bootstrappedLog } from "./replication.ts";
 export type {
   Copy,
   Fence,
@@ -11,7 +11,7 @@ export type {
   ReplicateFetch,
   ReplicateOk,
   ReplicateRebuild,
-} from "./copies.ts";
+} from "./replication.ts";
 export type {
   AckMode,
   CacheOperation,

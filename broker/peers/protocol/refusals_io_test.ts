@@ -7,7 +7,7 @@ import { FrameReader } from "./frame_reader.ts";
 import { correlationOf, decodeFrame, encodeFrame, isKnownKind, refusalOf } from "./frames.ts";
 import type { PeerMessage } from "./frames.ts";
 import { ProtocolError } from "./protocol_error.ts";
-import { vector, VECTORS } from "./vectors_fixture.ts";
+import { vector, VECTORS } from "./testing/vectors_fixture.ts";
 
 const PUBLISH = "ForwardPublish, OnCommit, [a, bb]";
 const AUTHORIZED = 'AuthorizedForwardPublish, same + credential "tok"';

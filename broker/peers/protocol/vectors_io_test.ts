@@ -7,7 +7,7 @@ import { ByteWriter } from "@felix/wire";
 import { decodeFrame, encodeFrame } from "./frames.ts";
 import type { PeerFrame, PeerMessage } from "./frames.ts";
 import { Kind } from "./kinds.ts";
-import { payloadRunOf, VECTORS } from "./vectors_fixture.ts";
+import { payloadRunOf, VECTORS } from "./testing/vectors_fixture.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const orders = { tenant: "t1", namespace: "ns", name: "orders", shard: 3, generation: 7 };

@@ -1,7 +1,7 @@
 // Which log a new leader goes on from (spec/replication.md §9.2). Pure. Rule: the newest generation
 // wins, then the longest log; a longer log of an older generation may be what nobody acknowledged.
 
-import { majorityOf } from "./quorum_mark.ts";
+import { majorityOf } from "./high_watermark.ts";
 
 /** Where a log ends. */
 export interface LogEnd {

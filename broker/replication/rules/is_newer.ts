@@ -2,7 +2,7 @@
 // that is raised to `Quorum` gets no new generation for it, and waits for a majority at once; one
 // that is lowered keeps its promise until its generation ends.
 
-import type { ReplicaSet } from "./judge_sender.ts";
+import type { ReplicaSet } from "./check_sender.ts";
 
 /** Whether `set` takes the place of `known`. */
 export function isNewer(set: ReplicaSet, known: ReplicaSet): boolean {

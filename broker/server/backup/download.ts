@@ -6,7 +6,7 @@ import type { ByteWriter, HeldLog, Message } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
 import type { BrokerContext } from "../context.ts";
-import { notServed } from "../elsewhere.ts";
+import { notServed } from "../redirect.ts";
 import type { Refusal } from "../refusal.ts";
 import { unlisted } from "./catalog_document.ts";
 

@@ -5,9 +5,9 @@ import { decodeMessage, encodeMessage, FLAG_LOG_BYTES, WireError } from "@felix/
 import type { BackupShard, ByteWriter, Frame, Message } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { BrokerContext } from "../context.ts";
-import { encodeRedirect } from "../elsewhere.ts";
+import { encodeRedirect } from "../redirect.ts";
 import type { Peer } from "../negotiation.ts";
-import type { Outbox } from "../outbox.ts";
+import type { Outbox } from "../output/outbox.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { repeatableRefusal } from "../storage_refusal.ts";

@@ -8,7 +8,7 @@ import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ShardBackups } from "../../catalog/shard_backups.ts";
 import { LOGS_ON_DISK } from "../../catalog/shard_keys.ts";
 import type { BrokerContext } from "../context.ts";
-import { notServed } from "../elsewhere.ts";
+import { notServed } from "../redirect.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { unlisted } from "./catalog_document.ts";

@@ -4,10 +4,10 @@
 import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
 import { CopiedCache, Smallest } from "../../core/mod.ts";
-import { notServed } from "../elsewhere.ts";
+import { notServed } from "../redirect.ts";
 import { cacheNotFound, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
-import { cacheForbidden, coversPrefix, keyRights } from "./cache_rights.ts";
+import { cacheForbidden, coversPrefix, keyRights } from "./cache_permissions.ts";
 
 const MAX_KEYS = 10_000;
 /** UTF-16 units of keys after which a page ends. */

@@ -21,8 +21,8 @@ import { cacheOk, cacheValue, conditionResult, counterValue } from "./cache_answ
 import type { BrokerContext } from "../context.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
-import type { OrderedAnswers } from "../ordered_answers.ts";
-import type { Outbox } from "../outbox.ts";
+import type { OrderedAnswers } from "../output/ordered_answers.ts";
+import type { Outbox } from "../output/outbox.ts";
 import { encodeError } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { storageRefusal } from "../storage_refusal.ts";

@@ -11,9 +11,9 @@ import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import type { LogIdentity } from "../log_identity.ts";
 import type { Peer } from "../negotiation.ts";
-import { QuietReader } from "../quiet_reader.ts";
+import { QuietReader } from "../output/quiet_reader.ts";
 import { errorMessage } from "../refusal.ts";
-import type { Deliverer } from "../turn.ts";
+import type { Deliverer } from "../output/turn.ts";
 
 /**
  * Bytes with which every frame of a watch begins: all of the header but the length. No message

@@ -7,13 +7,13 @@ import type { Message } from "@felix/wire";
 import { cacheOk, cacheValue, conditionResult, counterValue } from "../caches/cache_answers.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
-import type { CacheForward } from "./forward.ts";
-import type { Forwarded, Forwards } from "./forwards.ts";
+import type { CacheForward } from "./types.ts";
+import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { LogCacheRequest } from "../caches/log_cache_requests.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
-import type { OrderedAnswers } from "../ordered_answers.ts";
-import type { Outbox } from "../outbox.ts";
+import type { OrderedAnswers } from "../output/ordered_answers.ts";
+import type { Outbox } from "../output/outbox.ts";
 import { errorMessage } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 

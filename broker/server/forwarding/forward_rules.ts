@@ -3,7 +3,7 @@
 // twice; no redirect leads to where it came from.
 
 import { backoffMs } from "../../replication/mod.ts";
-import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./forward.ts";
+import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./types.ts";
 import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
 import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";

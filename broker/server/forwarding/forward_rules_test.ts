@@ -1,7 +1,7 @@
 // What is tried after each answer to a request that was handed on, and what its client hears.
 
 import { assertEquals } from "@std/assert";
-import type { ForwardAnswer, ForwardRefusal } from "./forward.ts";
+import type { ForwardAnswer, ForwardRefusal } from "./types.ts";
 import { MAX_ATTEMPTS, stepAfter } from "./forward_rules.ts";
 import type { ForwardStep } from "./forward_rules.ts";
 import { retryOf } from "../refusal.ts";

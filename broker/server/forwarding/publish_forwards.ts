@@ -7,9 +7,9 @@ import { bodyBytes } from "../../core/mod.ts";
 import type { StreamShard } from "../../core/mod.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
-import { namesOf } from "../elsewhere.ts";
-import { MAX_FORWARDED_RECORDS } from "./forward.ts";
-import type { Forwarded, Forwards } from "./forwards.ts";
+import { namesOf } from "../redirect.ts";
+import { MAX_FORWARDED_RECORDS } from "./types.ts";
+import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { PublishRequest } from "../streams/publish_request.ts";
 import { REFUSAL } from "../refusal.ts";
 

@@ -1,12 +1,12 @@
 // Publishes on their way to another broker: what goes together, what waits, and what it is charged.
 
 import { assertEquals } from "@std/assert";
-import { batchOf, blankBatch, newPipeline, newShard } from "../../core/core_fixture.ts";
+import { batchOf, blankBatch, newPipeline, newShard } from "../../core/testing/core_fixture.ts";
 import type { RecordBatch } from "../../core/mod.ts";
 import { createBrokerMetrics } from "../../metrics/counters.ts";
 import type { BrokerContext } from "../context.ts";
-import type { PublishForward } from "./forward.ts";
-import type { Forwarded, Forwards } from "./forwards.ts";
+import type { PublishForward } from "./types.ts";
+import type { Forwarded, Forwards } from "./forwarder.ts";
 import { PublishForwards } from "./publish_forwards.ts";
 import { PublishRequest } from "../streams/publish_request.ts";
 

@@ -8,7 +8,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import { CacheLimitError, RECORD_PREFIX_BYTES, UnkeptError } from "../../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
-import { coversKey, keyRights } from "../caches/cache_rights.ts";
+import { coversKey, keyRights } from "../caches/cache_permissions.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
 import type {
@@ -18,7 +18,7 @@ import type {
   ForwardRefused,
   PublishForward,
   ServeForward,
-} from "./forward.ts";
+} from "./types.ts";
 import { submitAlone } from "../streams/publish_request.ts";
 import { batchRefusal, MAX_RECORD_BYTES, principalOf, publisherOn } from "../record_forms.ts";
 import { QUOTA_REASON, retryOf } from "../refusal.ts";

@@ -13,7 +13,7 @@ import type {
 import { objectPath } from "../../auth/object_path.ts";
 import { isGroupName } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
-import { namesOf, notServed } from "../elsewhere.ts";
+import { namesOf, notServed } from "../redirect.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
 import { keptGroup } from "./job_requests.ts";

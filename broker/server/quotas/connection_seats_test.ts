@@ -3,7 +3,7 @@
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
 import type { Grants } from "../../auth/grants.ts";
-import { load } from "../../config/config_fixture.ts";
+import { load } from "../../config/testing/config_fixture.ts";
 import { makeParts } from "../../process/assemble.ts";
 import { ConnectionSeats, MAX_PRINCIPALS } from "./connection_seats.ts";
 import { Quotas } from "./quotas.ts";

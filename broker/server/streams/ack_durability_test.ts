@@ -1,7 +1,7 @@
 // What acks promise, by settings and copies (spec/wire-next.md §5.12).
 
 import { assertEquals } from "@std/assert";
-import { load } from "../../config/config_fixture.ts";
+import { load } from "../../config/testing/config_fixture.ts";
 import { ackDurability } from "./ack_durability.ts";
 import type { ClusterView, CopySet } from "../cluster_view.ts";
 

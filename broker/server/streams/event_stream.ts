@@ -15,9 +15,9 @@ import { appendEvents, NO_EVENTS, sharedFrame, upTo } from "./event_frames.ts";
 import type { FrameContent } from "./event_frames.ts";
 import type { LogIdentity } from "../log_identity.ts";
 import type { Peer } from "../negotiation.ts";
-import { QuietReader } from "../quiet_reader.ts";
+import { QuietReader } from "../output/quiet_reader.ts";
 import { errorMessage } from "../refusal.ts";
-import type { Deliverer } from "../turn.ts";
+import type { Deliverer } from "../output/turn.ts";
 
 /**
  * Shortest delay that a timer is used for. Anything less is one turn of the event loop, which the

@@ -4,7 +4,7 @@ import { shardForKey } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import type { StreamShard } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
-import { namesOf, notServed } from "../elsewhere.ts";
+import { namesOf, notServed } from "../redirect.ts";
 import type { Peer } from "../negotiation.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";

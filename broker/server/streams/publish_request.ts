@@ -12,7 +12,7 @@ import type {
   StreamShard,
 } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
-import { namesOf, notServed } from "../elsewhere.ts";
+import { namesOf, notServed } from "../redirect.ts";
 import type { Answer } from "./publish_answer.ts";
 import { REFUSAL, streamNotFound } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";

@@ -28,12 +28,12 @@ import type {
 } from "../../core/mod.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { BrokerContext } from "../context.ts";
-import { DeclaredWidth } from "./declared_width.ts";
-import { MAX_FORWARDED_RECORDS } from "../forwarding/forward.ts";
-import { isSentAway } from "../elsewhere.ts";
+import { DeclaredWidth } from "./declared_shard_count.ts";
+import { MAX_FORWARDED_RECORDS } from "../forwarding/types.ts";
+import { isSentAway } from "../redirect.ts";
 import { offers } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
-import type { Outbox } from "../outbox.ts";
+import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";

@@ -17,14 +17,14 @@ import type { StreamShard, Subscriber, SubscribeStart } from "../../core/mod.ts"
 import { CLOSE_SHUTDOWN } from "../connection.ts";
 import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
-import { encodeRedirect, namesOf } from "../elsewhere.ts";
+import { encodeRedirect, namesOf } from "../redirect.ts";
 import { EventStream } from "./event_stream.ts";
 import type { EventStreamContent } from "./event_stream.ts";
 import { findShard } from "./find_shard.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offers, offersHigh } from "../negotiation.ts";
 import type { Peer } from "../negotiation.ts";
-import type { Outbox } from "../outbox.ts";
+import type { Outbox } from "../output/outbox.ts";
 import { cursorError } from "./read_requests.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";

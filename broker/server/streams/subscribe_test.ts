@@ -5,15 +5,15 @@ import { assert } from "@std/assert";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { SendStream } from "@felix/transport";
-import { streamIn } from "../../core/core_fixture.ts";
+import { streamIn } from "../../core/testing/core_fixture.ts";
 import { StreamRegistry } from "../../core/mod.ts";
 import { createBrokerMetrics } from "../../metrics/counters.ts";
-import { AnswerBudget } from "../answer_budget.ts";
+import { AnswerBudget } from "../output/answer_budget.ts";
 import { watchCache } from "../caches/cache_watch.ts";
 import type { ClientConnection, Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import type { Peer } from "../negotiation.ts";
-import { Outbox, WriterPool } from "../outbox.ts";
+import { Outbox, WriterPool } from "../output/outbox.ts";
 import { subscribe } from "./subscribe.ts";
 
 const scope = { tenant_id: "acme", namespace: "main" };

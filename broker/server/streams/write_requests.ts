@@ -8,7 +8,7 @@ import { recordBatchOf } from "../../core/mod.ts";
 import type { LogCondition, PublishOutcome, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
-import { isSentAway } from "../elsewhere.ts";
+import { isSentAway } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
 import { batchRefusal, publisherOn } from "../record_forms.ts";

@@ -1,7 +1,7 @@
 // Where commands about the cluster ask, for every place that may say it.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { InvalidArgumentError } from "../../failure/classes.ts";
+import { InvalidArgumentError } from "../../errors/classes.ts";
 import { Call } from "../call.ts";
 import { FlagValues } from "../flags.ts";
 import type { CommandHost } from "../host.ts";

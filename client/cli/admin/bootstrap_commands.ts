@@ -3,7 +3,7 @@
 
 import { createHash } from "node:crypto";
 import { bootstrap } from "../../admin/bootstrap.ts";
-import type { Policy } from "../../admin/rights.ts";
+import type { Policy } from "../../admin/rbac.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";

@@ -2,12 +2,12 @@
 // each prints the same facts for people and for scripts, under the names that the API has.
 
 import { AdminClient } from "../../admin/admin_client.ts";
-import { snake } from "../../admin/names.ts";
+import { snake } from "../../admin/http/names.ts";
 import { YES } from "../arguments.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
-import { table } from "../text.ts";
-import { visible } from "../visible_text.ts";
+import { table } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
 import { adminOptions } from "./access.ts";
 
 /** What every form says of its command. */

@@ -2,8 +2,8 @@
 // file and never printed.
 
 import type { IssuedCredential } from "../../admin/credentials.ts";
-import { present } from "../../configuration.ts";
-import { FelixError } from "../../failure/felix_error.ts";
+import { present } from "../../connect_from_environment.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { claimsOf } from "../../token/token_life.ts";
 import { credentialsText, readCredentials } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";

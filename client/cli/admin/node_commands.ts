@@ -1,7 +1,7 @@
 // `felix node`: the brokers of the cluster, and having one leave it without losing anything.
 
 import type { Command } from "../command.ts";
-import { duration } from "../text.ts";
+import { duration } from "../output/text.ts";
 import { doing, listing, showing } from "./command_forms.ts";
 
 /** Commands about brokers. */

@@ -7,7 +7,7 @@ import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
-import { whole } from "../input.ts";
+import { whole } from "../streams/input.ts";
 import { BOOTSTRAP_FLAGS, bootstrapAccess } from "./access.ts";
 import { printMembers, showing } from "./command_forms.ts";
 

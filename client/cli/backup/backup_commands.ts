@@ -1,12 +1,12 @@
 // `felix backup`: the command line of backups (docs/backup.md).
 
-import { FelixError } from "../../failure/felix_error.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
 import type { FlagTable } from "../flags.ts";
-import { table } from "../text.ts";
-import { visible } from "../visible_text.ts";
+import { table } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
 import { createBackup } from "./create.ts";
 import { BackupFolder } from "./folder.ts";
 import { damaged, kindOf, labelOf, piecesOf, shardId, storedShards } from "./manifest.ts";

@@ -3,8 +3,8 @@
 
 import { randomBytes } from "node:crypto";
 import type { BackupLog } from "@felix/wire";
-import { ProtocolError } from "../../failure/classes.ts";
-import { FelixError } from "../../failure/felix_error.ts";
+import { ProtocolError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
 import { labelOf, shardId, storedShards } from "./manifest.ts";
 import type { Manifest, Piece, Resource, SavedLog } from "./manifest.ts";

@@ -5,7 +5,7 @@ import * as fs from "node:fs/promises";
 import { join } from "@std/path";
 import process from "node:process";
 import { crc32 } from "node:zlib";
-import { FelixError } from "../../failure/felix_error.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { misused } from "../flags.ts";
 import { damaged, PIECE_NAME, piecesOf, seal, unseal } from "./manifest.ts";
 import type { Manifest, Piece } from "./manifest.ts";

@@ -3,7 +3,7 @@
 
 import { crc32 } from "node:zlib";
 import type { BackupLogName } from "@felix/wire";
-import { FelixError } from "../../failure/felix_error.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 
 const FORMAT = 1;
 /** Names of data files. A manifest cannot lead outside its folder. */

@@ -2,8 +2,8 @@
 
 import type { Call } from "../call.ts";
 import { misused } from "../flags.ts";
-import { duration } from "../text.ts";
-import { visible } from "../visible_text.ts";
+import { duration } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
 
 const MIB = 1024 * 1024;
 const REPORT_MS = 5000;

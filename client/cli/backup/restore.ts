@@ -1,7 +1,7 @@
 // Restores a backup (spec/backup.md §4). Rules: nothing that exists is replaced; a stream or cache
 // is served only once its replicas hold all of it; running the command again continues it.
 
-import { FelixError } from "../../failure/felix_error.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import type { BackupFolder } from "./folder.ts";
 import { damaged, kindOf, labelOf, nameOf, shardId, storedShards } from "./manifest.ts";
 import type { Manifest, Metadata, Resource, SavedLog } from "./manifest.ts";

@@ -2,14 +2,14 @@
 // follows redirects and outlasts a failover or restart; only a definite refusal ends it at once.
 
 import type { BackupShard, Message } from "@felix/wire";
-import { parseToldAddress } from "../../address.ts";
+import { parseToldAddress } from "../../internal/address.ts";
 import { restOf } from "../../admin/admin_client.ts";
-import type { Rest } from "../../admin/rest.ts";
+import type { Rest } from "../../admin/http/rest.ts";
 import { Client } from "../../client.ts";
 import type { FelixClient } from "../../client_types.ts";
-import { ConnectionError } from "../../failure/classes.ts";
-import { FelixError } from "../../failure/felix_error.ts";
-import type { Broker } from "../../link/broker.ts";
+import { ConnectionError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import type { Broker } from "../../connection/broker.ts";
 import { fetchTrusting } from "../../runtime/fetch.ts";
 import { adminOptions } from "../admin/access.ts";
 import type { Call } from "../call.ts";

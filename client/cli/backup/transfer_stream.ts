@@ -3,11 +3,11 @@
 
 import { decodeMessage, FLAG_LOG_BYTES, writeFrameHeader } from "@felix/wire";
 import type { Message } from "@felix/wire";
-import { errorFromRefusal } from "../../failure/broker_failure.ts";
-import { ConnectionError, ProtocolError, UnsupportedError } from "../../failure/classes.ts";
-import type { Broker } from "../../link/broker.ts";
-import type { Channel } from "../../link/channel.ts";
-import { refusalOf } from "../../link/refusal.ts";
+import { errorFromRefusal } from "../../errors/broker_failure.ts";
+import { ConnectionError, ProtocolError, UnsupportedError } from "../../errors/classes.ts";
+import type { Broker } from "../../connection/broker.ts";
+import type { Channel } from "../../connection/channel.ts";
+import { refusalOf } from "../../connection/refusal.ts";
 
 const SILENCE_MS = 60_000;
 

@@ -4,7 +4,7 @@
 
 import { dirname, join } from "@std/path";
 import type { AdminClient } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/admin_error.ts";
+import { AdminError } from "../../admin/http/admin_error.ts";
 import { readCredentials } from "../../token/credentials.ts";
 import { credentialsFile } from "../admin/access.ts";
 import type { Call } from "../call.ts";

@@ -5,7 +5,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { isIP } from "node:net";
 import { join } from "@std/path";
 import type { AdminClient } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/admin_error.ts";
+import { AdminError } from "../../admin/http/admin_error.ts";
 import { adminClient } from "../admin/command_forms.ts";
 import { brokerPermissions } from "../admin/credential_commands.ts";
 import { YES } from "../arguments.ts";

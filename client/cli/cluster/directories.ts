@@ -2,7 +2,7 @@
 // machine, and `admin`. Rule: the CA's key is in `admin` alone.
 
 import { join } from "@std/path";
-import { formatAddress } from "../../address.ts";
+import { formatAddress } from "../../internal/address.ts";
 import { credentialsText } from "../../token/credentials.ts";
 import type { Credentials } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";

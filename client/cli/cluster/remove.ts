@@ -2,13 +2,13 @@
 // is checked before the first change, and every step can be repeated.
 
 import type { AdminClient } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/admin_error.ts";
+import { AdminError } from "../../admin/http/admin_error.ts";
 import type { Eviction } from "../../admin/members.ts";
-import { FelixError } from "../../failure/felix_error.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { adminClient } from "../admin/command_forms.ts";
 import type { Call } from "../call.ts";
 import { misused } from "../flags.ts";
-import { visible } from "../visible_text.ts";
+import { visible } from "../output/visible_text.ts";
 import { currentCluster, openAdminDirectory, saveCluster } from "./admin_directory.ts";
 import { nodeName, toleranceNote } from "./directories.ts";
 import type { Machine } from "./directories.ts";

@@ -3,12 +3,12 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "@std/path";
-import { formatAddress } from "../../address.ts";
-import { FelixError } from "../../failure/felix_error.ts";
+import { formatAddress } from "../../internal/address.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { credentialsText } from "../../token/credentials.ts";
 import type { Call } from "../call.ts";
 import { misused } from "../flags.ts";
-import { table } from "../text.ts";
+import { table } from "../output/text.ts";
 import { credentialsOf, nodeName, readMachine, writeClusterFile } from "./directories.ts";
 import type { Recovery, ServerRepairs } from "./server_repairs.ts";
 

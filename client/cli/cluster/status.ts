@@ -3,14 +3,14 @@
 
 import { AdminClient } from "../../admin/admin_client.ts";
 import type { AdminOptions } from "../../admin/admin_client.ts";
-import { AdminError } from "../../admin/admin_error.ts";
+import { AdminError } from "../../admin/http/admin_error.ts";
 import type { Finding } from "../../admin/findings.ts";
-import { ConnectionError, TimeoutError } from "../../failure/classes.ts";
-import { FelixError } from "../../failure/felix_error.ts";
+import { ConnectionError, TimeoutError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
 import { adminOptions } from "../admin/access.ts";
 import type { Call } from "../call.ts";
-import { table } from "../text.ts";
-import { visible } from "../visible_text.ts";
+import { table } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
 import { countsOf, verdictOf } from "./status_verdict.ts";
 import type { ClusterState, MachineState } from "./status_verdict.ts";
 

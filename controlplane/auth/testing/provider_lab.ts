@@ -4,9 +4,9 @@
 import { exportJWK, generateKeyPair, SignJWT } from "jose";
 import type { CryptoKey, JWK } from "jose";
 import type { IdpIssuer } from "../../model/records.ts";
-import { IdentityProviders } from "../identity_provider.ts";
-import type { ProviderPolicy } from "../identity_provider.ts";
-import type { ProviderNetwork } from "../provider_documents.ts";
+import { IdentityProviders } from "../providers/identity_provider.ts";
+import type { ProviderPolicy } from "../providers/identity_provider.ts";
+import type { ProviderNetwork } from "../providers/provider_documents.ts";
 import { NOW } from "./token_lab.ts";
 
 /** The provider's name. */

@@ -1,0 +1,39 @@
+// An empty catalog for tests, with small bounds and a clock that stands still. Used by tests only.
+
+import { type LogStore, Pace, ValueMemory } from "@felix/storage";
+import { groupCounters } from "../../core/mod.ts";
+import { type CatalogShard, ListedCatalog } from "../catalog.ts";
+
+/** A catalog that keeps what is durable in `store`. */
+export function freshCatalog(
+  store: LogStore | null = null,
+  retention = {},
+  serves?: (shard: CatalogShard) => boolean,
+): ListedCatalog {
+  return new ListedCatalog({
+    ...(serves === undefined ? {} : { serves }),
+    streams: {},
+    cacheMemoryBytes: 1024 * 1024,
+    store,
+    retention,
+    groupEnvironment: {
+      settings: {
+        visibilityMs: 1000,
+        maxVisibilityMs: 1000,
+        maxWaitMs: 0,
+        maxAttempts: 5,
+        maxInFlight: 10,
+      },
+      counters: groupCounters(),
+      nowMs: () => 0,
+      after: () => () => {},
+      warn: () => {},
+    },
+    cacheEnvironment: {
+      values: new ValueMemory(0),
+      pace: new Pace(0, () => 0, () => Promise.resolve()),
+      nowMs: () => 0,
+      onCompactionFailed: () => {},
+    },
+  });
+}

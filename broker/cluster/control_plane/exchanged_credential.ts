@@ -1,0 +1,115 @@
+// A broker's tokens for the control plane, exchanged for the secret in its credentials file
+// (spec/auth.md §10). Rule: nothing is spent or written, so no downtime or restore locks it out.
+
+import { ConfigError } from "@felix/service";
+import type { Logger } from "@felix/service";
+import { ControlPlaneError } from "./control_plane_client.ts";
+import type { ControlPlane } from "./control_plane_client.ts";
+import type { CredentialCounters } from "./node_credential.ts";
+
+/** What a broker needs of a credentials file. */
+export interface CredentialSecret {
+  readonly tenant: string;
+  readonly name: string;
+  readonly secret: string;
+}
+
+/** What an `ExchangedCredential` needs. */
+export interface ExchangedCredentialOptions {
+  /** Reads the file; called for each exchange, so a rotated secret needs no restart. */
+  readonly read: () => CredentialSecret;
+  /** Asked without a token. */
+  readonly controlPlane: Pick<ControlPlane, "ask">;
+  readonly counters: Pick<CredentialCounters, "refreshes">;
+  readonly log: Logger;
+  /** Wall clock milliseconds. */
+  readonly nowMs: () => number;
+}
+
+const ANSWER_MS = 3000;
+/** Minimum time between two exchanges. */
+const RETRY_MS = 1000;
+
+/** The secret in the text of a credentials file. @throws {ConfigError} `bad_file` */
+export function parseCredentialSecret(path: string, text: string): CredentialSecret {
+  try {
+    const { tenant, name, secret } = JSON.parse(text);
+    if ([tenant, name, secret].every((member) => typeof member === "string" && member !== "")) {
+      return { tenant, name, secret };
+    }
+  } catch {
+    // Reported below, without the parser's message, which quotes the text.
+  }
+  const advice = "write one with `felix credential create NAME --node ID`";
+  throw new ConfigError(
+    "bad_file",
+    `FELIX_NODE_CREDENTIALS_FILE: ${path} is not a credentials file; ${advice}`,
+  );
+}
+
+/** Fetches a token when a request needs one, and the next when two thirds of it are over. */
+export class ExchangedCredential {
+  readonly #options: ExchangedCredentialOptions;
+  #token: string | null = null;
+  #endMs = 0;
+  #dueMs = 0;
+  #lastExchangeMs = -Infinity;
+  /** Why the last exchange failed; `null`: it did not. */
+  #failure: ControlPlaneError | null = null;
+  #exchanging: Promise<void> | null = null;
+
+  constructor(options: ExchangedCredentialOptions) {
+    this.#options = options;
+  }
+
+  /** A valid token; waits for an exchange only when there is none. @throws {ControlPlaneError} */
+  async token(signal: AbortSignal): Promise<string> {
+    const now = this.#options.nowMs();
+    if (now >= this.#dueMs && Math.abs(now - this.#lastExchangeMs) >= RETRY_MS) {
+      this.#exchanging ??= this.#exchange(signal).finally(() => this.#exchanging = null);
+    }
+    if (now >= this.#endMs) await this.#exchanging;
+    if (this.#token !== null && this.#options.nowMs() < this.#endMs) return this.#token;
+    throw this.#failure ?? new ControlPlaneError("the broker has no token yet", null);
+  }
+
+  /** Makes an exchange due: the control plane refused the token, perhaps after a restore. */
+  refused(): void {
+    this.#dueMs = 0;
+  }
+
+  /** Seconds for which the token is still valid. */
+  expiresInSeconds(): number {
+    return Math.max(0, (this.#endMs - this.#options.nowMs()) / 1000);
+  }
+
+  async #exchange(signal: AbortSignal): Promise<void> {
+    const { read, controlPlane, counters: { refreshes }, log, nowMs } = this.#options;
+    try {
+      const { tenant, name, secret } = read();
+      const answer = await controlPlane.ask<{ felix_token: string; expires_in: number }>(
+        "POST",
+        `/v1/tenants/${encodeURIComponent(tenant)}/token/credential`,
+        { body: { name, secret, audience: "felix-controlplane" }, timeoutMs: ANSWER_MS, signal },
+      );
+      this.#token = answer.felix_token;
+      this.#endMs = nowMs() + answer.expires_in * 1000;
+      this.#dueMs = nowMs() + answer.expires_in * 1000 * 2 / 3;
+      this.#failure = null;
+      refreshes.ok++;
+    } catch (error) {
+      const isRefused = !(error instanceof ControlPlaneError) || error.status !== null;
+      refreshes[isRefused ? "rejected" : "unavailable"]++;
+      if (isRefused && this.#failure?.status !== 401) {
+        log.error("the broker's credential cannot be used", {
+          error,
+          code: "credential_refused",
+          hint: "`felix credential rotate` or `create --node ID` writes a new file for it",
+        });
+      }
+      // To its callers a 401 is something that may pass: the file may yet be replaced.
+      this.#failure = new ControlPlaneError((error as Error).message, isRefused ? 401 : null);
+    }
+    this.#lastExchangeMs = nowMs();
+  }
+}

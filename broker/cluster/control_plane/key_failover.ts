@@ -1,0 +1,59 @@
+// Fetches the keys that verify tokens from whichever instance of the control plane answers, and
+// from memory when none does (spec/controlplane.md §11.3). Rules: that one instance knows no such
+// tenant says little, since it may have just begun to learn what the others know; one that hangs
+// leaves time to ask the next.
+
+import type { ClusterMemory } from "../metadata/metadata_cache.ts";
+
+/** How long one instance has to answer, of the five seconds that whoever asks waits. */
+const EACH_MS = 1500;
+
+/** What fetching keys needs. */
+export interface KeyFailoverOptions {
+  /** Base URLs of the instances; keys are asked for at the first one. */
+  readonly urls: readonly string[];
+  readonly fetch: typeof fetch;
+  /** `null`: nothing is remembered. */
+  readonly memory: ClusterMemory | null;
+  /** How long remembered keys serve, in milliseconds. */
+  readonly keepMs: number;
+  readonly wallMs: () => number;
+}
+
+/** A `fetch` for keys that fails over from instance to instance, and then to memory. */
+export function keyFailover(options: KeyFailoverOptions): typeof fetch {
+  const { urls, memory, keepMs, wallMs } = options;
+  const bases = urls.map((url) => url.replace(/\/+$/, ""));
+  return async (input, init) => {
+    const path = String(input).slice(bases[0]!.length);
+    let unknown: Response | null = null;
+    const { signal } = init ?? {};
+    for (const base of bases) {
+      const late = AbortSignal.timeout(EACH_MS);
+      try {
+        const response = await options.fetch(base + path, {
+          ...init,
+          signal: signal ? AbortSignal.any([signal, late]) : late,
+        });
+        if (response.status >= 500 || response.status === 404) {
+          await response.body?.cancel();
+          if (response.status === 404) unknown = new Response(null, { status: 404 });
+          continue;
+        }
+        if (!response.ok) return response;
+        const text = await response.text();
+        memory?.keepKeys(path, { text, atMs: wallMs() });
+        return new Response(text, { headers: { "content-type": "application/json" } });
+      } catch (error) {
+        const isOurs = late.aborted || signal?.aborted === true;
+        if (!(error instanceof TypeError) && !isOurs) throw error;
+      }
+    }
+    if (unknown !== null) return unknown;
+    const kept = memory?.keysOf(path);
+    if (kept !== undefined && wallMs() - kept.atMs < keepMs) {
+      return new Response(kept.text, { headers: { "content-type": "application/json" } });
+    }
+    throw new TypeError("no control plane instance is reachable");
+  };
+}

@@ -1,0 +1,213 @@
+// Frees the disk of logs that this broker no longer needs (spec/replication.md §13.1). Rule: a log
+// is deleted only on positive evidence: its deletion is in the control plane's feed, or other
+// brokers continue it. One that the control plane merely does not know is reported and left alone.
+
+import type { Logger } from "@felix/service";
+import { StorageError } from "@felix/storage";
+import type { LogStore } from "@felix/storage";
+import type { CatalogShard } from "../catalog/catalog.ts";
+import { LOGS_ON_DISK as KINDS } from "../catalog/shard_keys.ts";
+import { labelOf } from "../replication/mod.ts";
+import type { AssignedCopies, AssignedShard } from "../replication/mod.ts";
+import type { Assignment } from "./metadata/assignment.ts";
+import type { ClusterMap } from "./metadata/cluster_map.ts";
+import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
+import type { FeedChanges, FeedSnapshot } from "./metadata/feed_page.ts";
+import type { Ask } from "./metadata/follow_feed.ts";
+
+/** Time between two scans of the data directory. */
+const SCAN_MS = 600_000;
+/** Back-off between two checks whether the new members of a shard have all of it. */
+const CHECK_MS = 2000;
+const MAX_CHECK_MS = 300_000;
+
+/** What collecting needs. */
+export interface LogCollectorOptions {
+  readonly store: LogStore;
+  readonly storeId: string;
+  readonly map: ClusterMap;
+  readonly ask: Ask;
+  readonly log: Logger;
+}
+
+/** A stream or cache, as the catalog or the record of its deletion names it. */
+interface Resource {
+  readonly tenant_id: string;
+  readonly namespace: string;
+  readonly stream?: string;
+  readonly cache?: string;
+  readonly shards: number;
+  readonly incarnation?: number;
+}
+
+interface Deletion {
+  readonly seq: number;
+  readonly key: Omit<Resource, "shards">;
+  readonly deleted?: Pick<Resource, "shards" | "incarnation">;
+}
+
+/** The collector of one broker. */
+export class LogCollector {
+  readonly #options: LogCollectorOptions;
+  /** Shards that this broker is a member of. */
+  readonly #held = new Set<string>();
+  /** Shards that it has left, and may still have logs of. */
+  readonly #left = new Map<string, CatalogShard>();
+  #removing: { readonly label: string; readonly done: Promise<unknown> } | null = null;
+  #nextScanMs = 0;
+  #check = { atMs: 0, delayMs: CHECK_MS };
+  #unknownLogs = 0;
+
+  constructor(options: LogCollectorOptions) {
+    this.#options = options;
+  }
+
+  /** Notes a shard's new assignment; resolves when its logs may be opened. */
+  async observe(shard: CatalogShard): Promise<void> {
+    const { map } = this.#options;
+    const label = labelOf(shard);
+    const now = map.copiesOf(shard);
+    if (now !== null && this.#isMember(now)) {
+      this.#held.add(label);
+      this.#left.delete(label);
+    } else if (this.#held.delete(label) && now !== null) {
+      this.#left.set(label, { ...now.shard, kind: shard.kind });
+      this.#check = { atMs: 0, delayMs: CHECK_MS };
+    }
+    if (this.#removing?.label === label) await this.#removing.done;
+  }
+
+  /** Does what is due at the monotonic time `nowMs`; what fails is tried again. */
+  async collect(nowMs: number): Promise<void> {
+    // What was remembered for a start without the control plane may be out of date.
+    if (this.#options.map.caches.next === null) return;
+    try {
+      if (nowMs >= this.#nextScanMs) {
+        await this.#scan();
+        this.#nextScanMs = nowMs + SCAN_MS;
+      }
+      const { atMs, delayMs } = this.#check;
+      if (this.#left.size === 0 || nowMs < atMs) return;
+      this.#check = { atMs: nowMs + delayMs, delayMs: Math.min(MAX_CHECK_MS, 2 * delayMs) };
+      await this.#collectLeft();
+    } catch (error) {
+      if (!(error instanceof ControlPlaneError || error instanceof StorageError)) throw error;
+      this.#options.log.debug("unused logs could not be removed yet", { error });
+    }
+  }
+
+  /** The next `collect` scans the data directory. */
+  rescan(): void {
+    this.#nextScanMs = 0;
+  }
+
+  async #scan(): Promise<void> {
+    const { store, map, ask, log } = this.#options;
+    const unknown = new Set(store.directories());
+    const lives = new Set([...unknown].map((path) => Number(/\.(\d+)$/.exec(path)?.[1] ?? 0)));
+    /** The shards of `resource` that are on disk, which are then accounted for. */
+    const claim = (resource: Resource): CatalogShard[] =>
+      (lives.has(resource.incarnation ?? 0) ? shardsOf(resource) : []).filter((shard) =>
+        KINDS[shard.kind].filter((kind) => unknown.delete(store.directoryOf(kind, shard))).length >
+          0
+      );
+    for (const shard of [...map.streams.values(), ...map.caches.values()].flatMap(claim)) {
+      const label = labelOf(shard);
+      if (!this.#held.has(label)) this.#left.set(label, shard);
+    }
+    for (const feed of ["streams", "caches"]) {
+      for (let since = 0; unknown.size > 0;) {
+        const page: FeedChanges<Deletion> = await ask(`/v1/${feed}/changes?since=${since}`);
+        if (page.items.length === 0) break;
+        since = page.next_seq;
+        const deleted = page.items.flatMap(({ key, deleted }) =>
+          deleted === undefined ? [] : claim({ ...key, ...deleted })
+        );
+        for (const shard of deleted) await this.#remove(shard, true);
+      }
+    }
+    if (unknown.size > this.#unknownLogs) {
+      log.warn("the data directory holds logs that this control plane does not know", {
+        code: "unknown_logs",
+        count: unknown.size,
+        directories: [...unknown].slice(0, 5).join(", "),
+        hint: "is FELIX_CONTROLPLANE_URL another cluster's, or was its metadata restored? " +
+          "They are not served; delete them if they are no longer needed",
+      });
+    }
+    this.#unknownLogs = unknown.size;
+  }
+
+  async #collectLeft(): Promise<void> {
+    const { map, ask } = this.#options;
+    const snapshot: FeedSnapshot<Assignment & AssignedCopies> = await ask(
+      "/v1/shard-assignments/snapshot",
+    );
+    const assignments = new Map(snapshot.items.map((item) => [
+      labelOf({ ...item, tenant: item.tenant_id, name: item.stream }),
+      item,
+    ]));
+    for (const [label, shard] of this.#left) {
+      const [now, listed] = [map.copiesOf(shard), assignments.get(label)];
+      if (now !== null && now.shard.incarnation === shard.incarnation && !this.#isMember(now)) {
+        const isComplete = listed?.generation === now.set.generation &&
+          listed.copies?.every(({ durable_offset }) => durable_offset !== undefined);
+        if (!isComplete) continue;
+        const removal = this.#isContinued(shard, listed).then((is) => this.#remove(shard, is));
+        this.#removing = { label, done: removal.catch(() => {}) };
+        await removal;
+      }
+      this.#left.delete(label);
+    }
+  }
+
+  /** Whether the members of `listed` hold every committed record of this broker's log. */
+  async #isContinued(shard: CatalogShard, listed: Assignment & AssignedCopies): Promise<boolean> {
+    const { store, map } = this.#options;
+    const kind = `${shard.kind}s` as const;
+    // Earlier releases registered no replica, and did not record that a shard was abandoned.
+    if (!store.replicas.has(store.directoryOf(kind, shard))) return false;
+    if (map.copies?.inspect(shard)?.failure) return false;
+    try {
+      const { history, accepted, commit } = (await store.openLog(kind, shard)).generations;
+      const written = history.at(-1)?.generation ?? 0;
+      // Metadata that was restored from a backup names an older generation, or shorter logs.
+      return written > (listed.abandoned_generation ?? -1) && accepted < listed.generation &&
+        listed.copies!.some(({ durable_offset = 0 }) => durable_offset >= commit);
+    } catch (error) {
+      if (error instanceof StorageError && error.code === "corruption") return false;
+      throw error;
+    }
+  }
+
+  async #remove(shard: CatalogShard, isObsolete: boolean): Promise<void> {
+    const { store, log } = this.#options;
+    for (const kind of KINDS[shard.kind]) {
+      if (!isObsolete && store.has(kind, shard)) {
+        log.warn("log of a reassigned shard was set aside", {
+          code: "log_set_aside",
+          shard: labelOf(shard),
+          directory: await store.setAside(kind, shard),
+          hint: "delete the directory unless the shard was abandoned and its records are needed",
+        });
+      }
+      await store.removeLog(kind, shard);
+    }
+  }
+
+  /** Also under another node id, which an operator may yet give to this broker. */
+  #isMember({ set, stores }: AssignedShard): boolean {
+    const { map, storeId } = this.#options;
+    return [set.leader, ...set.followers].includes(map.nodeId) ||
+      Object.values(stores).includes(storeId);
+  }
+}
+
+function shardsOf(resource: Resource): CatalogShard[] {
+  const { tenant_id: tenant, namespace, stream, cache, shards, incarnation } = resource;
+  return Array.from({ length: shards }, (_, shard) => ({
+    kind: stream === undefined ? "cache" : "stream",
+    ...{ tenant, namespace, name: stream ?? cache!, shard },
+    ...(incarnation === undefined ? {} : { incarnation }),
+  }));
+}

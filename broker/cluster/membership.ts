@@ -1,0 +1,241 @@
+// This broker's place among the others: it registers, says again and again that it is there, and
+// leaves (spec/controlplane.md §11.1). Rule: two processes never fight over one id: the one that is
+// told that there is a newer one stops.
+
+import type { Logger } from "@felix/service";
+import type { ControlPlane } from "./control_plane/control_plane_client.ts";
+import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
+import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
+import { elapsedMs, Lease } from "./lease.ts";
+import type { Instant } from "./lease.ts";
+
+/** What a broker says of itself. */
+export interface Registration {
+  readonly node_id: string;
+  /** `IP:port`. */
+  readonly advertise_addr: string;
+  /** Where clients reach it, `host:port`. */
+  readonly client_addr: string;
+  readonly region: string;
+  readonly zone?: string;
+  /** Id of its data directory. */
+  readonly store_id?: string;
+  /** What it can do that others may not. */
+  readonly features: readonly string[];
+}
+
+/** Counters of a member. */
+export interface MembershipCounters {
+  heartbeats: number;
+  readonly heartbeatFailures: { rejected: number; unavailable: number };
+}
+
+/** What membership needs. */
+export interface MembershipOptions {
+  readonly controlPlane: ControlPlane;
+  readonly registration: Registration;
+  readonly counters: MembershipCounters;
+  readonly log: Logger;
+  /** Told what the fleet has enabled, with every answer. */
+  readonly onFeatures?: (features: ReadonlySet<string>) => void;
+  /** What a heartbeat that is sent now reports of the machine. */
+  readonly health?: (sent: Instant) => object;
+  /** Receives the `clock_offset_ms` of each heartbeat's response. */
+  readonly onClock?: (sent: Instant, offsetMs: number | null | undefined) => void;
+  readonly now: () => Instant;
+  /** From 0 to 1. */
+  readonly random: () => number;
+  /** Resolves after `ms`, or at once when `signal` is aborted. */
+  readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
+}
+
+/** What the control plane answers to both requests. */
+interface Terms {
+  readonly heartbeat_interval_ms: number;
+  readonly expiry_timeout_ms: number;
+  readonly fleet_features?: readonly string[];
+}
+
+interface HeartbeatResponse extends Terms {
+  readonly lifecycle: string;
+  readonly clock_offset_ms?: number | null;
+}
+
+interface Registered extends Terms {
+  readonly node: { readonly status: { readonly incarnation: number; readonly lifecycle: string } };
+}
+
+/** Until the control plane says what it wants. */
+const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
+const REGISTER_TIMEOUT_MS = 5000;
+
+/** One broker's membership. */
+export class Membership {
+  readonly lease = new Lease();
+  readonly #options: MembershipOptions;
+  #terms = FIRST_TERMS;
+  /** Of the newest registration; `null`: there was none. */
+  #incarnation: number | null = null;
+  /** When the last heartbeat or registration that was accepted was sent. */
+  #accepted: Instant;
+  #suspects: readonly string[] = [];
+  /** A registration replaces them; a heartbeat only adds (spec/controlplane.md §7.6). */
+  #features: ReadonlySet<string> = new Set();
+  #hurry = new AbortController();
+
+  constructor(options: MembershipOptions) {
+    this.#options = options;
+    this.#accepted = options.now();
+  }
+
+  /** Milliseconds since then, or since the start when there was none. */
+  get heartbeatAgeMs(): number {
+    return elapsedMs(this.#accepted, this.#options.now());
+  }
+
+  /**
+   * The brokers that this one cannot reach now. Any change is sent at once: a stale suspicion would
+   * depose a broker that has come back.
+   */
+  suspect(nodes: readonly string[]): void {
+    const isChanged = new Set(nodes).symmetricDifference(new Set(this.#suspects)).size > 0;
+    this.#suspects = nodes;
+    if (isChanged) this.hurry();
+  }
+
+  /** Sends the next heartbeat now. */
+  hurry(): void {
+    this.#hurry.abort();
+  }
+
+  /**
+   * Is a member until `signal` is aborted. @throws {ControlPlaneError} it may not be one, or
+   * another process is
+   */
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const incarnation = await this.#register(signal);
+      if (incarnation === null) return;
+      const next = await this.#beat(incarnation, signal);
+      if (next === "stay_out") {
+        this.#options.log.warn(
+          "this broker was removed from the cluster; a restart brings it back",
+        );
+        return;
+      }
+    }
+  }
+
+  /**
+   * Says that this broker goes, so that others take over what they can. It says which life of it
+   * ends: the request may arrive after the next one has begun. Never rejects.
+   */
+  async leave(): Promise<void> {
+    if (this.#incarnation === null) return;
+    const { controlPlane, registration: { node_id }, log } = this.#options;
+    const path = `/v1/nodes/${
+      encodeURIComponent(node_id)
+    }/deregister?incarnation=${this.#incarnation}`;
+    const signal = AbortSignal.timeout(REGISTER_TIMEOUT_MS);
+    try {
+      await controlPlane.ask("POST", path, { timeoutMs: REGISTER_TIMEOUT_MS, signal });
+    } catch (error) {
+      log.warn("could not notify the control plane of this broker's shutdown", { error });
+    }
+  }
+
+  /** Registers, however long that takes; `null`: it was told to stop. */
+  async #register(signal: AbortSignal): Promise<number | null> {
+    const { controlPlane, registration, log, now, sleep, random } = this.#options;
+    for (let failures = 1; !signal.aborted; failures++) {
+      const sent = now();
+      try {
+        const { node, ...terms } = await controlPlane.ask<Registered>("POST", "/v1/nodes", {
+          body: registration,
+          timeoutMs: REGISTER_TIMEOUT_MS,
+          signal,
+        });
+        const { incarnation, lifecycle } = node.status;
+        this.#incarnation = incarnation;
+        this.#features = new Set();
+        this.#take(sent, lifecycle, terms);
+        log.info("registered with the control plane", {
+          node_id: registration.node_id,
+          incarnation,
+        });
+        return incarnation;
+      } catch (error) {
+        // A member that lags does not know the newest keys, and a token file may yet be replaced.
+        const mayPass = error instanceof ControlPlaneError &&
+          (error.status === null || error.status === 401);
+        if (!mayPass) throw error;
+        if (failures === 1) {
+          log.warn("the control plane has not accepted this broker yet", { error });
+        }
+        await sleep(heartbeatDelayMs(this.#times, failures, random()), signal);
+      }
+    }
+    return null;
+  }
+
+  /** Heartbeats of one registration, until another one is due or none. */
+  async #beat(incarnation: number, signal: AbortSignal): Promise<"register" | "stay_out"> {
+    const { registration: { node_id }, controlPlane, counters, log, now } = this.#options;
+    const path = `/v1/nodes/${encodeURIComponent(node_id)}/heartbeat`;
+    for (let failures = 0; !signal.aborted;) {
+      const hurry = failures === 0 ? [this.#hurry.signal] : [];
+      await this.#options.sleep(this.#delayMs(failures), AbortSignal.any([signal, ...hurry]));
+      if (signal.aborted) break;
+      this.#hurry = new AbortController();
+      const sent = now();
+      const timeoutMs = heartbeatTimeoutMs(this.#terms.expiry_timeout_ms);
+      try {
+        const { lifecycle, ...terms } = await controlPlane.ask<HeartbeatResponse>(
+          "POST",
+          path,
+          { body: this.#beatOf(incarnation, sent), timeoutMs, signal },
+        );
+        counters.heartbeats++;
+        failures = 0;
+        this.#options.onClock?.(sent, terms.clock_offset_ms);
+        const next = this.#take(sent, lifecycle, terms);
+        if (next !== "member") return next;
+      } catch (error) {
+        if (signal.aborted) break;
+        const status = error instanceof ControlPlaneError ? error.status : null;
+        counters.heartbeatFailures[status === null ? "unavailable" : "rejected"]++;
+        if (status === 409) {
+          this.lease.surrender(now());
+          throw error;
+        }
+        // The record is gone: the control plane began anew, or somebody removed it.
+        if (status === 404) return "register";
+        if (failures++ === 0) log.warn("a heartbeat failed", { error });
+      }
+    }
+    return "stay_out";
+  }
+
+  #beatOf(incarnation: number, sent: Instant): object {
+    const beat = { incarnation, health: this.#options.health?.(sent) };
+    return this.#suspects.length === 0 ? beat : { ...beat, suspects: this.#suspects };
+  }
+
+  #take(sent: Instant, lifecycle: string, terms: Terms) {
+    this.#terms = terms;
+    this.#features = this.#features.union(new Set(terms.fleet_features));
+    this.#options.onFeatures?.(this.#features);
+    this.#accepted = sent;
+    const expiryTimeoutMs = terms.expiry_timeout_ms;
+    return this.lease.answer(sent, this.#options.now(), { lifecycle, expiryTimeoutMs });
+  }
+
+  get #times() {
+    const { heartbeat_interval_ms, expiry_timeout_ms } = this.#terms;
+    return { heartbeatIntervalMs: heartbeat_interval_ms, expiryTimeoutMs: expiry_timeout_ms };
+  }
+
+  #delayMs(failures: number): number {
+    return heartbeatDelayMs(this.#times, failures, this.#options.random());
+  }
+}

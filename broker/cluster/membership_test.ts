@@ -1,0 +1,124 @@
+// A broker among others: it registers, beats, comes back when it was forgotten, and gives way to a
+// newer process of its name.
+
+import { silentLog } from "@felix/service";
+import { assertEquals, assertRejects } from "@std/assert";
+import { ControlPlane, ControlPlaneError } from "./control_plane/control_plane_client.ts";
+import { Membership } from "./membership.ts";
+
+type Reply = readonly [status: number, body: object] | "away";
+
+/** Plays a control plane by script; time passes only in waits. */
+function play(script: readonly Reply[]) {
+  const asked: string[] = [];
+  const stopping = new AbortController();
+  let nowMs = 0;
+  const replies = [...script];
+  const fetch = (input: URL | RequestInfo, init?: RequestInit): Promise<Response> => {
+    const { pathname, search } = new URL(String(input));
+    asked.push(`${pathname.slice(4)}${search} ${nowMs} ${init?.body ?? ""}`);
+    const reply = replies.shift();
+    if (replies.length === 0) stopping.abort();
+    if (reply === undefined || reply === "away") return Promise.reject(new TypeError("away"));
+    return Promise.resolve(Response.json(reply[1], { status: reply[0] }));
+  };
+  const counters = { heartbeats: 0, heartbeatFailures: { rejected: 0, unavailable: 0 } };
+  const membership = new Membership({
+    controlPlane: new ControlPlane({ urls: ["http://cp"], token: () => "t", fetch }),
+    registration: {
+      node_id: "b1",
+      advertise_addr: "10.0.0.1:1",
+      client_addr: "b1.example:2",
+      region: "local",
+      features: [],
+    },
+    counters,
+    log: silentLog,
+    now: () => ({ monotonicMs: nowMs, wallMs: nowMs }),
+    random: () => 0,
+    sleep: (ms, signal) => {
+      if (!signal.aborted) nowMs += ms;
+      return Promise.resolve();
+    },
+  });
+  return { asked, counters, membership, run: () => membership.run(stopping.signal) };
+}
+
+const TERMS = { heartbeat_interval_ms: 1000, expiry_timeout_ms: 4000 };
+const registered = (incarnation: number): Reply => [200, {
+  ...TERMS,
+  node: { status: { incarnation, lifecycle: "live" } },
+}];
+const beat = (lifecycle: string): Reply => [200, { ...TERMS, lifecycle }];
+
+Deno.test("membership: it registers when somebody answers, and beats as it is told", async () => {
+  const { asked, counters, run, membership } = play(["away", registered(7), beat("live"), "away"]);
+  await run();
+  assertEquals(asked.map((line) => line.split(" ").slice(0, 2).join(" ")), [
+    "nodes 0",
+    "nodes 2250",
+    "nodes/b1/heartbeat 3250",
+    "nodes/b1/heartbeat 4250",
+  ]);
+  assertEquals(asked[2]!.endsWith('{"incarnation":7}'), true);
+  assertEquals(counters, { heartbeats: 1, heartbeatFailures: { rejected: 0, unavailable: 0 } });
+  assertEquals(membership.lease.isValid({ monotonicMs: 4250, wallMs: 4250 }), true);
+  assertEquals(membership.heartbeatAgeMs, 1000, "the last one was not answered");
+});
+
+Deno.test("membership: a leader that cannot be reached is named at once, and again", async () => {
+  const { asked, run, membership } = play([registered(7), beat("live"), beat("live"), "away"]);
+  membership.suspect(["b2"]);
+  await run();
+  assertEquals(asked.slice(1), [
+    'nodes/b1/heartbeat 0 {"incarnation":7,"suspects":["b2"]}',
+    'nodes/b1/heartbeat 1000 {"incarnation":7,"suspects":["b2"]}',
+    'nodes/b1/heartbeat 2000 {"incarnation":7,"suspects":["b2"]}',
+  ]);
+});
+
+Deno.test("membership: who was forgotten or taken for dead registers again", async () => {
+  const gone: Reply = [404, { code: "not_found" }];
+  const { asked, run } = play([registered(1), gone, registered(2), beat("down"), registered(3)]);
+  await run();
+  assertEquals(asked.map((line) => line.split(" ")[0]), [
+    "nodes",
+    "nodes/b1/heartbeat",
+    "nodes",
+    "nodes/b1/heartbeat",
+    "nodes",
+  ]);
+});
+
+Deno.test("membership: a newer process of this name, or a refusal, is the end", async () => {
+  const newer = play([registered(1), [409, { code: "conflict" }], "away"]);
+  assertEquals((await assertRejects(newer.run, ControlPlaneError)).status, 409);
+  assertEquals(newer.membership.lease.isValid({ monotonicMs: 2000, wallMs: 2000 }), false);
+  const refused = play([[403, { code: "forbidden" }], "away"]);
+  assertEquals((await assertRejects(refused.run, ControlPlaneError)).status, 403);
+});
+
+Deno.test("membership: who was taken out stays out; a bad token is no reason to go", async () => {
+  const out = play([registered(1), beat("left"), "away"]);
+  await out.run();
+  assertEquals(out.asked.length, 2);
+  const expired = play([registered(1), [401, {}], beat("live"), "away"]);
+  await expired.run();
+  assertEquals(expired.counters.heartbeatFailures.rejected, 1);
+  assertEquals(expired.counters.heartbeats, 1);
+});
+
+Deno.test("membership: who leaves says which of its lives ends", async () => {
+  const { asked, run, membership } = play([registered(7), "away"]);
+  await membership.leave();
+  assertEquals(asked, []);
+  await run();
+  await membership.leave();
+  assertEquals(asked.at(-1)!.split(" ")[0], "nodes/b1/deregister?incarnation=7");
+});
+
+Deno.test("membership: a token that is not known yet does not end the broker", async () => {
+  const { asked, run } = play([[401, { code: "unauthorized" }], registered(1), "away"]);
+  await run();
+  assertEquals(asked.map((line) => line.split(" ")[0]), ["nodes", "nodes", "nodes/b1/heartbeat"]);
+});

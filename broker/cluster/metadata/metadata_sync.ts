@@ -1,0 +1,223 @@
+// Keeps a broker's map of its cluster up to date, and its catalog with it (spec/controlplane.md
+// §11.2, §11.3). Rule: while the control plane is away, everything stays as it was.
+
+import type { Logger } from "@felix/service";
+import { StorageError } from "@felix/storage";
+import type { CatalogFile } from "../../catalog/catalog_file.ts";
+import type { CatalogShard } from "../../catalog/catalog.ts";
+import type { Refusal } from "../../catalog/list_change.ts";
+import { shardText } from "./assignment.ts";
+import type { ClusterMap, KnownBroker } from "./cluster_map.ts";
+import type { ClusterMemory } from "./metadata_cache.ts";
+import type { ControlPlane } from "../control_plane/control_plane_client.ts";
+import { ControlPlaneError } from "../control_plane/control_plane_client.ts";
+import { followFeed } from "./follow_feed.ts";
+import type { Ask, FollowedTable } from "./follow_feed.ts";
+
+/** What following needs. */
+export interface ClusterMemberOptions {
+  readonly map: ClusterMap;
+  readonly memory: ClusterMemory;
+  readonly controlPlane: ControlPlane;
+  /** Milliseconds between two rounds without news. */
+  readonly syncIntervalMs: number;
+  /** Hands the catalog what changed in the control plane's; answers what it refused. */
+  readonly apply: (file: CatalogFile) => Promise<readonly Refusal[]>;
+  /** Serves a shard from now on, or leaves it, as the map says. */
+  readonly place: (shard: CatalogShard) => Promise<void>;
+  readonly log: Logger;
+  /** Monotonic milliseconds. */
+  readonly nowMs: () => number;
+  /** Resolves after `ms`, or at once when `signal` is aborted. */
+  readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
+}
+
+/** The map is written down this often at most. */
+const SAVE_MS = 5000;
+/** Between two rounds: changes that come in a crowd are taken together. */
+const REST_MS = 25;
+/** How long a request may take beyond the time that it is asked to wait. */
+const TIMEOUT_MS = 5000;
+
+interface NodePage {
+  readonly items: readonly {
+    readonly node: {
+      readonly node_id: string;
+      readonly spec: {
+        readonly advertise_addr: string;
+        readonly client_addr?: string;
+        readonly region: string;
+      };
+      readonly status?: { readonly store_id?: string };
+    };
+    readonly placement: { readonly routable: boolean };
+    /** Absent in the answers of earlier releases. */
+    readonly bridged_from?: readonly string[];
+  }[];
+  readonly next_cursor?: string;
+}
+
+/** A broker that follows the control plane. */
+export class ClusterMember {
+  readonly #options: ClusterMemberOptions;
+  #isUnsaved = false;
+  #savedMs = -Infinity;
+  #isAway = false;
+  /** Shards that were refused when that was last said. */
+  #refused = 0;
+  /** Keys of shards that could not be opened. */
+  readonly #unopened = new Set<string>();
+
+  constructor(options: ClusterMemberOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Learns what there is and what this broker serves, from the control plane or, when that does not
+   * answer, from the last time. Resolves when it knows, or when `signal` is aborted.
+   */
+  async start(signal: AbortSignal): Promise<void> {
+    const { map, memory, log, sleep, syncIntervalMs } = this.#options;
+    // A control plane without a leader answers reads, but only a registration brings the features.
+    if (memory.map !== null) map.features = new Set(memory.map.features);
+    map.revocations.restore(memory.map?.revocations?.map((id) => ({ id })) ?? []);
+    while (!signal.aborted) {
+      if (await this.#round(0, signal)) return;
+      if (memory.map !== null) {
+        log.warn("serving from cached control plane metadata");
+        map.restore(memory.map);
+        return await this.#apply();
+      }
+      await sleep(syncIntervalMs, signal);
+    }
+  }
+
+  /** Follows until `signal` is aborted. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { sleep, syncIntervalMs } = this.#options;
+    while (!signal.aborted) {
+      const isAnswered = await this.#round(syncIntervalMs, signal);
+      await sleep(isAnswered ? REST_MS : syncIntervalMs, signal);
+    }
+    if (this.#isUnsaved) this.#save();
+  }
+
+  /** One look at everything; answers whether the control plane answered. */
+  async #round(waitMs: number, signal: AbortSignal): Promise<boolean> {
+    const { map, controlPlane, log } = this.#options;
+    const ask: Ask = (path, waiting = 0) =>
+      controlPlane.ask("GET", path, { timeoutMs: waiting + TIMEOUT_MS, signal });
+    const follow = async <Item, Change extends { readonly seq: number }>(
+      name: string,
+      table: FollowedTable<Item, Change>,
+      wait = 0,
+    ) => {
+      const reason = await followFeed(ask, name, table, wait);
+      if (reason !== null) {
+        log.warn("metadata feed restarted from a snapshot", { feed: name, reason });
+      }
+    };
+    try {
+      await follow("shard-assignments", map.assignments, waitMs);
+      map.setBrokers(await listBrokers(ask));
+      // Last, so that whoever finds a new stream also finds who serves it.
+      await follow("tenants", map.tenants);
+      await follow("streams", map.streams);
+      await follow("caches", map.caches);
+      await follow("revocations", map.revocations).catch((error) => {
+        // A control plane of an earlier release has no such feed.
+        if (!(error instanceof ControlPlaneError && error.status === 404)) throw error;
+      });
+    } catch (error) {
+      if (!(error instanceof ControlPlaneError)) throw error;
+      if (!this.#isAway && !signal.aborted) {
+        log.warn("control plane unreachable", { error });
+      }
+      this.#isAway = true;
+      map.trustAll();
+      return false;
+    }
+    if (this.#isAway) log.info("control plane reachable again");
+    this.#isAway = false;
+    await this.#apply();
+    map.isStale = false;
+    this.#tellRefused();
+    if (this.#isUnsaved && this.#options.nowMs() - this.#savedMs >= SAVE_MS) this.#save();
+    return true;
+  }
+
+  async #apply(): Promise<void> {
+    const { map, apply, place, log } = this.#options;
+    const { tenants, streams, caches, assignments, revocations } = map;
+    revocations.takeDeleted();
+    if (revocations.takeChanged().now.length > 0) {
+      // Saved in this round: a restart without the control plane must not accept these tokens.
+      this.#isUnsaved = true;
+      this.#savedMs = -Infinity;
+    }
+    if ([tenants, streams, caches].some(({ changed }) => changed)) {
+      tenants.changed = streams.changed = caches.changed = false;
+      this.#isUnsaved = true;
+      const change = map.takeCatalog();
+      map.putBack(change, await apply(change));
+    }
+    for (const [key, assignment] of assignments.changed) {
+      const { kind, tenant_id: tenant, namespace, stream: name, shard } = assignment;
+      this.#isUnsaved = true;
+      try {
+        await place({ kind, tenant, namespace, name, shard });
+        // A later change of the same shard has its turn in the next round.
+        if (assignments.changed.get(key) === assignment) assignments.changed.delete(key);
+        if (this.#unopened.delete(key)) {
+          log.info("shard opened after an earlier failure", { shard: key });
+        }
+      } catch (error) {
+        if (!(error instanceof StorageError)) throw error;
+        // It is tried again in every round, but damage does not go away by itself.
+        if (error.code === "corruption") assignments.changed.delete(key);
+        if (this.#unopened.has(key)) continue;
+        this.#unopened.add(key);
+        log.error("a shard cannot be opened", { shard: key, code: error.code, error });
+      }
+    }
+  }
+
+  /** Says so when another directory holds what this broker is to serve, and when that is over. */
+  #tellRefused(): void {
+    const refused = this.#options.map.refused();
+    if (refused.length === this.#refused) return;
+    this.#refused = refused.length;
+    const { log } = this.#options;
+    if (refused.length === 0) return log.info("no shard is refused any more");
+    log.error("shards are refused: their records are in another data directory", {
+      code: "wrong_data_directory",
+      shards: refused.slice(0, 10).map(shardText).join(", "),
+      count: refused.length,
+      hint: "start with that directory; `felix shard abandon` resets a shard",
+    });
+  }
+
+  #save(): void {
+    const { map, memory, nowMs } = this.#options;
+    memory.keepMap(map.save());
+    this.#isUnsaved = false;
+    this.#savedMs = nowMs();
+  }
+}
+
+async function listBrokers(ask: Ask): Promise<KnownBroker[]> {
+  const brokers: KnownBroker[] = [];
+  for (let cursor = "";;) {
+    const page: NodePage = await ask(`/v1/nodes?limit=1000${cursor}`);
+    for (const { node: { node_id, spec, status }, placement, bridged_from } of page.items) {
+      const peer_addr = spec.advertise_addr;
+      const addr = spec.client_addr ?? peer_addr;
+      const store = status?.store_id === undefined ? {} : { store_id: status.store_id };
+      const regions = bridged_from && { region: spec.region, bridged_from };
+      const isRoutable = placement.routable;
+      brokers.push({ node_id, addr, peer_addr, isRoutable, ...store, ...regions });
+    }
+    if (page.next_cursor === undefined) return brokers;
+    cursor = `&cursor=${encodeURIComponent(page.next_cursor)}`;
+  }
+}

@@ -1,0 +1,78 @@
+// What a member of a cluster tells an operator of a shard (spec/wire.md §4.11). Pure. Rule: there
+// is a `reason` exactly when the assignment or the copy keeps this broker from serving it.
+
+import type { ShardReplica, ShardView } from "@felix/wire";
+import type { CopyStanding } from "../../replication/mod.ts";
+import type { Assignment } from "./assignment.ts";
+
+/** What a broker knows of a shard that is assigned. */
+export interface KnownShard {
+  readonly self: string;
+  readonly assignment: Assignment;
+  /** Whether its records are in the data directory that the broker has. */
+  readonly isHeld: boolean;
+  readonly isServed: boolean;
+  /** `null`: the broker keeps no copy with others. */
+  readonly copy: CopyStanding | null;
+  /** How long the broker counts itself a member yet; 0: it does not. */
+  readonly leaseMs: number;
+}
+
+type Lead = NonNullable<CopyStanding["lead"]>;
+
+/** The part of a view that the catalog does not know. */
+export function shardView(known: KnownShard): Partial<ShardView> {
+  const { assignment: { leader, replicas, state, successor }, copy, leaseMs } = known;
+  const generation = BigInt(known.assignment.generation);
+  const next = successor === undefined ? {} : { successor };
+  const { lead = null, ends = null } = copy ?? {};
+  return {
+    ...roleOf(known),
+    generation: lead === null ? generation : BigInt(lead.generation),
+    assignment: { generation, leader, replicas, draining: state === "draining", ...next },
+    lease: { held: leaseMs > 0, remaining_ms: BigInt(Math.ceil(leaseMs)) },
+    ...(ends === null ? {} : {
+      tail: BigInt(ends.tail),
+      committed: BigInt(ends.committed),
+      accepted_generation: BigInt(ends.acceptedGeneration),
+    }),
+    replicas: lead?.followers.map((follower) => replicaOf(follower, lead)) ?? [],
+  };
+}
+
+function roleOf(known: KnownShard): Partial<ShardView> {
+  const { self, assignment: { leader, replicas }, isHeld, isServed, copy, leaseMs } = known;
+  const failure = copy?.failure ?? null;
+  if (leader !== self) {
+    const role = replicas.includes(self) ? "follower" : "none";
+    const phase = failure === null ? { phase: "unassigned" } : { phase: "failed", detail: failure };
+    return { role, reason: "not_assigned_here", ...phase };
+  }
+  const role = "leader";
+  const detail = isHeld ? failure : "its records are in another data directory";
+  if (detail !== null) return { role, phase: "failed", reason: "failed", detail };
+  const phase = copy?.phase ?? "opening";
+  if (isServed && phase !== "draining") return { role };
+  if (phase === "fencing" && copy?.lead && leaseMs === 0) {
+    return { role, phase: "active", reason: "lease_lapsed" };
+  }
+  // A cache is read between the fence and its first request.
+  const reason = phase === "active" ? "opening" : phase;
+  return { role, phase: reason, reason };
+}
+
+function replicaOf(follower: Lead["followers"][number], { kept }: Lead): ShardReplica {
+  const { node, isVoter, isReached, cursor: { confirmed, halted } } = follower;
+  const lag = Math.max(0, kept - confirmed);
+  const moving = isVoter ? "shipping" : "copying";
+  return {
+    node_id: node,
+    role: isVoter ? "follower" : "learner",
+    next_offset: BigInt(confirmed),
+    lag: BigInt(lag),
+    fence: halted !== "fenced" && (isReached || confirmed > 0),
+    ...(halted === null
+      ? { state: isReached || lag === 0 ? moving : "stalled" }
+      : { state: "halted", halted }),
+  };
+}

@@ -1,0 +1,56 @@
+// Why a broker does not serve a shard, for each state that is hard to hold a cluster in.
+
+import { assertEquals } from "@std/assert";
+import type { CopyStanding } from "../../replication/mod.ts";
+import { shardView } from "./shard_view.ts";
+import type { KnownShard } from "./shard_view.ts";
+
+const KNOWN: KnownShard = {
+  self: "a",
+  assignment: {
+    ...{ kind: "stream", tenant_id: "t1", namespace: "ns", stream: "s", shard: 0 },
+    ...{ leader: "a", replicas: ["b"], generation: 3, state: "active" },
+  },
+  isHeld: true,
+  isServed: false,
+  copy: null,
+  leaseMs: 100,
+};
+const LEAD = { generation: 3, isDraining: false, isQuiesced: false, kept: 9, mark: 4 };
+
+const copy = (given: Partial<CopyStanding>) => ({
+  copy: { phase: null, failure: null, lead: null, ends: null, ...given },
+});
+
+Deno.test("a view says role, phase and reason", () => {
+  const lead = { ...LEAD, followers: [] };
+  const rows: [Partial<KnownShard>, string][] = [
+    [{ isServed: true }, "leader"],
+    [{}, "leader opening opening"],
+    [{ self: "b" }, "follower unassigned not_assigned_here"],
+    [{ self: "b", ...copy({ failure: "damaged" }) }, "follower failed not_assigned_here"],
+    [{ self: "c" }, "none unassigned not_assigned_here"],
+    [{ isHeld: false }, "leader failed failed"],
+    [copy({ phase: "failed", failure: "damaged" }), "leader failed failed"],
+    [copy({ phase: "fencing" }), "leader fencing fencing"],
+    [{ isServed: true, ...copy({ phase: "draining" }) }, "leader draining draining"],
+    [{ leaseMs: 0, ...copy({ phase: "fencing", lead }) }, "leader active lease_lapsed"],
+  ];
+  for (const [given, said] of rows) {
+    const { role, phase, reason } = shardView({ ...KNOWN, ...given });
+    assertEquals([role, phase, reason].join(" ").trim(), said);
+  }
+});
+
+Deno.test("a view tells learners and halted copies from followers", () => {
+  const cursor = { next: 4, confirmed: 4, halted: null };
+  const followers = [
+    { node: "b", isVoter: false, isReached: true, cursor },
+    { node: "c", isVoter: true, isReached: true, cursor: { ...cursor, halted: "diverged" } },
+  ] as const;
+  const { replicas } = shardView({ ...KNOWN, ...copy({ lead: { ...LEAD, followers } }) });
+  assertEquals(replicas!.map(({ role, state, lag, halted }) => [role, state, lag, halted]), [
+    ["learner", "copying", 5n, undefined],
+    ["follower", "halted", 5n, "diverged"],
+  ]);
+});

@@ -1,0 +1,175 @@
+// Tells the control plane how far the copies of this broker's shards are (spec/replication.md §17).
+// Rules: nothing waits for it, and it never sends what is old: a report that did not arrive is made
+// anew at the next look.
+
+import type { Logger } from "@felix/service";
+import type { ReportedShard } from "../replication/mod.ts";
+import { shardText } from "./metadata/assignment.ts";
+import type { ShardKey } from "./metadata/assignment.ts";
+import type { ControlPlane } from "./control_plane/control_plane_client.ts";
+import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
+
+/** Shards in one request. */
+const MOST_SHARDS = 256;
+/** What has not changed is said again after this, well within the time that it is believed. */
+const REPEAT_MS = 10_000;
+/** Between two requests: changes that come in a crowd are taken together. */
+const REST_MS = 100;
+const TIMEOUT_MS = 5000;
+
+/** Whom reports come from. */
+export interface Reported {
+  /** Of every shard that this broker leads. */
+  reports(): ReportedShard[];
+  /** Of those that may have changed since this was last asked; one may come twice. */
+  takeReports(): ReportedShard[];
+}
+
+/** What reporting needs. */
+export interface ReplicaReporterOptions {
+  readonly node: string;
+  readonly controlPlane: ControlPlane;
+  readonly reported: Reported;
+  /** Milliseconds between two looks at everything. */
+  readonly tickMs: number;
+  readonly log: Logger;
+  /** Monotonic milliseconds. */
+  readonly nowMs: () => number;
+  /** Resolves after `ms`, or at once when `signal` is aborted. */
+  readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
+}
+
+/** A shard as the request has it. */
+interface ShardStatus extends ShardKey {
+  readonly generation: number;
+  readonly caught_up: readonly string[];
+  readonly replica_offsets: readonly {
+    readonly node_id: string;
+    readonly durable_offset: number;
+  }[];
+  readonly drained: boolean;
+  readonly leader_offset?: number;
+  readonly halted?: readonly { readonly node_id: string; readonly reason: string }[];
+}
+
+interface Sent {
+  readonly text: string;
+  readonly urgent: string;
+  readonly atMs: number;
+}
+
+/** Reports for one broker. */
+export class ReplicaReporter {
+  readonly #options: ReplicaReporterOptions;
+  /** What the control plane was told last, by shard. */
+  #sent = new Map<string, Sent>();
+  #waking = new AbortController();
+  #isAway = false;
+
+  constructor(options: ReplicaReporterOptions) {
+    this.#options = options;
+  }
+
+  /** Something may have changed. */
+  wake(): void {
+    this.#waking.abort();
+  }
+
+  /** Reports until `signal` is aborted. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { tickMs, nowMs, sleep } = this.#options;
+    for (let tick = nowMs() + tickMs; !signal.aborted;) {
+      await sleep(Math.max(0, tick - nowMs()), AbortSignal.any([signal, this.#waking.signal]));
+      this.#waking = new AbortController();
+      if (nowMs() < tick) await this.tellUrgent(signal);
+      else {
+        await this.tellAll(signal);
+        tick = nowMs() + tickMs;
+      }
+      await sleep(REST_MS, signal);
+    }
+  }
+
+  /** Says what the control plane acts on at once: a new leadership, a halt, a drained shard. */
+  async tellUrgent(signal: AbortSignal): Promise<void> {
+    const changed = byName(this.#options.reported.takeReports());
+    await this.#tell(
+      [...changed.values()].filter((status) =>
+        this.#sent.get(shardText(status))?.urgent !== urgentOf(status)
+      ),
+      signal,
+    );
+  }
+
+  /** Says all that is not what it was, and the rest once in a while. */
+  async tellAll(signal: AbortSignal): Promise<void> {
+    const { reported, nowMs } = this.#options;
+    reported.takeReports();
+    const all = byName(reported.reports());
+    // Whoever leads a shard again begins to speak of it anew.
+    this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
+    const due = [...all].filter(([name, status]) => {
+      const sent = this.#sent.get(name);
+      // A registration clears the word that a leader cannot lead, and may arrive after it.
+      if (status.leader_offset === undefined) return true;
+      return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= REPEAT_MS;
+    });
+    await this.#tell(due.map(([, status]) => status), signal);
+  }
+
+  async #tell(statuses: readonly ShardStatus[], signal: AbortSignal): Promise<void> {
+    const { node, controlPlane, log, nowMs } = this.#options;
+    const path = `/v1/nodes/${encodeURIComponent(node)}/replica-status`;
+    for (let at = 0; at < statuses.length && !signal.aborted; at += MOST_SHARDS) {
+      const shards = statuses.slice(at, at + MOST_SHARDS);
+      try {
+        await controlPlane.ask("POST", path, { body: { shards }, timeoutMs: TIMEOUT_MS, signal });
+      } catch (error) {
+        if (!(error instanceof ControlPlaneError)) throw error;
+        // Some were overtaken by a newer assignment, which is on its way here.
+        if (error.status !== 409) {
+          if (!this.#isAway && !signal.aborted) {
+            log.warn("replica status cannot be reported", { error });
+          }
+          this.#isAway = true;
+          return;
+        }
+      }
+      this.#isAway = false;
+      for (const status of shards) {
+        const text = JSON.stringify(status);
+        this.#sent.set(shardText(status), { text, urgent: urgentOf(status), atMs: nowMs() });
+      }
+    }
+  }
+}
+
+function byName(reports: readonly ReportedShard[]): Map<string, ShardStatus> {
+  return new Map(reports.map(statusOf).map((status) => [shardText(status), status]));
+}
+
+function urgentOf({ generation, drained, halted }: ShardStatus): string {
+  return JSON.stringify([generation, drained, halted]);
+}
+
+function statusOf({ kind, report }: ReportedShard): ShardStatus {
+  const { shard: { tenant, namespace, name, shard }, leaderOffset, halted } = report;
+  return {
+    tenant_id: tenant,
+    namespace,
+    stream: name,
+    shard,
+    kind,
+    generation: report.generation,
+    caught_up: report.caughtUp,
+    replica_offsets: Object.entries(report.offsets).map(([node_id, durable_offset]) => ({
+      node_id,
+      durable_offset,
+    })),
+    drained: report.isDrained,
+    ...(leaderOffset === null ? {} : { leader_offset: leaderOffset }),
+    ...(halted.length === 0
+      ? {}
+      : { halted: halted.map(({ node: node_id, reason }) => ({ node_id, reason })) }),
+  };
+}

@@ -1,0 +1,152 @@
+// What a control plane hears of a broker's copies, and when.
+
+import { silentLog } from "@felix/service";
+import { assertEquals } from "@std/assert";
+import type { ShardReport } from "../replication/mod.ts";
+import { ControlPlane } from "./control_plane/control_plane_client.ts";
+import { ReplicaReporter } from "./replica_reporter.ts";
+
+const report = (shard: number, changes: Partial<ShardReport> = {}): ShardReport => ({
+  shard: { tenant: "t1", namespace: "ns", name: "orders", shard },
+  generation: 3,
+  caughtUp: ["b"],
+  offsets: { a: 7, b: 7 },
+  leaderOffset: 7,
+  isDrained: false,
+  halted: [],
+  ...changes,
+});
+
+const ofStream = (report: ShardReport) => ({ kind: "stream" as const, report });
+
+interface Heard {
+  readonly path: string;
+  readonly shards: readonly { readonly shard: number; readonly [member: string]: unknown }[];
+}
+
+/** A server that answers `status`, and a reporter of `broker/1`; its time passes only by hand. */
+function play() {
+  const heard: Heard[] = [];
+  const state = {
+    reports: [] as ShardReport[],
+    changed: [] as ShardReport[],
+    status: 200,
+    nowMs: 0,
+    onLook: () => {},
+  };
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    heard.push({ path: new URL(request.url).pathname, ...await request.json() });
+    return Response.json({ shards: [] }, { status: state.status });
+  });
+  const urls = [`http://127.0.0.1:${server.addr.port}`];
+  const reporter = new ReplicaReporter({
+    node: "broker/1",
+    controlPlane: new ControlPlane({ urls, token: () => "t", fetch }),
+    reported: {
+      reports() {
+        state.onLook();
+        return state.reports.map(ofStream);
+      },
+      takeReports: () => state.changed.splice(0).map(ofStream),
+    },
+    tickMs: 2000,
+    log: silentLog,
+    nowMs: () => state.nowMs,
+    sleep: (ms, signal) => {
+      if (!signal.aborted) state.nowMs += ms;
+      return Promise.resolve();
+    },
+  });
+  const { signal } = new AbortController();
+  return {
+    state,
+    reporter,
+    heard,
+    /** Shards that were spoken of since the last call, by request. */
+    shards: () => heard.splice(0).map(({ shards }) => shards.map(({ shard }) => shard)),
+    tellAll: () => reporter.tellAll(signal),
+    tellUrgent: () => reporter.tellUrgent(signal),
+    [Symbol.asyncDispose]: () => server.shutdown(),
+  };
+}
+
+Deno.test("replica reporter: a report has the form that the control plane reads", async () => {
+  await using told = play();
+  const halted = [{ node: "c", reason: "diverged" }] as const;
+  told.state.reports = [report(0, { halted, leaderOffset: null })];
+  await told.tellAll();
+  assertEquals(told.heard, [{
+    path: "/v1/nodes/broker%2F1/replica-status",
+    shards: [{
+      tenant_id: "t1",
+      namespace: "ns",
+      stream: "orders",
+      shard: 0,
+      kind: "stream",
+      generation: 3,
+      caught_up: ["b"],
+      replica_offsets: [
+        { node_id: "a", durable_offset: 7 },
+        { node_id: "b", durable_offset: 7 },
+      ],
+      drained: false,
+      halted: [{ node_id: "c", reason: "diverged" }],
+    }],
+  }]);
+});
+
+Deno.test("replica reporter: what has not changed is said again after ten seconds", async () => {
+  await using told = play();
+  told.state.reports = [report(0), report(1)];
+  await told.tellAll();
+  assertEquals(told.shards(), [[0, 1]]);
+  told.state.reports = [report(0), report(1, { leaderOffset: 8 })];
+  await told.tellAll();
+  assertEquals(told.shards(), [[1]]);
+  told.state.nowMs = 10_000;
+  await told.tellAll();
+  assertEquals(told.shards(), [[0, 1]]);
+});
+
+Deno.test("replica reporter: only what is acted on does not wait for the next look", async () => {
+  await using told = play();
+  const { state } = told;
+  for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
+    state.changed = [report(0, changes)];
+    await told.tellUrgent();
+  }
+  assertEquals(told.shards(), [[0], [0], [0]]);
+});
+
+Deno.test("replica reporter: many shards go in several requests", async () => {
+  await using told = play();
+  told.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));
+  await told.tellAll();
+  assertEquals(told.shards().map(({ length }) => length), [256, 44]);
+});
+
+Deno.test("replica reporter: what did not arrive is said anew, a refusal is heard", async () => {
+  await using told = play();
+  told.state.reports = [report(0)];
+  for (const status of [500, 409, 200]) {
+    told.state.status = status;
+    await told.tellAll();
+  }
+  assertEquals(told.shards(), [[0], [0]]);
+});
+
+Deno.test("replica reporter: it looks at every tick, and when it is woken", async () => {
+  await using told = play();
+  const { state, reporter } = told;
+  const stopping = new AbortController();
+  const times: number[] = [];
+  state.onLook = () => {
+    if (times.push(state.nowMs) === 2) stopping.abort();
+  };
+  state.reports = [report(0)];
+  state.changed = [report(1)];
+  reporter.wake();
+  await reporter.run(stopping.signal);
+  assertEquals(times, [2000, 4000]);
+  assertEquals(told.shards(), [[1], [0]]);
+});

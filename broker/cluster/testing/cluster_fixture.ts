@@ -1,0 +1,36 @@
+// An assignment for tests, by what matters to them, and a stream whose copies are counted.
+
+import type { Assignment, AssignmentChange } from "../metadata/assignment.ts";
+
+/** Stream `orders`, of one shard, as the control plane lists it. */
+export const QUORUM_STREAM = {
+  tenant_id: "t1",
+  namespace: "ns",
+  stream: "orders",
+  shards: 1,
+  durable: true,
+  incarnation: 4,
+  consistency: "Quorum",
+  retention: { max_age_seconds: null, max_size_bytes: null },
+} as const;
+
+/** A shard of stream `name`, led by `a` at generation 1, but for what is given. */
+export function assignmentOf(name: string, changes: Partial<Assignment> = {}): Assignment {
+  return {
+    tenant_id: "t1",
+    namespace: "ns",
+    stream: name,
+    shard: 0,
+    kind: "stream",
+    leader: "a",
+    replicas: [],
+    generation: 1,
+    state: "assigning",
+    ...changes,
+  };
+}
+
+/** The entry of the feed that announces an assignment. */
+export function changeOf(seq: number, assignment: Assignment): AssignmentChange {
+  return { seq, op: "updated", key: assignment, assignment };
+}

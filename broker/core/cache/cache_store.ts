@@ -1,0 +1,211 @@
+// The entries of one cache shard in memory: last write wins, expiry is absolute and looked at on
+// every read (spec/semantics.md §6.1, §6.2). All shards of a broker share one `CacheMemory`, which
+// is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
+// one.
+
+import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
+import type { CacheCondition, KeyRange } from "@felix/storage";
+import { CacheLimitError, invariant } from "../core_error.ts";
+
+/** What an entry is charged besides its key and value: its row, slots and unused capacity. */
+export const ENTRY_OVERHEAD_BYTES = 160;
+
+/** The columns of an entry. `EXPIRY`: milliseconds since the Unix epoch; 0 = never. */
+const [EXPIRY, VERSION, COST] = [0, 1, 2];
+const COLUMNS = 3;
+
+/** The memory of all caches of one broker. */
+export class CacheMemory {
+  /** Entries that made room for others. */
+  evicted = 0;
+  /** Entries removed because their time had passed. */
+  expired = 0;
+  /** The values of all entries, in their order of use; for `CacheStore`. */
+  readonly held: HeldValues = new HeldValues();
+
+  /** `budgetBytes`: 0 or more. */
+  constructor(readonly budgetBytes: number) {}
+
+  /** Bytes of all entries. */
+  get bytes(): number {
+    return this.held.costBytes;
+  }
+
+  /** Evicts the entries used least recently until `bytes` more fit; for `CacheStore`. */
+  makeRoom(bytes: number): void {
+    if (bytes > this.budgetBytes) {
+      const message =
+        `an entry of ${bytes} bytes exceeds the cache memory limit of ${this.budgetBytes}`;
+      throw new CacheLimitError(message);
+    }
+    while (this.bytes + bytes > this.budgetBytes) {
+      const before = this.bytes;
+      this.evicted++;
+      this.held.evictOldest();
+      invariant(this.bytes < before, "B11: what is counted is held by an entry");
+    }
+  }
+}
+
+/** One shard of one cache. */
+export class CacheStore {
+  readonly #memory: CacheMemory;
+  readonly #table: KeyTable;
+  /** The row at which the next sweep goes on. */
+  #sweepRow = 0;
+  /** Entries that expire; without any a sweep has nothing to do. */
+  #mortal = 0;
+  #bytes = 0;
+  /** The newest version: no less than the time in microseconds, so that a restart repeats none. */
+  #version = 0;
+
+  /** `memory` is shared by every store of the broker. */
+  constructor(memory: CacheMemory) {
+    this.#memory = memory;
+    this.#table = new KeyTable(COLUMNS, memory.held, (row) => this.#forget(row));
+  }
+
+  /** Entries held, expired ones that nobody has met yet included. */
+  get size(): number {
+    return this.#table.size;
+  }
+
+  /** The entries whose keys are in `range`, expired or not. Nothing may change meanwhile. */
+  *entries(range?: KeyRange): Generator<{ readonly key: string; readonly expiresAtMs: number }> {
+    const table = this.#table;
+    for (let row = 0; row < table.size; row++) {
+      if (range !== undefined && !table.isIn(row, range)) continue;
+      yield { key: table.keyAt(row), expiresAtMs: table.get(row, EXPIRY) };
+    }
+  }
+
+  /** Bytes that they cost. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /**
+   * Stores a copy of `value`. `ttlMs`: life in milliseconds, 0 = it has passed at once, `null` = no
+   * end; it replaces the one that the key had. `wallMs`: milliseconds since the Unix epoch.
+   *
+   * @throws {CacheLimitError} when the entry can never fit; what the key had stays.
+   */
+  put(key: string, value: Uint8Array, ttlMs: number | null, wallMs: number): void {
+    const expiresAtMs = ttlMs === null ? 0 : Math.max(1, wallMs + ttlMs);
+    const version = this.#version = Math.max(this.#version + 1, Math.floor(wallMs * 1000));
+    const table = this.#table;
+    let row = table.find(key);
+    const known = row === -1 ? null : table.valueAt(row);
+    if (known?.length === value.length) {
+      known.set(value);
+      table.use(row);
+    } else row = this.#store(key, value, row);
+    table.set(row, VERSION, version);
+    this.#setExpiry(row, expiresAtMs);
+  }
+
+  /** The value; `null` if missing or expired. The view holds until this store's next change. */
+  get(key: string, wallMs: number): Uint8Array | null {
+    const row = this.#findLive(key, wallMs);
+    if (row === -1) return null;
+    this.#table.use(row);
+    return this.#table.valueAt(row);
+  }
+
+  /** The version of the value; `null` if missing or expired. */
+  versionOf(key: string, wallMs: number): number | null {
+    const row = this.#table.find(key);
+    return row === -1 || this.#isExpired(row, wallMs) ? null : this.#table.get(row, VERSION);
+  }
+
+  /** Whether a write under `condition` may be done now. */
+  meets(key: string, condition: CacheCondition, wallMs: number): boolean {
+    return this.versionOf(key, wallMs) === (condition === "absent" ? null : condition.version);
+  }
+
+  /** Removes the key. Answers the value it had; `null` if it was missing or expired. */
+  delete(key: string, wallMs: number): Uint8Array | null {
+    const row = this.#findLive(key, wallMs);
+    if (row === -1) return null;
+    const value = this.#table.valueAt(row);
+    this.#forget(row);
+    return value;
+  }
+
+  /** Looks at up to `maxEntries` entries, going round. Answers how many expired ones it removed. */
+  sweep(wallMs: number, maxEntries: number): number {
+    let removed = 0;
+    for (let looked = 0; looked < maxEntries && this.#mortal > 0; looked++) {
+      if (this.#sweepRow >= this.#table.size) {
+        this.#sweepRow = 0;
+        break;
+      }
+      // After a removal, another entry has this row.
+      if (this.#isExpired(this.#sweepRow, wallMs)) {
+        this.#expire(this.#sweepRow);
+        removed++;
+      } else this.#sweepRow++;
+    }
+    return removed;
+  }
+
+  /** Removes everything: the cache is gone. */
+  clear(): void {
+    this.#table.clear();
+    this.#sweepRow = this.#mortal = this.#bytes = 0;
+  }
+
+  /** Stores a value in new memory, and returns its row. `known`: the key's row, or -1. */
+  #store(key: string, value: Uint8Array, known: number): number {
+    const table = this.#table;
+    const memory = this.#memory;
+    const bytes = costOf(key, value);
+    // The key's own old value makes room first, but only once it is sure that the new one fits.
+    if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
+    if (known !== -1) table.drop(known);
+    memory.makeRoom(bytes);
+    // An eviction may have moved the key's row.
+    const row = table.add(key);
+    this.#bytes += bytes - table.get(row, COST);
+    table.set(row, COST, bytes);
+    table.hold(row, value.length > MAX_SLAB_VALUE_BYTES ? value.slice() : value, bytes);
+    invariant(memory.bytes <= memory.budgetBytes, "B11: the caches stay within their memory");
+    return row;
+  }
+
+  /** The row of a key; -1 if it is missing, or expired and hereby removed. */
+  #findLive(key: string, wallMs: number): number {
+    const row = this.#table.find(key);
+    if (row === -1 || !this.#isExpired(row, wallMs)) return row;
+    this.#expire(row);
+    return -1;
+  }
+
+  #isExpired(row: number, wallMs: number): boolean {
+    const expiresAtMs = this.#table.get(row, EXPIRY);
+    return expiresAtMs !== 0 && expiresAtMs <= wallMs;
+  }
+
+  #expire(row: number): void {
+    this.#memory.expired++;
+    this.#forget(row);
+  }
+
+  #forget(row: number): void {
+    this.#setExpiry(row, 0);
+    this.#bytes -= this.#table.get(row, COST);
+    invariant(this.#bytes >= 0, "B11: an entry is counted out once");
+    this.#table.remove(row);
+  }
+
+  #setExpiry(row: number, expiresAtMs: number): void {
+    if (this.#table.get(row, EXPIRY) !== 0) this.#mortal--;
+    if (expiresAtMs !== 0) this.#mortal++;
+    this.#table.set(row, EXPIRY, expiresAtMs);
+  }
+}
+
+function costOf(key: string, value: Uint8Array): number {
+  // A string may take two bytes per unit.
+  return ENTRY_OVERHEAD_BYTES + 2 * key.length + value.length;
+}

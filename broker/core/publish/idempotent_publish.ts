@@ -1,0 +1,105 @@
+// A numbered batch of an idempotent producer meets its shard (spec/semantics.md §5.1): the table
+// decides, and what it lets in is appended in the same turn, so nothing comes between. Rules: a
+// duplicate is answered only when the original is kept (B13); the table learns of a batch from its
+// append and from nothing else, so a failed one changes nothing.
+
+import type { BatchTag } from "@felix/storage";
+import { markedRecords } from "../stream/stored_records.ts";
+import type { BatchPart } from "../stream/stored_records.ts";
+import { answerWhenKept } from "./sequence_check.ts";
+import type { BatchDone } from "./sequence_check.ts";
+import { blocksFrom, RECORD_PREFIX_BYTES, recordsAt, skipRecords } from "../stream/record_batch.ts";
+import type { RecordBatch } from "../stream/record_batch.ts";
+import type { StreamShard } from "../stream/stream_shard.ts";
+
+/** Whose batch it is and which one. */
+export interface ProducerStamp {
+  /** u64. */
+  readonly producerId: bigint;
+  /** Number of the batch, per producer and shard from 0; u64. */
+  readonly sequence: bigint;
+}
+
+/**
+ * Appends a batch of a record or more, unless the shard's table says otherwise. Only while
+ * `mayAppend()`. `null`: the next append may be made; else when the promise resolves, which does
+ * not reject.
+ */
+export function publishOnce(
+  shard: StreamShard,
+  batch: RecordBatch,
+  stamp: ProducerStamp,
+  done: BatchDone,
+): Promise<void> | null {
+  const { log, producers } = shard;
+  const durable = log !== null;
+  const payloads = recordsAt(batch.body, 0, batch.count);
+  const admission = producers.admit({ ...stamp, payloads }, log?.tail ?? shard.tail);
+  const { kind } = admission;
+  switch (kind) {
+    case "append":
+      return append(shard, batch, { tag: tagOf(stamp, batch), held: 0 }, done);
+    case "resume":
+      return append(shard, batch, { tag: tagOf(stamp, batch), held: admission.held }, done);
+    case "duplicate": {
+      const { first, length } = admission;
+      answerWhenKept(shard.log, first + length, { kind: "written", offset: first, durable }, done);
+      return null;
+    }
+    case "sequence_reused": {
+      const { first, held } = admission;
+      const refusal = { kind: "sequence_refused", reason: kind, offset: first, durable } as const;
+      answerWhenKept(shard.log, first + held, refusal, done);
+      return null;
+    }
+    case "sequence_gap": {
+      const { expected } = admission;
+      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind, expected }, done);
+      return null;
+    }
+    default:
+      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind }, done);
+      return null;
+  }
+}
+
+function tagOf(stamp: ProducerStamp, batch: RecordBatch): BatchTag {
+  return { ...stamp, length: batch.count };
+}
+
+function append(
+  shard: StreamShard,
+  batch: RecordBatch,
+  part: BatchPart,
+  done: BatchDone,
+): Promise<void> | null {
+  const rest = withoutFirst(batch, part.held);
+  if (shard.log !== null) {
+    const offset = shard.log.tail - part.held;
+    return shard.stage([rest], (failure) => {
+      done(failure ?? { kind: "written", offset, durable: true });
+    }, part);
+  }
+  const offset = shard.tail;
+  try {
+    shard.append([rest]);
+  } finally {
+    // Once sequences are taken the records exist, whatever failed behind that.
+    if (shard.tail !== offset) {
+      const records = markedRecords(recordsAt(rest.body, 0, rest.count), part);
+      records.forEach((record, at) => shard.producers.observe(offset + at, record));
+    }
+  }
+  done({ kind: "written", offset, durable: false });
+  return null;
+}
+
+/** What is left of a batch without its first records. */
+function withoutFirst(batch: RecordBatch, records: number): RecordBatch {
+  if (records === 0) return batch;
+  const body = batch.body.subarray(skipRecords(batch.body, 0, records));
+  const count = batch.count - records;
+  const payloadBytes = body.length - RECORD_PREFIX_BYTES * count;
+  const { blocks = null, publisher = null } = batch;
+  return { body, count, payloadBytes, blocks: blocksFrom(blocks, records, count), publisher };
+}

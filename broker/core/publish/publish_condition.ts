@@ -1,0 +1,62 @@
+// Batches that are appended only if something holds (spec/semantics.md §5). Rule: it is
+// judged in the turn of the append, so that nothing comes between.
+
+import { decodeCommitEvent } from "@felix/storage";
+import { answerWhenKept } from "./sequence_check.ts";
+import type { BatchDone } from "./sequence_check.ts";
+import { invariant } from "../core_error.ts";
+import { publishOnce } from "./idempotent_publish.ts";
+import type { ProducerStamp } from "./idempotent_publish.ts";
+import { RECORD_PREFIX_BYTES, recordBatchOf } from "../stream/record_batch.ts";
+import type { RecordBatch } from "../stream/record_batch.ts";
+import type { AppendDone } from "../stream/shard_log.ts";
+import type { StreamShard } from "../stream/stream_shard.ts";
+
+/**
+ * A write to a durable shard that begins at offset `expected`, or does not happen. The batch of a
+ * commit or a trim is the one payload of such a record; `before` is `expected` at most.
+ */
+export type LogCondition =
+  | { readonly kind: "batch"; readonly expected: number }
+  | { readonly kind: "commit"; readonly expected: number | null }
+  | { readonly kind: "trim"; readonly expected: number; readonly before: number };
+
+/** What has to hold: the next number of a producer, or the offset. */
+export type PublishCondition = ProducerStamp | LogCondition;
+
+/**
+ * Appends a batch of a record or more if `condition` holds. Only while `mayAppend()`. `null`: the
+ * next append may be made; else when the promise resolves, which does not reject.
+ */
+export function publishUnder(
+  shard: StreamShard,
+  batch: RecordBatch,
+  condition: PublishCondition,
+  done: BatchDone,
+): Promise<void> | null {
+  if ("producerId" in condition) return publishOnce(shard, batch, condition, done);
+  const { log } = shard;
+  invariant(log !== null, "B12: a durable stream has a log");
+  const { tail } = log;
+  if (tail !== (condition.expected ?? tail)) {
+    answerWhenKept(log, tail, { kind: "offset_refused", tail }, done);
+    return null;
+  }
+  const written: AppendDone = (failure) => {
+    done(failure ?? { kind: "written", offset: tail, durable: true });
+  };
+  if (condition.kind === "batch") return shard.stage([batch], written);
+  const payload = batch.body.subarray(RECORD_PREFIX_BYTES);
+  if (condition.kind === "commit") {
+    const event = decodeCommitEvent(payload);
+    invariant(typeof event !== "string", "B2: a commit holds its event");
+    const seen = { ...recordBatchOf([event]), publisher: batch.publisher ?? null };
+    return shard.stage([seen], written, { commit: payload });
+  }
+  const { trim, commit } = log.landmarks;
+  const hidesMore = condition.before > Math.max(log.base, trim?.before ?? 0);
+  if (hidesMore && commit < 0) return log.stageTrim(payload, written);
+  const reason = commit < 0 ? "hides_nothing" : "has_commits";
+  answerWhenKept(log, tail, { kind: "trim_refused", reason }, done);
+  return null;
+}

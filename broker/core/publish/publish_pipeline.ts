@@ -1,0 +1,399 @@
+// The way of a publish: room, queue, lane, append, answer (spec/semantics.md §3). `submit` queues,
+// `pump` runs whatever can run, synchronously; a publish that stays behind waits for room or for
+// its shard, within bounds. Every job gets exactly one outcome (B10) and every byte is given back
+// (B9).
+
+import { Admission } from "./admission.ts";
+import type { Room } from "./admission.ts";
+import { invariant } from "../core_error.ts";
+import { Deadlines } from "./deadlines.ts";
+import { FairQueue } from "./fair_queue.ts";
+import type { Lane } from "./fair_queue.ts";
+import { ConnectionBudget } from "./publish_job.ts";
+import type { KeepFailure } from "../committer.ts";
+import { Patience } from "./subscriber_backpressure.ts";
+import { publishUnder } from "./publish_condition.ts";
+import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
+import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
+import { refused, SHED, UNKNOWN } from "./publish_outcomes.ts";
+import { MAX_APPEND_JOBS } from "./publish_counters.ts";
+import type { PublishCounters } from "./publish_counters.ts";
+import { DONE, QUEUED, QueuedPublish, WAITING } from "./queued_publish.ts";
+import { ShardLanes } from "./shard_lanes.ts";
+import type { StreamShard } from "../stream/stream_shard.ts";
+import { StorageError } from "@felix/storage";
+
+/** Bytes that an append takes behind its first publish. */
+const MAX_APPEND_BYTES_BEHIND: number = 1024 * 1024;
+
+/** What `submit` did: `waiting` = read no more of that stream until `onAdmitted` or `settle`. */
+export type Submitted = "queued" | "waiting" | "settled";
+
+/** The publishes of one broker process, from submission to outcome. */
+export class PublishPipeline {
+  /** Called, outside `pump`, when there is something to pump though nothing was submitted. */
+  onRunnable: (() => void) | null = null;
+  /** Told why a log did not take an append or may have lost it, once per append. */
+  onStorageFailure: ((shard: StreamShard, failure: StorageError) => void) | null = null;
+  /** Told what an append or a callback threw; without it `pump` throws the first such error. */
+  onFault: ((error: unknown) => void) | null = null;
+
+  readonly #settings: PipelineSettings;
+  readonly #counters: PublishCounters;
+  readonly #queue: FairQueue<QueuedPublish>;
+  /** What is charged; publishes on their way to another broker are, too. */
+  readonly admission: Admission;
+  readonly #deadlines = new Deadlines();
+  readonly #lanes: ShardLanes<QueuedPublish>;
+  readonly #patience: Patience;
+  /** Publishes submitted since `ownPending`: their bodies may be views of a read buffer. */
+  #recent: QueuedPublish[] = [];
+  /** What the next append takes. */
+  readonly #taken: QueuedPublish[] = [];
+  /** Publishes whose append waits for its flush. */
+  #staged = 0;
+  #pumping = false;
+  #fault: { readonly error: unknown } | null = null;
+
+  /** `counters` are bumped in place. */
+  constructor(settings: PipelineSettings, counters: PublishCounters) {
+    const { inflightBytes, connectionInflightBytes } = settings;
+    invariant(
+      inflightBytes >= 1 && connectionInflightBytes >= 1,
+      "B9: a budget has a byte or more",
+    );
+    this.#settings = settings;
+    this.#counters = counters;
+    this.#queue = new FairQueue({ share: settings.queueDepth, executors: settings.executors });
+    this.admission = new Admission(this.#queue, inflightBytes);
+    this.#patience = new Patience(this.#queue, settings);
+    this.#lanes = new ShardLanes(this.#queue, () => this.#askForPump());
+  }
+
+  /** Publishes in the queue. */
+  get queuedJobs(): number {
+    return this.#queue.queued;
+  }
+
+  /** Bytes charged to the budget of the process. */
+  get queuedBytes(): number {
+    return this.admission.usedBytes;
+  }
+
+  /** The byte budget of a new connection. */
+  createBudget(): ConnectionBudget {
+    return new ConnectionBudget(this.#settings.connectionInflightBytes);
+  }
+
+  /**
+   * The connection is gone: its publishes that wait for room are dropped and counted. Those in the
+   * queue are appended all the same (spec/semantics.md §3.5).
+   */
+  closeBudget(budget: ConnectionBudget): void {
+    if (budget.closed) return;
+    budget.closed = true;
+    const waiters = this.admission.waitersOf(budget);
+    for (const publish of waiters) {
+      this.#counters.backpressureCancelled++;
+      this.#giveUp(publish, publish.job.acked ? OVERLOADED : SHED);
+    }
+    if (waiters.length > 0) this.#askForPump();
+    this.#raiseFault();
+  }
+
+  /** Takes a publish in. `nowMs`: monotonic milliseconds. It runs at the next `pump` or before. */
+  submit(job: PublishJob, nowMs: number): Submitted {
+    const { shard, budget } = job;
+    this.#patience.nowMs = nowMs;
+    const refusal = refusalBy(shard);
+    if (refusal !== null || budget.closed) {
+      job.settle(job.acked ? refusal ?? OVERLOADED : SHED);
+      return "settled";
+    }
+    const waitMs = shard.log?.moveHoldMs ?? this.#settings.ackWaitMs;
+    const deadlineMs = job.acked ? nowMs + waitMs : Infinity;
+    const publish = new QueuedPublish(job, this.#lanes.of(shard, job.tenant), deadlineMs);
+    let room = this.admission.enter(publish);
+    if (room !== "room" && !this.#pumping) {
+      // What is queued may only wait for the end of this turn: a burst in one read is no backlog.
+      this.#run();
+      room = this.admission.enter(publish);
+    }
+    let submitted: Submitted = "queued";
+    if (room === "room") {
+      this.#enqueue(publish);
+      this.#recent.push(publish);
+    } else submitted = this.#noRoom(publish, room, nowMs);
+    this.#raiseFault();
+    return submitted;
+  }
+
+  /** Runs everything that can run now: tenants in turn, each lane in order, publishes in groups. */
+  pump(): void {
+    if (this.#pumping) return;
+    this.#run();
+    this.#raiseFault();
+  }
+
+  /**
+   * Gives every publish that is still pending a body of its own, before the memory that it was read
+   * into is used again, and starts its deadline. To be called once per read, after `pump`.
+   */
+  ownPending(): void {
+    const recent = this.#recent;
+    if (recent.length === 0) return;
+    if (this.#queue.queued + this.admission.waiting + this.#staged > 0) {
+      const isFirst = this.#deadlines.nextMs() === null;
+      for (const publish of recent) {
+        if (publish.state === DONE) continue;
+        if (!publish.owned) publish.own();
+        // A publish that had to wait for room is watched since it began to.
+        if (publish.job.acked && !publish.waited) this.#deadlines.add(publish);
+      }
+      // Whoever pumps looks at the next deadline: without one more publish nobody might.
+      if (isFirst && this.#deadlines.nextMs() !== null) this.#askForPump();
+    }
+    this.#recent = [];
+  }
+
+  /** When `expire` is due at the earliest, in the time of `submit`; `null` = nothing is due. */
+  nextDeadline(): number | null {
+    return this.#deadlines.nextMs();
+  }
+
+  /** Answers acked publishes whose time is up: no room in time, or no outcome in time. */
+  expire(nowMs: number): void {
+    this.#deadlines.expire(nowMs, this.#expired);
+    if (this.#patience.release(nowMs) || this.admission.freed) this.pump();
+    this.#raiseFault();
+  }
+
+  #run(): void {
+    this.#pumping = true;
+    try {
+      do {
+        for (let lane = this.#queue.next(); lane !== null; lane = this.#queue.next()) {
+          this.#runLane(lane);
+        }
+      } while (this.admission.letIn(this.#admit) > 0);
+    } finally {
+      this.#pumping = false;
+    }
+  }
+
+  #enqueue(publish: QueuedPublish): void {
+    publish.state = QUEUED;
+    this.#queue.push(publish.lane, publish);
+  }
+
+  #noRoom(publish: QueuedPublish, missing: Room, nowMs: number): Submitted {
+    const { job } = publish;
+    const { queueWaitMs, ingressWait } = this.#settings;
+    if (missing === "queue") this.#counters.queueFull++;
+    else if (missing === "process_bytes") this.#counters.bytesFull++;
+    else this.#counters.connBytesFull++;
+    if (job.acked ? queueWaitMs > 0 : ingressWait) {
+      this.#counters.ingressWaited++;
+      publish.waited = true;
+      this.admission.wait(publish, missing);
+      this.#recent.push(publish);
+      if (job.acked) {
+        publish.deadlineMs = nowMs + queueWaitMs;
+        this.#deadlines.add(publish);
+      }
+      return "waiting";
+    }
+    this.#counters.full(job.tenant, job.acked);
+    publish.finish();
+    publish.settle(job.acked ? OVERLOADED : SHED);
+    return "settled";
+  }
+
+  readonly #admit = (publish: QueuedPublish): void => {
+    this.#enqueue(publish);
+    publish.deadlineMs += this.#settings.ackWaitMs;
+    try {
+      publish.job.onAdmitted?.();
+    } catch (error) {
+      this.#failed(error);
+    }
+  };
+
+  readonly #expired = (publish: QueuedPublish): void => {
+    if (publish.state === WAITING) {
+      this.#counters.full(publish.job.tenant, true);
+      this.#giveUp(publish, OVERLOADED);
+    } else if (publish.isHeldByMove) {
+      publish.isWithdrawn = true;
+      this.#settle(publish, MOVING);
+      if (this.#queue.unpark(publish.lane)) this.#askForPump();
+    } else this.#settle(publish, UNKNOWN);
+  };
+
+  #giveUp(publish: QueuedPublish, outcome: PublishOutcome): void {
+    this.admission.giveUp(publish);
+    publish.finish();
+    this.#settle(publish, outcome);
+  }
+
+  #runLane(lane: Lane<QueuedPublish>): void {
+    const { job: { shard }, isWithdrawn } = lane.jobs.front!;
+    const refusal = isWithdrawn ? MOVING : refusalBy(shard);
+    if (refusal === null && (!shard.mayAppend() || this.#patience.holds(lane))) {
+      this.#queue.park(lane);
+      return;
+    }
+    const taken = this.#taken;
+    this.#gather(lane);
+    if (refusal === null && taken[0]!.condition !== null) {
+      this.#runUnder(lane, shard, taken.pop()!);
+      return;
+    }
+    if (refusal === null && shard.log !== null && taken[0]!.count > 0) {
+      this.#stage(lane, shard, taken.splice(0));
+      return;
+    }
+    const first = shard.tail;
+    const failure = refusal ?? this.#append(shard, first);
+    this.#queue.complete(lane);
+    this.#finish(taken, first, false, failure);
+    taken.length = 0;
+  }
+
+  /**
+   * An append of a durable shard: the lane is held until its offsets are taken, not for its flush.
+   */
+  #stage(lane: Lane<QueuedPublish>, shard: StreamShard, taken: QueuedPublish[]): void {
+    this.#counters.claimJobs[taken.length]!++;
+    const first = shard.log!.tail;
+    this.#staged += taken.length;
+    const held = shard.stage(taken, (failure) => {
+      this.#staged -= taken.length;
+      this.#finish(taken, first, true, failure === null ? null : this.#lost(shard, failure));
+      if (this.admission.freed) this.#askForPump();
+    });
+    // The log and the envelope have copies: what the client sent is not needed any more.
+    for (const publish of taken) publish.letGo();
+    this.#release(lane, held);
+  }
+
+  /**
+   * A batch with a condition: the lane is held until that is judged and its offsets are taken.
+   */
+  #runUnder(lane: Lane<QueuedPublish>, shard: StreamShard, publish: QueuedPublish): void {
+    const { tail } = shard;
+    let held: Promise<void> | null = null;
+    this.#counters.claimJobs[1]!++;
+    this.#staged++;
+    const done = (outcome: PublishOutcome): void => {
+      this.#staged--;
+      this.#finish([publish], 0, false, outcome);
+      if (this.admission.freed) this.#askForPump();
+    };
+    try {
+      held = publishUnder(shard, publish, publish.condition!, (verdict) => {
+        done(verdict instanceof Error ? this.#lost(shard, verdict) : verdict);
+      });
+    } catch (error) {
+      done(this.#threw(shard, tail, error));
+    }
+    if (publish.state !== DONE) publish.letGo();
+    this.#release(lane, held);
+  }
+
+  /** Gives a lane back, at once or when `held` resolves. */
+  #release(lane: Lane<QueuedPublish>, held: Promise<void> | null): void {
+    if (held === null) return this.#queue.complete(lane);
+    held.then(() => {
+      this.#queue.complete(lane);
+      this.#askForPump();
+    });
+  }
+
+  /** The outcome of publishes that the log refused, or that are not known to be kept. */
+  #lost(shard: StreamShard, failure: KeepFailure): PublishOutcome {
+    if (failure instanceof StorageError) this.onStorageFailure?.(shard, failure);
+    return refused(failure);
+  }
+
+  /**
+   * Answers the publishes of an append that begins at `first`; `failure` is what they get instead.
+   */
+  #finish(
+    taken: readonly QueuedPublish[],
+    first: number,
+    durable: boolean,
+    failure: PublishOutcome | null,
+  ): void {
+    let offset = first;
+    for (let at = 0; at < taken.length; at++) {
+      const publish = taken[at]!;
+      this.admission.leave(publish);
+      publish.finish();
+      if (!publish.settled) this.#settle(publish, failure ?? { kind: "written", offset, durable });
+      offset += publish.count;
+    }
+  }
+
+  /** Takes the first publish of `lane` and those behind it that one append may hold. */
+  #gather(lane: Lane<QueuedPublish>): void {
+    const taken = this.#taken;
+    const queue = this.#queue;
+    const first = queue.take(lane);
+    taken.push(first);
+    if (first.isWithdrawn || first.count === 0 || first.condition !== null) return;
+    let bytesBehind = 0;
+    while (taken.length < MAX_APPEND_JOBS) {
+      const next = queue.behind(lane);
+      if (next === undefined || !next.goesWith(first)) return;
+      bytesBehind += next.bytes;
+      if (bytesBehind > MAX_APPEND_BYTES_BEHIND) return;
+      taken.push(queue.takeMore(lane));
+    }
+  }
+
+  /** Appends what was taken; answers what its publishes get instead of `written`, or `null`. */
+  #append(shard: StreamShard, first: number): PublishOutcome | null {
+    const taken = this.#taken;
+    if (taken[0]!.count === 0) return null;
+    this.#counters.claimJobs[taken.length]!++;
+    try {
+      shard.append(taken);
+      return null;
+    } catch (error) {
+      return this.#threw(shard, first, error);
+    }
+  }
+
+  /** The outcome of an append that threw; `tail` is where it began. */
+  #threw(shard: StreamShard, tail: number, error: unknown): PublishOutcome {
+    this.#failed(error);
+    // Once sequences are taken the records exist, whatever failed behind that.
+    return shard.tail !== tail ? UNKNOWN : APPEND_FAILED;
+  }
+
+  #settle(publish: QueuedPublish, outcome: PublishOutcome): void {
+    try {
+      publish.settle(outcome);
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  #failed(error: unknown): void {
+    this.#counters.workerRestarts++;
+    if (this.onFault !== null) this.onFault(error);
+    else this.#fault ??= { error };
+  }
+
+  #raiseFault(): void {
+    if (this.#fault === null || this.#pumping) return;
+    const { error } = this.#fault;
+    this.#fault = null;
+    throw error;
+  }
+
+  #askForPump(): void {
+    if (!this.#pumping && this.onRunnable !== null) this.onRunnable();
+  }
+}

@@ -1,0 +1,89 @@
+// Acks that are on the device later than their answer: what a power cut takes back, and what it
+// cannot, because an operator or a dead letter depends on it.
+
+import { assertEquals } from "@std/assert";
+import { GroupWorld, resultOf } from "./testing/group_fixture.ts";
+
+function test(name: string, records: number, body: (world: GroupWorld) => Promise<void>): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, { ackFsync: "periodic", maxAttempts: 1 });
+    await body(world);
+    await world.close();
+  });
+}
+
+async function work(world: GroupWorld, jobs: number): Promise<void> {
+  await world.poll(jobs);
+  const first = world.group().describe().committed ?? 0;
+  for (let done = 0; done < jobs; done++) await world.group().ack(first + done);
+}
+
+test("acks are answered while the device is still busy", 4, async (world) => {
+  world.disk.beforeSync = () => new Promise(() => {});
+  await work(world, 4);
+  assertEquals(world.journal.cursor("workers"), 4);
+  world.disk.beforeSync = null;
+});
+
+test(
+  "a killed broker has lost no ack, a power cut those since the last flush",
+  6,
+  async (world) => {
+    await work(world, 2);
+    await world.flush();
+    await work(world, 2);
+    await world.kill();
+    assertEquals(world.group().describe().committed, 4);
+    await world.crash();
+    assertEquals(world.group().describe().committed, 4, "what was found is synced at the start");
+    await work(world, 1);
+    await world.crash();
+    assertEquals(await world.poll(6), "4#1 5#1");
+  },
+);
+
+test("a dead letter takes the acks before it to the device", 4, async (world) => {
+  await work(world, 2);
+  await world.poll(1);
+  await world.group().deadLetter(2);
+  await world.crash();
+  assertEquals(world.group().deadLetters(), [2]);
+  assertEquals(await world.poll(4), "3#1");
+  await world.group().nack(3, 1, 0);
+  await world.crash();
+  assertEquals([world.group().deadLetters(), await world.poll(4)], [[2, 3], ""]);
+});
+
+test("what an operator orders is on the device when it is answered", 4, async (world) => {
+  await work(world, 4);
+  await world.group().seek({ offset: 1 }, false);
+  await world.crash();
+  assertEquals(world.group().describe().committed, 1);
+  await work(world, 1);
+  await world.flush();
+  assertEquals(await world.group().delete(), true);
+  await world.crash();
+  assertEquals(world.group().describe().committed, null);
+  await world.poll(1);
+  await world.group().deadLetter(0);
+  await world.group().redrive(0);
+  await world.crash();
+  assertEquals(await world.poll(1), "0#1");
+  assertEquals(await resultOf(() => world.group().discard(0)), "invalid_request fatal");
+});
+
+test(
+  "a cursor past a lost end of the log does not come back after a second power cut",
+  0,
+  async (world) => {
+    await world.append(2);
+    await work(world, 2);
+    await world.flush();
+    await world.log.truncate(1);
+    await world.crash();
+    assertEquals(world.warnings.length, 1);
+    await world.append(1);
+    await world.crash();
+    assertEquals(await world.poll(2), "1#1");
+  },
+);

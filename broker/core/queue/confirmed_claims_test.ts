@@ -1,0 +1,57 @@
+// Where others hold a shard's records as well, a poll hands out nothing before it is sure that no
+// other broker does so. Until then no claim lapses, and no delivery is counted.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { UnkeptError } from "../committer.ts";
+import { GroupWorld, settled } from "./testing/group_fixture.ts";
+
+/** A shard of one record whose leadership is confirmed when a test says so. */
+async function withCopies() {
+  const world = await GroupWorld.open(1, { maxAttempts: 2 });
+  const asked: PromiseWithResolvers<void>[] = [];
+  world.shard.log!.keepBy({
+    commit: (staged) => world.log.commit(staged),
+    durable: 1,
+    isStalled: false,
+    onStalled: null,
+    confirm: () => {
+      asked.push(Promise.withResolvers());
+      return asked.at(-1)!.promise;
+    },
+  });
+  return { world, asked };
+}
+
+Deno.test("a record that was never handed out runs out of no attempts", async () => {
+  const { world, asked } = await withCopies();
+  for (let attempt = 0; attempt < 3; attempt++) {
+    const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), UnkeptError);
+    await settled();
+    await world.time.pass(1000);
+    assertEquals(await world.poll(1), "", "it is still with the first one");
+    asked.at(-1)!.reject(new UnkeptError("quorum_timeout"));
+    await refused;
+  }
+  const poll = world.poll(1);
+  await settled();
+  asked.at(-1)!.resolve();
+  assertEquals(await poll, "0#1");
+  await world.close();
+});
+
+Deno.test("a claim holds from when it is sure that it may be handed out", async () => {
+  const { world, asked } = await withCopies();
+  const first = world.poll(1, { visibilityMs: 100 });
+  await settled();
+  await world.time.pass(1000);
+  asked.at(-1)!.resolve();
+  assertEquals(await first, "0#1");
+  await world.time.pass(99);
+  assertEquals(await world.poll(1), "");
+  await world.time.pass(1);
+  const second = world.poll(1);
+  await settled();
+  asked.at(-1)!.resolve();
+  assertEquals(await second, "0#2");
+  await world.close();
+});

@@ -1,0 +1,261 @@
+// Dead letters, retention, seeks and named members: the queue scenarios of spec/semantics.md §12
+// that are about what an operator does and what a log loses.
+
+import { assert, assertEquals } from "@std/assert";
+import { RecordKind } from "@felix/storage";
+import { drain, subscribed } from "../testing/core_fixture.ts";
+import { GroupWorld, resultOf } from "./testing/group_fixture.ts";
+import type { GroupWorldOptions } from "./testing/group_fixture.ts";
+
+function test(
+  name: string,
+  records: number,
+  body: (world: GroupWorld) => Promise<void>,
+  options: GroupWorldOptions = {},
+): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, options);
+    await body(world);
+    await world.close();
+  });
+}
+
+/** Hands `offsets`, which are next, out and sets them aside. */
+async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> {
+  await world.poll(offsets.length);
+  for (const offset of offsets) await world.group().deadLetter(offset);
+}
+
+test("QU26, QU28 a redriven record has all its attempts again", 3, async (world) => {
+  await setAside(world, 0, 1, 2);
+  const group = world.group();
+  assertEquals([group.describe().committed, group.deadLetters()], [3, [0, 1, 2]]);
+  await group.redrive(0);
+  assertEquals(group.deadLetters(), [1, 2]);
+  assertEquals(await world.poll(3), "0#1");
+  await group.ack(0);
+  assertEquals([group.describe().committed, world.journal.deadLetters("workers").size], [3, 2]);
+  await world.restart();
+  assertEquals(await world.poll(3), "");
+});
+
+test(
+  "QU27, QU32 a redriven record that nobody finished is owed after a restart",
+  1,
+  async (world) => {
+    await setAside(world, 0);
+    await world.group().redrive(0);
+    await world.crash();
+    assertEquals(world.group().deadLetters(), []);
+    assertEquals(await world.poll(1), "0#1");
+    await world.group().nack(0, 1, 0);
+    assertEquals(await world.poll(1), "");
+    assertEquals(world.group().deadLetters(), [0], "out of attempts again");
+  },
+  { maxAttempts: 1 },
+);
+
+test("QU29, QU33, QU35 what cannot be redriven, discarded or set aside", 4, async (world) => {
+  const group = world.group();
+  await setAside(world, 0);
+  await world.poll(2);
+  await group.ack(1);
+  const refused = "invalid_request fatal";
+  assertEquals(await resultOf(() => group.redrive(2)), refused, "in play");
+  assertEquals(await resultOf(() => group.redrive(3)), refused, "never handed out");
+  assertEquals(await resultOf(() => group.redrive(1)), refused, "acked");
+  assertEquals(await resultOf(() => group.deadLetter(1)), refused, "acked");
+  await world.append(1);
+  assertEquals(await resultOf(() => group.deadLetter(4)), "stale_claim retry", "not handed out");
+  assertEquals(await resultOf(() => group.discard(0)), "ok");
+  assertEquals(await resultOf(() => group.discard(0)), refused);
+  await group.deadLetter(2);
+  await group.redrive(2);
+  assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
+});
+
+test("QU30, QU34 the cursor waits for a record that was put back", 2, async (world) => {
+  const group = world.group();
+  await world.poll(2);
+  await group.deadLetter(1);
+  await group.redrive(1);
+  await group.ack(0);
+  assertEquals(group.describe().committed, 1);
+  assertEquals(await world.poll(2), "1#1");
+  await group.deadLetter(1);
+  assertEquals([group.deadLetters(), group.describe().committed], [[1], 2]);
+});
+
+const SMALL = { log: { segmentBytes: 256 } };
+
+test(
+  "QU31, QU49 what retention removed is settled, counted and never a stall",
+  60,
+  async (world) => {
+    await setAside(world, 0, 1, 2);
+    await world.log.roll();
+    await world.append(1);
+    await world.log.trimBefore(60);
+    assertEquals(world.log.base, 60);
+    const group = world.group();
+    await group.redrive(0);
+    assertEquals(await world.poll(5), "60#1+57");
+    assertEquals(world.counters.trimmed, 57 + 3, "the unread, the redriven and the dead");
+    assertEquals([group.describe().committed, world.journal.deadLetters("workers").size], [60, 0]);
+    assertEquals(await world.poll(5), "");
+    await world.time.pass(30_000);
+    assertEquals(await world.poll(5), "60#2+57", "also when it is handed out again");
+  },
+  SMALL,
+);
+
+test("claims of records that retention removes vanish", 10, async (world) => {
+  await world.poll(5);
+  await world.group().ack(3);
+  await world.log.roll();
+  await world.append(2);
+  await world.log.trimBefore(10);
+  assertEquals(await world.poll(1), "10#1+6");
+  assertEquals([world.counters.trimmed, world.groups.inFlight], [9, 1]);
+  assertEquals(await resultOf(() => world.group().nack(0, 1, 0)), "ok", "it is finished");
+}, SMALL);
+
+test("QU54 generation starts are passed over", 3, async (world) => {
+  await world.log.beginGeneration(7);
+  await world.appendRaw([{ payload: new TextEncoder().encode("4") }]);
+  await world.restart();
+  assertEquals(await world.poll(3), "0#1 1#1 2#1");
+  for (const offset of [0, 1, 2]) await world.group().ack(offset);
+  assertEquals(await world.poll(3), "4#1+1");
+  assertEquals(world.group().describe().committed, 4);
+});
+
+test("a poll for one job that meets only generation starts is not empty", 1, async (world) => {
+  for (const generation of [7, 8]) await world.log.beginGeneration(generation);
+  await world.restart();
+  await world.append(1);
+  assertEquals([await world.poll(1), await world.poll(1)], ["0#1", "3#1+2"]);
+});
+
+test("a generation that starts while the shard is served is passed over too", 2, async (world) => {
+  const subscriber = subscribed(world.shard, "earliest");
+  world.shard.log!.pause();
+  await world.log.beginGeneration(7);
+  assertEquals(world.shard.mayAppend(), false);
+  world.shard.log!.proceed();
+  await world.append(1);
+  assertEquals(drain(subscriber), ["0:0", "1:1", "3:3"]);
+  assertEquals(await world.poll(5), "0#1 1#1 3#1+1");
+  const late = subscribed(world.shard, { offset: 2 });
+  assertEquals(drain(late), ["3:3"]);
+});
+
+test("QU68 of a commit a group gets the event", 0, async (world) => {
+  const event = new TextEncoder().encode("0");
+  const { encodeCommitBody } = await import("@felix/storage");
+  const payload = encodeCommitBody({ event, operations: [{ op: "delete", key: "k" }] });
+  await world.appendRaw([{ payload, kind: RecordKind.commit }]);
+  await world.restart();
+  assertEquals(await world.poll(1), "0#1");
+});
+
+test("QU55, QU57 a seek back hands out again and voids claims", 4, async (world) => {
+  const group = world.group();
+  await world.poll(4);
+  for (const offset of [0, 1, 2]) await group.ack(offset);
+  assertEquals(await group.seek({ offset: 1 }, false), { offset: 1, moved: true });
+  assertEquals(await resultOf(() => group.ack(3)), "stale_claim retry", "void");
+  assertEquals(await resultOf(() => group.ack(0)), "ok", "below the new position");
+  assertEquals(await world.poll(2), "1#1 2#1");
+  assertEquals([group.describe().committed, world.journal.cursor("workers")], [1, 1]);
+});
+
+test("QU56, QU59 where a seek goes, and where not", 3, async (world) => {
+  const group = world.group();
+  assertEquals(await group.seek({ offset: 2 }, true), { offset: 2, moved: true });
+  assertEquals(await group.seek("earliest", true), { offset: 2, moved: false });
+  await world.poll(1, { group: "used" });
+  assertEquals(await world.group("used").seek("latest", true), { offset: 0, moved: false });
+  assertEquals(await group.seek("latest", false), { offset: 3, moved: true });
+  assertEquals(await group.seek("earliest", false), { offset: 0, moved: true });
+  assertEquals(await resultOf(() => group.seek({ offset: 4 }, false)), "invalid_request fatal");
+});
+
+test("QU58 an ack that was under way does not move a group that was moved", 4, async (world) => {
+  await world.poll(4);
+  const acked = world.group().ack(0);
+  const moved = world.group().seek({ offset: 2 }, false);
+  await Promise.all([acked, moved]);
+  assertEquals(world.journal.cursor("workers"), 2);
+  await world.restart();
+  assertEquals(await world.poll(4), "2#1 3#1");
+});
+
+test("a seek that cannot be written leaves the group where the disk says", 4, async (world) => {
+  await world.poll(2);
+  await world.group().ack(0);
+  world.disk.fail({ operation: "write", code: "full" });
+  assertEquals(await resultOf(() => world.group().seek({ offset: 3 }, false)), "storage full");
+  assertEquals(await world.poll(4), "1#1 2#1 3#1");
+});
+
+test("QU60, QU61 a group that was deleted begins anew", 2, async (world) => {
+  await setAside(world, 0, 1);
+  await world.group().redrive(1);
+  assertEquals(await world.group().delete(), true);
+  assertEquals([world.group().describe().committed, world.group().deadLetters()], [null, []]);
+  assertEquals(await world.group().delete(), false);
+  await world.restart();
+  assertEquals(await world.poll(2), "0#1 1#1");
+  assertEquals(await world.group().delete(), true, "it was handed something");
+});
+
+test("QU64, QU65 a member takes back what it held", 4, async (world) => {
+  const member = (connection: number, name = "w") => ({
+    holder: { connection, member: name },
+    reclaim: true,
+  });
+  assertEquals(await world.poll(2, member(1)), "0#1 1#1");
+  assertEquals(await world.poll(1, member(1, "other")), "2#1");
+  assertEquals(await world.poll(1, member(3)), "0#2", "lowest first, as many as asked for");
+  assertEquals(await world.poll(2, member(2)), "3#1", "an older connection takes nothing back");
+  assertEquals(await world.poll(2, member(3)), "1#2", "over as many polls as it takes");
+  assertEquals(await world.poll(4, member(3)), "", "once per connection");
+});
+
+test("a cursor and dead letters past a log that lost its end", 8, async (world) => {
+  await world.poll(8);
+  for (let offset = 0; offset < 7; offset++) await world.group().ack(offset);
+  await world.group().deadLetter(7);
+  await world.log.truncate(5);
+  await world.restart();
+  assertEquals(world.warnings.length, 2, world.warnings.join("\n"));
+  await world.append(3);
+  assertEquals(await world.poll(8), "5#1 6#1 7#1");
+  assertEquals(world.group().deadLetters(), []);
+});
+
+test("QU63 groups that nobody uses are forgotten", 2, async (world) => {
+  await world.poll(1);
+  await world.poll(1, { group: "long", visibilityMs: 3 * 3_600_000 });
+  await world.time.pass(30_000);
+  world.group().describe();
+  await world.time.pass(11 * 60_000);
+  assertEquals(await world.poll(1, { group: "third" }), "0#1");
+  assertEquals(world.groups.size, 2);
+  assertEquals(await world.poll(2), "0#2 1#1", "attempts are restored");
+  assertEquals(await world.poll(2, { group: "long" }), "1#1", "its claim stands");
+});
+
+test("groups that are done cost no more than their cursors", 1, async (world) => {
+  const groups = Array.from({ length: 20_000 }, (_, at) => `group ${at}`);
+  await Promise.all(groups.map(async (group) => {
+    await world.poll(1, { group });
+    await world.group(group).ack(0);
+  }));
+  assertEquals(await world.poll(1), "0#1");
+  await world.group().ack(0);
+  for (let at = 0; at < 20_000; at++) await world.poll(1, { group: groups[at]! });
+  assert(world.groups.size <= 4096, `${world.groups.size} groups in memory`);
+  assertEquals(world.groups.inFlight, 0);
+});

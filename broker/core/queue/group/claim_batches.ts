@@ -1,0 +1,60 @@
+// Journals the first deliveries of one poll as one entry, which costs far less than a retry for
+// each (spec/jobs.md §5). Rule: a job's retry or finish overrides its batch, and the batch is
+// deleted when that holds for all its jobs.
+
+import type { ClaimBatch } from "../journal/journal_format.ts";
+
+interface OpenBatch {
+  readonly batch: ClaimBatch;
+  /** Its jobs below this offset are overridden. */
+  next: number;
+}
+
+/** The batches of one group, by their first offset. Pure. */
+export class ClaimBatches {
+  readonly #open = new Map<number, OpenBatch>();
+  readonly #dirty = new Set<number>();
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  /** Whether `takeChanges` has a batch to write. */
+  get isDirty(): boolean {
+    return this.#dirty.size > 0;
+  }
+
+  /** `isStored`: the journal has it already. */
+  add(batch: ClaimBatch, isStored: boolean): void {
+    const [first] = batch.runs[0]!;
+    this.#open.set(first, { batch, next: first });
+    if (!isStored) this.#dirty.add(first);
+  }
+
+  /** What to write, or with `null` to delete. `stands`: only its batch describes that job. */
+  takeChanges(stands: (offset: number) => boolean): [first: number, batch: ClaimBatch | null][] {
+    for (const [first, open] of this.#open) {
+      if (advance(open, stands)) continue;
+      this.#open.delete(first);
+      this.#dirty.add(first);
+    }
+    const changed = [...this.#dirty];
+    this.#dirty.clear();
+    return changed.map((first) => [first, this.#open.get(first)?.batch ?? null]);
+  }
+
+  /** The write of a change has failed. */
+  retry(first: number): void {
+    this.#dirty.add(first);
+  }
+}
+
+/** Moves to the first job that stands; returns whether there is one. */
+function advance(open: OpenBatch, stands: (offset: number) => boolean): boolean {
+  for (const [from, to] of open.batch.runs) {
+    for (open.next = Math.max(open.next, from); open.next < to; open.next++) {
+      if (stands(open.next)) return true;
+    }
+  }
+  return false;
+}

@@ -1,0 +1,719 @@
+// One consumer group on one shard: what its clients may ask for (spec/semantics.md §8). It joins
+// the tracker, which knows who holds what, to the journal, which is what a restart finds. Rule: an
+// answer comes after what it says is kept.
+
+import { TrimmedError } from "@felix/storage";
+import { EventKind } from "../journal/history_format.ts";
+import { attemptsIn } from "../journal/job_stamp.ts";
+import { GroupJobs } from "./group_jobs.ts";
+import { GroupPolicy } from "./group_policy.ts";
+import { GroupProgress, WORKER_LOST } from "./group_progress.ts";
+import type { GroupJournal } from "../journal/group_journal.ts";
+import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
+import type { GroupTracker } from "./group_tracker.ts";
+import type { Claim, Claimed } from "../shared/claim.ts";
+import type {
+  GroupRecord,
+  GroupShard,
+  GroupStart,
+  GroupView,
+  PollRequest,
+} from "../shared/group_types.ts";
+import type { Report, WorkerPoll } from "../shared/group_types.ts";
+import type { Position } from "../journal/journal_format.ts";
+import { KnownWorkers } from "./known_workers.ts";
+import { readClaims } from "../shared/read_claims.ts";
+import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
+import { scanLanes } from "./scan_lanes.ts";
+import { WaitingPolls } from "./waiting_polls.ts";
+
+/** Most records of one answer (spec/semantics.md §8.12). */
+const MAX_RECORDS = 1000;
+/** By then a worker has started a job that it held in reserve, or has stopped holding it. */
+const RESERVE_MS = 250;
+/** By then it has also said which, with its first extension or by returning the job. */
+const REPORTED_MS = 750;
+const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
+
+/** One group on one shard; made by `ShardGroups`. */
+export class Group {
+  readonly policy: GroupPolicy;
+  readonly #name: string;
+  readonly #on: GroupShard;
+  readonly #waiting: WaitingPolls;
+  /** Replaced by a seek or a delete. */
+  #state: GroupProgress | null = null;
+  #scanning: Promise<void> | null = null;
+  #operations = 0;
+  /** Where the log began when dead letters were last held against it. */
+  #trimmedTo = 0;
+  readonly #workers = new KnownWorkers();
+  #lastToken: number;
+  /** When a worker last got a job. */
+  #deliveredMs = -Infinity;
+  /** Wakes the cancels that wait for a worker to return a job. */
+  readonly #cancels = new Map<number, PromiseWithResolvers<void>>();
+
+  constructor(name: string, on: GroupShard) {
+    this.#name = name;
+    this.#on = on;
+    // Another leader, or this group's next life in memory, starts elsewhere.
+    this.#lastToken = Math.imul(on.environment.wallMs() % 2 ** 32, 0x9e3779b1) >>> 0;
+    const policy = this.policy = new GroupPolicy(name, on);
+    this.#waiting = new WaitingPolls(on.environment, {
+      hasWork: () => this.#hasWork(),
+      nextLapseMs: () => Math.min(this.#state?.tracker.nextLapseMs ?? Infinity, policy.opensMs),
+      nextSpentMs: () => this.#state?.tracker.nextSpentMs ?? Infinity,
+      expire: (nowMs) => this.#expire(nowMs),
+    });
+  }
+
+  /** Records that are claimed, delayed or being set aside. */
+  get inFlight(): number {
+    return this.#state?.tracker.inFlight ?? 0;
+  }
+
+  /** Whether it may be forgotten: the journal can restore it. */
+  get idle(): boolean {
+    if (this.#on.journal.jobs.settings.has(this.#name)) return false;
+    return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
+  }
+
+  /** A name for the claims of one poll of a worker; never 0. */
+  nextToken(): number {
+    return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
+  }
+
+  /** Hands out records, or waits for some. @throws {GroupRefused | StorageError} */
+  async poll(request: PollRequest): Promise<readonly GroupRecord[]> {
+    const { nowMs, settings } = this.#on.environment;
+    const endMs = nowMs() + Math.min(request.waitMs, settings.maxWaitMs);
+    // As `#operate`, without its closure and promises: this runs for every poll.
+    this.#operations++;
+    try {
+      for (;;) {
+        const records = await this.#claim(request);
+        const leftMs = endMs - nowMs();
+        if (records.length > 0 || leftMs <= 0 || request.maxRecords === 0) return records;
+        if (!await this.#wait(leftMs, request.hurry)) return [];
+      }
+    } finally {
+      this.#operations--;
+    }
+  }
+
+  /**
+   * Finishes a record; rejects with a `StorageError`. Acks of one turn get one promise. `attempts`
+   * and `token`, unless 0, name the delivery. A result needs `ShardJobs.enable`; a string in its
+   * place says why there is none. @throws {GroupRefused}
+   */
+  ack(offset: number, attempts = 0, result?: Uint8Array | string, token = 0): Promise<void> {
+    const state = this.#current();
+    const { tracker } = state;
+    const isOpen = this.#isOpen(tracker, offset);
+    const held = tracker.held.get(offset);
+    if (token !== 0 && (!isOpen || held?.state === "buried")) {
+      return this.#operate(() => this.#ackLate(state, offset, attempts, result));
+    }
+    this.#checkHolder(tracker, offset, attempts, token);
+    if (this.#needsOutcome(state, offset, isOpen, result !== undefined)) {
+      state.completed(offset, attempts || held?.attempts || 1, held, result);
+    }
+    return this.#finish(state, offset, isOpen);
+  }
+
+  /**
+   * Finishes a job that is waiting, retrying or dead; resolves to whether it is cancelled now.
+   * Needs `ShardJobs.enable`. @throws {StorageError}
+   */
+  cancel(offset: number): Promise<boolean> {
+    return this.#operate(async () => {
+      await this.#untilReturned(offset);
+      const was = this.jobs.stateOf(offset);
+      if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
+      if (was !== "dead") return (await this.cancelAll([offset])).length > 0;
+      this.#current().record(EventKind.cancelled, offset, this.#letters.get(offset)!.attempts);
+      await this.#discard(offset);
+      return true;
+    });
+  }
+
+  /** Cancels those of `offsets` that are open and unclaimed, and resolves to them. */
+  cancelAll(offsets: readonly number[]): Promise<number[]> {
+    return this.#operate(async () => {
+      const [state, { jobs }] = [this.#current(), this];
+      const { tracker } = state;
+      const idle = offsets.filter((offset) =>
+        ["waiting", "retrying"].includes(jobs.stateOf(offset)) &&
+        !tracker.held.get(offset)?.isPrefetched
+      );
+      const commits = new Set(idle.map((offset) => this.#cancel(state, offset)));
+      await Promise.all(commits);
+      if (idle.length > 0) await this.#on.journal.sync();
+      return idle;
+    });
+  }
+
+  /** Ends a job's back-off; resolves to whether it had one. @throws {StorageError} */
+  async promote(offset: number): Promise<boolean> {
+    const state = this.#current();
+    const wasRetrying = state.tracker.promote(offset);
+    this.#waiting.changed();
+    await state.commit();
+    return wasRetrying;
+  }
+
+  /** Resolves when no worker will start a job that was delivered before the call. */
+  reservesEnded(): Promise<void> {
+    const { nowMs, after } = this.#on.environment;
+    const leftMs = this.#deliveredMs + RESERVE_MS - nowMs();
+    return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
+  }
+
+  /** Applies changed settings; resolves when standing claims are as durable as they ask. */
+  reconfigured(): Promise<void> {
+    const state = this.#current();
+    if (this.policy.isDurable) {
+      const nowMs = this.#on.environment.nowMs();
+      for (const [offset, { untilMs }] of state.tracker.held) {
+        // The poll that is still delivering a claim journals it.
+        if (untilMs !== Infinity) state.claimed(offset, untilMs - nowMs);
+      }
+    }
+    this.#waiting.changed();
+    return state.commit();
+  }
+
+  /** Its jobs by state, as of now. */
+  get jobs(): GroupJobs {
+    const state = this.#current();
+    this.#expire(this.#on.environment.nowMs());
+    this.#waiting.changed();
+    return new GroupJobs(this.#name, this.#on, state);
+  }
+
+  /**
+   * Gives a record back, at once or after `delayMs`; with `attempts`, which is not 0, only that
+   * delivery. After its last one it becomes a dead letter. Resolves when committed, or
+   * rejects with a `StorageError`. @throws {GroupRefused}
+   */
+  nack(offset: number, attempts: number, delayMs: number, report: Report = {}): Promise<void> {
+    const state = this.#current();
+    const { tracker } = state;
+    if (!this.#isOpen(tracker, offset)) return state.commit();
+    const { nowMs, settings } = this.#on.environment;
+    const delay = report.isExact ? delayMs : Math.min(delayMs, settings.maxVisibilityMs);
+    const claim = tracker.held.get(offset);
+    const released = tracker.release(offset, attempts, delay, nowMs(), report.token);
+    // A client that repeats a nack takes this refusal to mean that the first one is committed.
+    if (released === "stale") {
+      return state.commitWithLetter(offset).then(() => Promise.reject(stale(offset, attempts)));
+    }
+    const text = report.detail ?? report.reason;
+    if (text && claim?.state !== "buried") {
+      state.failed(offset, tracker.attemptsOf(offset), claim, text);
+    }
+    this.#waiting.changed();
+    return released === "spent"
+      ? this.#operate(() => this.#setAside(state, [offset], report.reason))
+      : state.commitWithLetter(offset);
+  }
+
+  /** Gives a delivery back without counting it as an attempt. @throws {GroupRefused} */
+  refund(offset: number, attempts: number, token = 0): Promise<void> | null {
+    const state = this.#current();
+    // A worker whose claims keep lapsing must not undo that.
+    if (token !== 0) this.#expire(this.#on.environment.nowMs());
+    if (!state.tracker.refund(offset, attempts, token)) throw stale(offset, attempts);
+    const cancel = this.#cancels.get(offset);
+    cancel?.resolve();
+    if (cancel !== undefined) return this.#cancel(state, offset);
+    state.unclaimed(offset);
+    this.#waiting.changed();
+    return state.commit();
+  }
+
+  /** How long the claims of a poll hold that asks for `wantedMs`; 0 asks for the default. */
+  visibilityFor(wantedMs: number): number {
+    const { visibilityMs, maxVisibilityMs } = this.#on.environment.settings;
+    return Math.min(wantedMs || visibilityMs, maxVisibilityMs);
+  }
+
+  /**
+   * Lets a claim hold `extendMs` from now; answers what was granted. `hasStarted`: the handler of a
+   * worker's claim is running. Await `claimCommitted` before answering. @throws {GroupRefused}
+   */
+  extend(offset: number, attempts: number, extendMs: number, token = 0, hasStarted = true): number {
+    if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
+    const state = this.#current();
+    const { tracker } = state;
+    const { nowMs, settings } = this.#on.environment;
+    const granted = Math.min(extendMs, settings.maxVisibilityMs);
+    const stands = this.#isOpen(tracker, offset) &&
+      tracker.extend(offset, attempts, granted, nowMs(), token);
+    if (!stands) throw stale(offset, attempts);
+    if (hasStarted) tracker.start(offset, nowMs());
+    if (this.#isJournaled(state, offset)) state.claimed(offset, granted);
+    this.#waiting.changed();
+    return granted;
+  }
+
+  /** Resolves when the claim on `offset` is committed, if it is durable. @throws {StorageError} */
+  claimCommitted(offset: number): Promise<void> | null {
+    const state = this.#current();
+    return this.#isJournaled(state, offset) ? state.commit() : null;
+  }
+
+  /** Sets a record aside. @throws {GroupRefused} @throws {StorageError} */
+  async deadLetter(
+    offset: number,
+    reason = "set aside by a consumer",
+    attempts = 0,
+    { token = 0, detail = reason }: Report = {},
+  ): Promise<void> {
+    const state = this.#current();
+    const { tracker } = state;
+    if (!this.#isOpen(tracker, offset)) throw invalid(`offset ${offset} is already finished`);
+    this.#checkHolder(tracker, offset, attempts, token);
+    const claim = tracker.held.get(offset);
+    tracker.bury(offset);
+    if (claim?.state !== "buried") state.failed(offset, tracker.attemptsOf(offset), claim, detail);
+    await this.#operate(() => this.#setAside(state, [offset], reason));
+  }
+
+  /** Offsets of what was set aside and not put back, ascending. */
+  deadLetters(): number[] {
+    const dead = [...this.#letters].filter(([, { state }]) => state === "dead");
+    return dead.map(([offset]) => offset).sort((one, other) => one - other);
+  }
+
+  /** A page of them from offset `from` on, with their records. @throws {StorageError} */
+  readDeadLetters(from: number): Promise<DeadLetter[]> {
+    return readDeadLetters(this.#on, this.#name, this.deadLetters().filter((at) => at >= from));
+  }
+
+  /** Forgets a dead letter. @throws {GroupRefused} @throws {StorageError} */
+  async discard(offset: number): Promise<void> {
+    this.#checkDead(offset);
+    // Without an outcome, the job would be reported as completed.
+    const hasOutcomes = this.policy.isConfigured || this.#on.journal.hasRecords;
+    if (hasOutcomes && this.jobs.stateOf(offset) === "dead") await this.cancel(offset);
+    else await this.#operate(() => this.#discard(offset));
+  }
+
+  /** Puts a dead letter back, with all its attempts. @throws {GroupRefused} */
+  async redrive(offset: number): Promise<void> {
+    this.#checkDead(offset);
+    const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
+    if (!isFinished()) throw invalid(`offset ${offset} has not been delivered yet`);
+    await this.#operate(async () => {
+      // Deletes the record's old attempts, if a crash left them.
+      await this.#current().commit();
+      this.#checkDead(offset);
+      await this.#current().setLetter(offset, REDRIVEN);
+      if (isFinished()) this.#current().tracker.redrive(offset);
+      this.#waiting.changed();
+      await this.#on.journal.sync();
+    });
+  }
+
+  /**
+   * Moves the group, in either direction: every claim is void, dead letters stay. `ifNew`: only a
+   * group that has no position and was handed nothing. @throws {GroupRefused}
+   */
+  async seek(start: GroupStart, ifNew: boolean): Promise<{ offset: number; moved: boolean }> {
+    const { shard: { base, tail }, journal } = this.#on;
+    const cursor = journal.cursor(this.#name);
+    const tracker = this.#state?.tracker;
+    if (ifNew && (journal.groups.has(this.#name) || tracker?.used)) {
+      return { offset: tracker?.committed ?? cursor ?? 0, moved: false };
+    }
+    const offset = start === "earliest" ? base : start === "latest" ? tail : start.offset;
+    if (offset < base || offset > tail) {
+      throw invalid(`offset ${offset} is outside the log, which holds ${base} to ${tail}`);
+    }
+    const epochs = journal.nextEpochs(this.#state?.epochs ?? journal.epochsOf(this.#name));
+    // Jobs that are skipped, or whose outcomes the new epoch hides, must not pass for completed.
+    if (this.policy.isConfigured && journal.hasRecords) journal.jobs.expireBelow(offset);
+    await this.#beginAt({ ...epochs, cursor: offset }, async () => {
+      await journal.moveCursor(this.#name, { ...epochs, cursor: offset });
+      await journal.sync();
+    });
+    return { offset, moved: true };
+  }
+
+  /** Where it stands. Changes nothing. */
+  describe(): GroupView {
+    const { journal, shard, environment } = this.#on;
+    const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);
+    const nowMs = environment.nowMs();
+    this.#expire(nowMs);
+    const committed = tracker.committed || journal.cursor(this.#name);
+    return {
+      committed,
+      tail: Math.min(shard.tail, Math.max(shard.eventsEnd, committed ?? 0)),
+      finishedAhead: tracker.finishedAhead,
+      inFlight: tracker.inFlight,
+      owed: tracker.owed,
+      deadLetters: this.deadLetters().length,
+      oldestClaimMs: nowMs - (tracker.oldestClaimMs ?? nowMs),
+      highestAttempts: tracker.highestAttempts,
+      waiting: this.#waiting.size,
+    };
+  }
+
+  /** Removes everything that is known of it; answers whether there was anything. */
+  async delete(): Promise<boolean> {
+    const used = this.#state?.tracker.used ?? false;
+    const { journal } = this.#on;
+    if (used || journal.groups.has(this.#name)) this.#workers.removeAll();
+    const existed = await this.#beginAt({ ...journal.nextEpochs(null), cursor: null }, async () => {
+      const existed = await journal.forget(this.#name);
+      await journal.sync();
+      return existed;
+    });
+    return existed || used;
+  }
+
+  /** Records were appended. */
+  appended(): void {
+    this.#waiting.changed();
+  }
+
+  /** Answers every waiting poll with nothing. */
+  endWaits(): void {
+    this.#waiting.end();
+  }
+
+  /** Waits for nothing any more. */
+  close(): void {
+    this.#waiting.close();
+  }
+
+  get #letters(): ReturnType<GroupJournal["deadLetters"]> {
+    return this.#on.journal.deadLetters(this.#name);
+  }
+
+  async #discard(offset: number): Promise<void> {
+    // So far the dead letter may be the only evidence that its record is finished.
+    await this.#current().commit();
+    this.#checkDead(offset);
+    await this.#removeLetter(offset);
+  }
+
+  async #removeLetter(offset: number): Promise<void> {
+    await this.#on.journal.setLetter(this.#name, offset, null);
+    this.#on.watchers.notify(offset);
+    await this.#on.journal.sync();
+  }
+
+  #finish(state: GroupProgress, offset: number, isOpen: boolean): Promise<void> {
+    if (isOpen) state.tracker.finish(offset);
+    this.#waiting.changed();
+    if (this.#letters.get(offset)?.state !== "redriven") return state.commit();
+    return this.#operate(async () => {
+      await state.commit();
+      if (this.#letters.get(offset)?.state === "redriven") await this.#removeLetter(offset);
+    });
+  }
+
+  #cancel(state: GroupProgress, offset: number): Promise<void> {
+    state.record(EventKind.cancelled, offset, state.tracker.attemptsOf(offset));
+    return this.#finish(state, offset, true);
+  }
+
+  /** If a worker holds a job in reserve, waits until it has started it or `refund` cancels it. */
+  async #untilReturned(offset: number): Promise<void> {
+    const held = this.#current().tracker.held.get(offset);
+    if (!held?.isPrefetched) return;
+    const { nowMs, after } = this.#on.environment;
+    const cancel = this.#cancels.get(offset) ?? Promise.withResolvers<void>();
+    this.#cancels.set(offset, cancel);
+    const stop = after(Math.max(0, held.sinceMs + REPORTED_MS - nowMs()), cancel.resolve);
+    await cancel.promise;
+    stop();
+    this.#cancels.delete(offset);
+  }
+
+  /** A job that died because its worker seemed lost is completed when that worker reports. */
+  async #ackLate(
+    state: GroupProgress,
+    offset: number,
+    attempts: number,
+    result: Uint8Array | string | undefined,
+  ): Promise<void> {
+    await state.commitWithLetter(offset);
+    const letter = this.#letters.get(offset);
+    if (letter?.state === "redriven" && state.tracker.stateOf(offset) === "finished") {
+      return await this.#finish(state, offset, false);
+    }
+    if (letter?.reason !== WORKER_LOST || letter.attempts !== attempts) return;
+    if (this.#needsOutcome(state, offset, true, result !== undefined)) {
+      state.completed(offset, attempts, undefined, result);
+    }
+    await state.commit();
+    if (this.#letters.get(offset) === letter) await this.#removeLetter(offset);
+  }
+
+  #isJournaled(state: GroupProgress, offset: number): boolean {
+    return this.policy.isDurable || (state.tracker.held.get(offset)?.token !== 0 &&
+      state.isJournaled(offset));
+  }
+
+  /** Whether an ack must store an outcome. */
+  #needsOutcome(
+    state: GroupProgress,
+    offset: number,
+    isOpen: boolean,
+    hasResult: boolean,
+  ): boolean {
+    if (this.#on.journal.hasRecords) return isOpen;
+    // A finished job keeps its first outcome. An open one has one if a crash tore the append.
+    if (!isOpen) return hasResult && !state.hasOldOutcome(offset);
+    const mayLookExpired = offset < this.#on.journal.jobs.expiredBelow && this.policy.isConfigured;
+    return hasResult || mayLookExpired || state.hasOldOutcome(offset);
+  }
+
+  /** A late settle must not free a key or a slot that a newer delivery occupies. */
+  #checkHolder(tracker: GroupTracker, offset: number, attempts: number, token: number): void {
+    if (attempts === 0 || (token === 0 && !this.policy.isDurable)) return;
+    if (tracker.isClaimedByOther(offset, attempts, token)) throw stale(offset, attempts);
+  }
+
+  #hasWork(): boolean {
+    const { tracker } = this.#current();
+    return this.policy.allowance() > 0 && tracker.hasWork(this.#on.shard.tail);
+  }
+
+  async #operate<Result>(operation: () => Promise<Result>): Promise<Result> {
+    this.#operations++;
+    try {
+      return await operation();
+    } finally {
+      this.#operations--;
+    }
+  }
+
+  #current(): GroupProgress {
+    const state = this.#state ??= new GroupProgress(this.#name, this.#on);
+    this.policy.applyTo(state.tracker);
+    return state;
+  }
+
+  /** Voids every claim and continues from `start`, while `write` records that in the journal. */
+  async #beginAt<Result>(start: Position, write: () => Promise<Result>): Promise<Result> {
+    this.#replace(new GroupProgress(this.#name, this.#on, start));
+    try {
+      return await this.#operate(write);
+    } catch (error) {
+      // The next operation begins where the disk says.
+      this.#replace(null);
+      throw error;
+    }
+  }
+
+  #replace(state: GroupProgress | null): void {
+    this.#state?.replace();
+    this.#state = state;
+    this.#waiting.changed();
+  }
+
+  /** Whether a record is still to be finished. @throws {GroupRefused} it is none to be settled */
+  #isOpen(tracker: GroupTracker, offset: number): boolean {
+    const { tail } = this.#on.log;
+    const place = tracker.whereIs(offset, tail);
+    if (place === "outside") throw invalid(`offset ${offset} is past the end of the log, ${tail}`);
+    if (place === "not_handed_out") throw notHandedOut(offset);
+    return place === "open";
+  }
+
+  #checkDead(offset: number): void {
+    if (this.#letters.get(offset)?.state !== "dead") {
+      throw invalid(`offset ${offset} is not a dead letter`);
+    }
+  }
+
+  async #wait(waitMs: number, hurry: AbortSignal): Promise<boolean> {
+    const { waiting } = this.#on;
+    waiting.add(this);
+    try {
+      return await this.#waiting.wait(waitMs, hurry);
+    } finally {
+      if (this.#waiting.size === 0) waiting.delete(this);
+    }
+  }
+
+  /** One look: claims what there is and reads it. */
+  async #claim(request: PollRequest): Promise<readonly GroupRecord[]> {
+    const { shard, log, environment: { counters, nowMs } } = this.#on;
+    const { policy } = this;
+    const { worker } = request;
+    while (!request.gone.aborted) {
+      if (worker !== undefined && !this.#workers.admit(worker.id)) {
+        this.#waiting.changed();
+        throw removed(this.#name);
+      }
+      const state = this.#current();
+      const { tracker } = state;
+      tracker.allowAttempts(request.maxAttempts ?? 0);
+      // More claims would let results pile up in memory.
+      if (state.hasFailedOutcomes) await state.commit();
+      const { base } = shard;
+      if (base > this.#trimmedTo || tracker.reachesBelow(base)) await this.#trim(state);
+      if (tracker.lanes?.needsScan(shard.tail) && this.#hasWork()) {
+        await (this.#scanning ??= scanLanes(this.#on, tracker, tracker.lanes).finally(() => {
+          this.#scanning = null;
+        }));
+        if (state !== this.#current() || shard.base > base) continue;
+      }
+      const visibilityMs = this.visibilityFor(request.visibilityMs);
+      const isShared = shard.log?.isShared ?? false;
+      const claimed = tracker.claim({
+        nowMs: nowMs(),
+        tail: shard.tail,
+        max: Math.min(request.maxRecords, MAX_RECORDS, policy.allowance()),
+        // A claim that lapsed before it is handed out would count as a delivery.
+        visibilityMs: Infinity,
+        holder: request.holder,
+        reclaim: request.reclaim,
+        token: worker?.token,
+        free: worker?.free,
+      });
+      if (claimed.capped) counters.capped++;
+      const spent = policy.spend(claimed.claims.length);
+      try {
+        if (claimed.exhausted.length > 0) await this.#setAside(state, claimed.exhausted);
+        const committed = state.commit();
+        const records = await this.#read(state, claimed);
+        if (spent !== null) spent.count -= claimed.claims.length - records.length;
+        // A redelivery reports earlier attempts, which must not be forgotten afterwards.
+        if (records.some(({ attempts }) => attempts > 1)) await committed;
+        if (records.length === 0) {
+          // There may be jobs after generation starts and trims, or beyond the scan.
+          const mayFindMore = tracker.lanes !== null && request.maxRecords > 0 && this.#hasWork();
+          if (claimed.claims.length > 0 || mayFindMore) continue;
+          return records;
+        }
+        const stored = this.#storeClaims(state, records, visibilityMs, worker);
+        // Another broker may have begun to hand out the same.
+        if (isShared) await shard.log!.confirm(stored);
+        // The settings may have changed meanwhile.
+        await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
+        const startMs = nowMs();
+        for (const { offset, attempts } of records) {
+          tracker.extend(offset, attempts, visibilityMs, startMs);
+        }
+        if (worker !== undefined) this.#deliveredMs = startMs;
+        if (!request.gone.aborted && !policy.settings.paused) return records;
+        this.#takeBack(state, records);
+        return [];
+      } catch (error) {
+        this.#takeBack(state, claimed.claims);
+        // Retention was faster: what it removed is settled before the next look.
+        if (!(error instanceof TrimmedError) || log.failure !== null) throw error;
+        this.#trimmedTo = 0;
+      } finally {
+        this.#waiting.changed();
+      }
+    }
+    return [];
+  }
+
+  /** Journals claims and the rate that they used, if the group's or the worker's are durable. */
+  #storeClaims(
+    state: GroupProgress,
+    claims: readonly Claim[],
+    visibilityMs: number,
+    worker: WorkerPoll | undefined,
+  ): Promise<unknown> | undefined {
+    const { isDurable } = this.policy;
+    const asWorker = this.#on.journal.hasRecords ? worker : undefined;
+    if (!isDurable && !asWorker?.isDurable) return undefined;
+    if (asWorker !== undefined) state.claimedByWorker(claims, asWorker.token, visibilityMs);
+    else for (const { offset } of claims) state.claimed(offset, visibilityMs);
+    const stored = Promise.all([state.commit(), this.policy.storeRate()]);
+    stored.catch(() => {});
+    return stored;
+  }
+
+  #takeBack(state: GroupProgress, claims: readonly Claim[]): void {
+    state.tracker.takeBack(claims);
+    for (const { offset } of claims) state.unclaimed(offset);
+    void state.commit();
+  }
+
+  async #read(state: GroupProgress, { claims }: Claimed): Promise<readonly GroupRecord[]> {
+    if (claims.length === 0) return [];
+    const { tracker } = state;
+    const { pages, environment: { counters } } = this.#on;
+    const { records, empty, left } = await readClaims(pages, claims);
+    tracker.takeBack(left);
+    for (const offset of empty) tracker.skip(offset);
+    if (empty.length > 0) await state.commit();
+    counters.claims += records.length;
+    return records.map(({ offset, attempts, payload, block }) => {
+      if (attempts > 1) counters.redeliveries++;
+      const limit = attemptsIn(block);
+      if (limit > 0) tracker.setLimit(offset, limit);
+      const skippedBefore = tracker.skippedBefore(offset);
+      const wasLost = tracker.held.get(offset)?.wasLost ?? false;
+      return { offset, attempts, payload, block, skippedBefore, wasLost };
+    });
+  }
+
+  /** Lets go of what lapsed; what lapsed for the last time becomes a dead letter. */
+  #expire(nowMs: number): void {
+    const state = this.#state;
+    state?.tracker.expire(nowMs);
+    void state?.commit();
+    const spent = state?.tracker.takeSpent() ?? [];
+    if (spent.length === 0) return;
+    // What cannot be written is owed again: the poll that comes to it tries once more and tells.
+    this.#operate(() => this.#setAside(state!, spent)).catch(() => this.#waiting.changed());
+  }
+
+  /** Writes buried records down as dead letters, then finishes them. */
+  async #setAside(
+    state: GroupProgress,
+    offsets: readonly number[],
+    reason?: string,
+  ): Promise<void> {
+    const { tracker } = state;
+    const current = this.#current();
+    try {
+      await Promise.all(offsets.map((offset) => {
+        const otherwise = tracker.held.get(offset)?.wasLost ? WORKER_LOST : "out of attempts";
+        const cause = { attempts: tracker.attemptsOf(offset), reason: reason ?? otherwise };
+        return current.setLetter(offset, { ...cause, state: "dead", finishes: state === current });
+      }));
+    } catch (error) {
+      tracker.unbury(offsets);
+      for (const offset of offsets) {
+        if (tracker.stateOf(offset) === "waiting") {
+          state.returned(offset, tracker.attemptsOf(offset), 0);
+        }
+      }
+      throw error;
+    }
+    this.#on.environment.counters.deadLetters += offsets.length;
+    for (const offset of offsets) tracker.finish(offset);
+    this.#waiting.changed();
+    await state.commit();
+    await this.#on.journal.sync();
+  }
+
+  /** Settles what retention removed from the log, and takes it off the dead letters. */
+  async #trim(state: GroupProgress): Promise<void> {
+    const { tracker } = state;
+    const { shard: { base }, journal: { jobs: { moved } }, environment: { counters } } = this.#on;
+    this.#trimmedTo = base;
+    const spared = this.policy.settings.keep ? moved : new Map<number, number>();
+    const letters = [...this.#letters].filter(([offset]) => offset < base && !spared.has(offset));
+    const dead = letters.filter(([, { state }]) => state === "dead");
+    counters.trimmed += tracker.trim(base, spared.keys()) + dead.length;
+    await Promise.all([
+      ...letters.map(([offset]) => this.#on.journal.setLetter(this.#name, offset, null)),
+      state.commit(),
+    ]);
+  }
+}

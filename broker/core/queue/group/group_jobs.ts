@@ -1,0 +1,195 @@
+// The records of a shard as the jobs of one group: their states, counts and outcomes (spec/jobs.md
+// §1). Changes nothing. Rule: a job is reported as finished only once that is committed.
+
+import { EventKind, type JobEvent } from "../journal/history_format.ts";
+import { decodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
+import type { JobRecord } from "../journal/job_history.ts";
+import { numberIn } from "../journal/stored_jobs.ts";
+import type { GroupProgress } from "./group_progress.ts";
+import type { HeldView } from "./group_tracker.ts";
+import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
+import { OffsetSet } from "../journal/offset_set.ts";
+
+/** The states of a record that need no read; `finished` is completed, cancelled or expired. */
+export type RecordState = "waiting" | "active" | "retrying" | "dead" | "finished";
+
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** A view of one group; made by `Group.jobs`. */
+export class GroupJobs {
+  readonly #name: string;
+  readonly #on: GroupShard;
+  readonly #progress: GroupProgress;
+
+  constructor(name: string, on: GroupShard, progress: GroupProgress) {
+    this.#name = name;
+    this.#on = on;
+    this.#progress = progress;
+  }
+
+  stateOf(offset: number): RecordState {
+    const { tracker } = this.#progress;
+    const state = tracker.stateOf(offset);
+    if (state !== "finished") {
+      if (!this.#on.pages.has(offset)) return "finished";
+      return state === "waiting" ? state : stateOfHeld(tracker.held.get(offset)!);
+    }
+    const letter = this.#on.journal.deadLetters(this.#name).get(offset);
+    // The ack of a redriven job is committed when its letter is deleted.
+    return letter === undefined ? state : letter.state === "dead" ? "dead" : "active";
+  }
+
+  /** @throws {StorageError} */
+  async statusOf(offset: number): Promise<JobStatus> {
+    const progress = this.#progress;
+    const open = this.#openStatusOf(offset);
+    if (open === null) await progress.commit();
+    const record = await this.#on.history.recordOf(progress.owner, offset);
+    if (open !== null) return { ...failuresOf(record), ...open };
+    const { outcome } = record;
+    if (outcome === undefined) return await this.#oldOutcomeOf(offset);
+    if (outcome.endedMs <= this.#horizonMs) return { state: "expired" };
+    const { kind, attempts, startedMs, endedMs: finishedMs, data } = outcome;
+    return {
+      ...failuresOf(record),
+      state: kind & EventKind.completed ? "completed" : "cancelled",
+      attempts,
+      ...startedMs > 0 && { startedMs },
+      finishedMs,
+      ...kind === EventKind.withoutResult
+        ? { resultError: decoder.decode(data) }
+        : data.length > 0 && { result: data },
+    };
+  }
+
+  /** Unfinished and dead jobs by state. */
+  counts(): Record<Exclude<RecordState, "finished">, number> {
+    const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, dead: 0 };
+    for (const held of this.#progress.tracker.held.values()) {
+      if (stateOfHeld(held) !== "waiting") counts[stateOfHeld(held)]++;
+    }
+    counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying);
+    for (const { state } of this.#on.journal.deadLetters(this.#name).values()) {
+      if (state === "dead") counts.dead++;
+    }
+    return counts;
+  }
+
+  /** Offsets from `from` on, among which are all jobs in `state`. Iterate without awaiting. */
+  candidates(state: JobState, from: number, isDescending = false): IteratorObject<number> {
+    if (state === "completed" || state === "cancelled" || state === "expired") {
+      return this.#finished(state).members(from, isDescending);
+    }
+    const isInState = (offset: number): boolean => this.stateOf(offset) === state;
+    if (state === "waiting") {
+      return this.#unfinished().members(from, isDescending).filter(isInState);
+    }
+    const all = state === "dead"
+      ? this.#on.journal.deadLetters(this.#name)
+      : this.#progress.tracker.held;
+    const sign = isDescending ? -1 : 1;
+    return [...all.keys()]
+      .filter((at) => sign * at >= sign * from && this.#on.pages.has(at) && isInState(at))
+      .sort((one, other) => sign * (one - other)).values();
+  }
+
+  /** Outcomes up to this Unix time have expired. */
+  get #horizonMs(): number {
+    const { journal, environment } = this.#on;
+    return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(this.#name));
+  }
+
+  /** What memory knows of a job; `null`: it is finished. */
+  #openStatusOf(offset: number): JobStatus | null {
+    const { journal, environment: { nowMs, wallMs } } = this.#on;
+    const { tracker } = this.#progress;
+    const [state, held] = [this.stateOf(offset), tracker.held.get(offset)];
+    if (state === "finished") return null;
+    if (state === "dead") {
+      const { attempts, reason, sinceMs } = journal.deadLetters(this.#name).get(offset)!;
+      return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
+    }
+    const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0);
+    if (state === "retrying") {
+      return { state, attempts, dueMs: Math.ceil(wallMs() + held!.untilMs - nowMs()) };
+    }
+    const isRunning = state === "active" && held?.state === "claimed";
+    return { state, attempts, ...isRunning && { startedMs: this.#progress.wallOf(held) } };
+  }
+
+  /** The status of a job that finished before version 4, or whose outcome is gone. */
+  async #oldOutcomeOf(offset: number): Promise<JobStatus> {
+    const { journal, shard } = this.#on;
+    const key = outcomeKey(this.#name, this.#progress.epochs.epoch, offset);
+    const value = (await journal.cache.valuesOf([key])).get(key);
+    if (value !== undefined) {
+      const result = decodeOutcome(value);
+      return result === "cancelled" ? { state: result } : { state: "completed", result };
+    }
+    const { expiredBelow, recordedFrom, settings } = journal.jobs;
+    const mayBeTrimmed = offset < shard.base && !settings.get(this.#name)?.keep;
+    const isExpired = offset < expiredBelow || offset >= recordedFrom || mayBeTrimmed;
+    return { state: isExpired ? "expired" : "completed" };
+  }
+
+  /** The unfinished jobs that are still stored. */
+  #unfinished(): OffsetSet {
+    const { shard: { base, tail }, journal, log: { generations, landmarks } } = this.#on;
+    const { tracker, tracker: { committed } } = this.#progress;
+    const open = new OffsetSet();
+    if (base < tail) open.add(base, tail);
+    for (const [from, to] of tracker.finishedRuns(base, tail)) if (from < to) open.delete(from, to);
+    const addIfOpen = (offset: number): void => {
+      if (tracker.stateOf(offset) !== "finished" && this.#on.pages.has(offset)) open.add(offset);
+    };
+    for (const [offset, { state }] of journal.deadLetters(this.#name)) {
+      if (state === "redriven") addIfOpen(offset);
+    }
+    for (const offset of committed < base ? journal.jobs.moved.keys() : []) addIfOpen(offset);
+    // These offsets hold a generation start or a trim instead of a job.
+    for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
+      if (at && !tracker.held.has(at)) open.delete(at);
+    }
+    return open;
+  }
+
+  /** Offsets among which are the finished jobs in `state`. */
+  #finished(state: "completed" | "cancelled" | "expired"): OffsetSet {
+    const { shard: { base, tail }, journal: { jobs } } = this.#on;
+    const { tracker, owner } = this.#progress;
+    const found = new OffsetSet();
+    const addFinished = (start: number, end: number): void => {
+      for (const [from, to] of tracker.finishedRuns(start, end)) if (from < to) found.add(from, to);
+    };
+    if (state === "expired") {
+      addFinished(base, tail);
+      return found;
+    }
+    if (state === "completed") {
+      addFinished(Math.max(base, jobs.expiredBelow), Math.min(tail, jobs.recordedFrom));
+    }
+    for (const key of jobs.outcomes) found.add(numberIn(key));
+    const horizonMs = this.#horizonMs;
+    for (const parts of jobs.history.owners.get(owner)?.values() ?? []) {
+      for (const { kinds, from, to, newestMs } of parts) {
+        if (kinds & EventKind[state] && newestMs > horizonMs) found.add(from, to);
+      }
+    }
+    return found;
+  }
+}
+
+function stateOfHeld({ state, isPrefetched }: HeldView): "waiting" | "active" | "retrying" {
+  if (state === "delayed") return "retrying";
+  return state === "lost" || isPrefetched ? "waiting" : "active";
+}
+
+function failuresOf({ failures }: JobRecord): Pick<JobStatus, "errors" | "startedMs"> {
+  if (failures.length === 0) return {};
+  const { startedMs } = failures.at(-1)!;
+  return { errors: failures.map(attemptOf), ...startedMs > 0 && { startedMs } };
+}
+
+function attemptOf({ attempts, endedMs, data }: JobEvent): FailedAttempt {
+  return { attempt: attempts, atMs: endedMs, text: decoder.decode(data) };
+}

@@ -1,0 +1,423 @@
+// Restores the tracker of one group from the journal, and writes its changes back. Rules: all that
+// is settled in one turn goes into one append; a failed write is repeated with the next one; a job
+// is never stored as finished without its outcome; after a seek or a delete has replaced it, it
+// writes nothing.
+
+import { EventKind, type JobEvent, NO_DATA, ownerKey } from "../journal/history_format.ts";
+import { encodeOutcome, outcomeKey, resultTtlMsOf } from "../journal/job_format.ts";
+import type { Claim } from "../shared/claim.ts";
+import { ClaimBatches } from "./claim_batches.ts";
+import { ANY_TOKEN, GroupTracker, type HeldView, type TrackerObserver } from "./group_tracker.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import { pageOf } from "../journal/journal_format.ts";
+import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
+import type { StoredGroup } from "../journal/journal_state.ts";
+import { OffsetSet } from "../journal/offset_set.ts";
+
+const COMMITTED = Promise.resolve();
+const encoder = new TextEncoder();
+
+/** Why the attempt of a worker failed that stopped responding. */
+export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
+
+/** The progress of one group within one epoch. */
+export class GroupProgress implements TrackerObserver {
+  readonly tracker: GroupTracker;
+  readonly epochs: Epochs;
+  /** Names its job history. */
+  readonly owner: string;
+  readonly #name: string;
+  readonly #on: GroupShard;
+  /** Unlike the tracker's set it keeps redriven offsets, so a rewritten page never says less. */
+  readonly #finished: OffsetSet;
+  /** Offsets that have a retry in the journal, or on its way there. */
+  readonly #retried = new Map<number, Retry>();
+  /** Changes not submitted yet. A legacy journal leaves them here until it is converted. */
+  #dirtyFinished = new OffsetSet();
+  readonly #dirtyRetries = new Set<number>();
+  readonly #batches = new ClaimBatches();
+  /** Outcomes and errors that are not committed yet, oldest first. */
+  readonly #events: JobEvent[] = [];
+  /** Of those, the first so many are being written. */
+  #submitted = 0;
+  /** Settles with the write of outcomes that is in flight, which later writes must not overtake. */
+  #writingOutcomes: Promise<void> | null = null;
+  #hasFailedOutcomes = false;
+  /** Writes of dead letters in flight, by offset. */
+  readonly #letterWrites = new Map<number, Promise<unknown>>();
+  /** Dead letters that the next write submits after its events. */
+  readonly #deferredLetters: (() => void)[] = [];
+  /** The cursor that was last submitted. */
+  #cursor: number;
+  #hasPosition: boolean;
+  /** The write at the end of this turn. */
+  #gathering: PromiseWithResolvers<void> | null = null;
+  /** Covers all writes in flight. */
+  #writing: Promise<void> | null = null;
+  #isReplaced = false;
+  /** The last result of `wallOf`. */
+  #converted = { sinceMs: NaN, wallMs: 0 };
+
+  /** Continues from the journal, or from `start`, which the caller writes. */
+  constructor(name: string, on: GroupShard, start?: Position) {
+    const { journal, log, environment: { settings: { maxAttempts, maxInFlight } } } = on;
+    const stored = start === undefined ? journal.groups.get(name) : undefined;
+    this.#name = name;
+    this.#on = on;
+    this.epochs = start ?? journal.epochsOf(name);
+    this.owner = ownerKey(name, this.epochs.created);
+    this.#hasPosition = (start?.cursor ?? stored?.position ?? null) !== null;
+    const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
+    const finished = this.#finished = stored?.finished() ?? new OffsetSet();
+    const owed: number[] = [];
+    for (const [offset, { state, epoch, finishes }] of journal.deadLetters(name)) {
+      if (offset < committed || finished.has(offset)) {
+        if (state === "redriven") owed.push(offset);
+      } else if (finishes && epoch === this.epochs.epoch) this.finished(offset, true);
+    }
+    const inheritedBelow = start === undefined ? log.tail : 0;
+    const options = { committed, inheritedBelow, finished, owed, maxAttempts, maxInFlight };
+    this.tracker = new GroupTracker(options, this);
+    if (stored === undefined) return;
+    this.#restoreRetries(stored);
+    this.#restoreBatches(stored);
+  }
+
+  /** Whether the journal has all that it can store of this group. */
+  get isCommitted(): boolean {
+    return this.#writing === null && !this.#isDirty;
+  }
+
+  /** Whether outcomes are held in memory because their write failed. */
+  get hasFailedOutcomes(): boolean {
+    return this.#hasFailedOutcomes;
+  }
+
+  get #isDirty(): boolean {
+    return this.tracker.committed > this.#cursor || this.#events.length > this.#submitted ||
+      this.#hasEntries;
+  }
+
+  get #hasEntries(): boolean {
+    const hasEntries = !this.#dirtyFinished.empty || this.#dirtyRetries.size > 0 ||
+      this.#batches.isDirty;
+    return hasEntries && this.#on.journal.isUnified;
+  }
+
+  /** Whether the job at `offset` has an outcome of version 3, committed or not. */
+  hasOldOutcome(offset: number): boolean {
+    if (this.#events.some((event) => event.offset === offset)) return true;
+    const { outcomes } = this.#on.journal.jobs;
+    return outcomes.size > 0 && outcomes.has(outcomeKey(this.#name, this.epochs.epoch, offset));
+  }
+
+  /**
+   * Stores an event with the next commit, ahead of the job's finish or retry. `claim`: the delivery
+   * that ends with it. Before version 4 only outcomes can be stored.
+   */
+  record(kind: number, offset: number, attempts: number, claim?: HeldView, data = NO_DATA): void {
+    const endedMs = Math.floor(this.#on.environment.wallMs());
+    const startedMs = claim?.state === "claimed" ? Math.min(this.wallOf(claim), endedMs) : 0;
+    this.#events.push({ kind, offset, attempts, startedMs, endedMs, data });
+  }
+
+  /** Stores that a job is completed: with its result, or with why it has none. */
+  completed(
+    offset: number,
+    attempts: number,
+    claim: HeldView | undefined,
+    result: Uint8Array | string | undefined,
+  ): void {
+    if (typeof result !== "string") {
+      return this.record(EventKind.completed, offset, attempts, claim, result);
+    }
+    const data = this.#on.journal.hasRecords ? encoder.encode(result) : NO_DATA;
+    this.record(EventKind.withoutResult, offset, attempts, claim, data);
+  }
+
+  /** Stores why an attempt failed, if the journal has the format. */
+  failed(offset: number, attempts: number, claim: HeldView | undefined, text: string): void {
+    if (!this.#on.journal.hasRecords) return;
+    this.record(EventKind.failed, offset, attempts, claim, encoder.encode(text));
+  }
+
+  /** The Unix time of a delivery. Claims of one poll get the same. */
+  wallOf({ sinceMs }: Pick<HeldView, "sinceMs">): number {
+    if (sinceMs !== this.#converted.sinceMs) {
+      const { wallMs, nowMs } = this.#on.environment;
+      this.#converted = { sinceMs, wallMs: Math.max(0, Math.round(wallMs() - nowMs() + sinceMs)) };
+    }
+    return this.#converted.wallMs;
+  }
+
+  lapsed(offset: number, claim: HeldView): void {
+    this.failed(offset, claim.attempts, claim, claim.token > 0 ? WORKER_LOST : "the claim expired");
+  }
+
+  finished(offset: number, isAhead: boolean): void {
+    this.#on.watchers.notify(offset);
+    if (isAhead) {
+      this.#finished.add(offset);
+      this.#dirtyFinished.add(offset);
+    }
+    if (!this.#retried.delete(offset)) return;
+    if (this.#on.journal.isUnified) this.#dirtyRetries.add(offset);
+    else this.#dirtyRetries.delete(offset);
+  }
+
+  returned(offset: number, attempts: number, delayMs: number): void {
+    this.#setRetry(offset, attempts, Math.ceil(delayMs), 0);
+  }
+
+  /** Journals the claim on `offset`, unless it has ended or the journal has it as it is. */
+  claimed(offset: number, claimMs: number): void {
+    const [held, stored] = [this.tracker.held.get(offset), this.#retried.get(offset)];
+    if (held?.state !== "claimed") return;
+    const { token, started } = stored?.detail ?? held;
+    const isSame = stored?.attempts === held.attempts && token === held.token &&
+      started === held.started;
+    if (isSame && (stored.claimMs ?? 0) >= claimMs) return;
+    this.#setRetry(offset, held.attempts, 0, Math.max(1, Math.ceil(claimMs)));
+  }
+
+  /** Journals the claims of one poll of a worker, ascending. Needs version 4. */
+  claimedByWorker(claims: readonly Claim[], token: number, claimMs: number): void {
+    const { tracker } = this;
+    const limit = tracker.ownLimit(claims[0]!.offset);
+    const runs: [number, number][] = [];
+    for (const { offset, attempts } of claims) {
+      const isFirst = attempts === 1 && !this.#retried.has(offset) && offset >= tracker.committed;
+      if (!isFirst || tracker.ownLimit(offset) !== limit) this.claimed(offset, claimMs);
+      else if (runs.at(-1)?.[1] === offset) runs.at(-1)![1]++;
+      else runs.push([offset, offset + 1]);
+    }
+    if (runs.length === 0) return;
+    const [{ epoch }, sinceMs] = [this.epochs, Math.floor(this.#on.environment.wallMs())];
+    this.#batches.add({ epoch, token, claimMs: Math.ceil(claimMs), sinceMs, limit, runs }, false);
+  }
+
+  /** Whether the claim on `offset` may be in the journal. */
+  isJournaled(offset: number): boolean {
+    return this.#batches.size > 0 || (this.#retried.get(offset)?.claimMs ?? 0) > 0;
+  }
+
+  /** Journals that a durable claim on `offset`, if there is one, was undone. */
+  unclaimed(offset: number): void {
+    const { tracker } = this;
+    const isUndone = tracker.held.get(offset)?.state === "lost" ||
+      tracker.stateOf(offset) === "waiting";
+    if (isUndone && this.isJournaled(offset)) this.returned(offset, tracker.attemptsOf(offset), 0);
+  }
+
+  #setRetry(offset: number, attempts: number, delayMs: number, claimMs: number): void {
+    const { journal, environment } = this.#on;
+    const dueMs = delayMs === 0 ? 0 : Math.ceil(environment.wallMs() + delayMs);
+    const limit = journal.jobs.checkpoint === null ? 0 : this.tracker.ownLimit(offset);
+    const retry = { epoch: this.epochs.epoch, attempts, dueMs, limit, claimMs };
+    const held = journal.hasRecords ? this.tracker.held.get(offset) : undefined;
+    const detail = held && {
+      token: Math.max(0, held.token),
+      sinceMs: claimMs === 0 ? 0 : this.wallOf(held),
+      delayMs,
+      started: held.started,
+      wasLost: held.wasLost,
+    };
+    this.#retried.set(offset, detail ? { ...retry, detail } : retry);
+    this.#dirtyRetries.add(offset);
+  }
+
+  trimmed(base: number): void {
+    const { tracker } = this;
+    for (const offset of this.#retried.keys()) {
+      if (offset < base && tracker.stateOf(offset) === "finished") this.finished(offset, false);
+    }
+    // A spared job holds the cursor back, so pages have to say what was removed after it.
+    for (const [from, to] of tracker.finishedRuns(tracker.committed, base)) {
+      if (from >= to || this.#finished.gapFrom(from) >= to) continue;
+      this.#finished.add(from, to);
+      this.#dirtyFinished.add(from, to);
+    }
+  }
+
+  /** Resolves when every change so far is committed. The promise may be ignored. */
+  commit(): Promise<void> {
+    if (this.#gathering !== null) return this.#gathering.promise;
+    if (this.#isReplaced || !this.#isDirty) return this.#writing ?? COMMITTED;
+    const { promise } = this.#gathering = Promise.withResolvers();
+    promise.catch(() => {});
+    void (this.#writingOutcomes ?? COMMITTED).then(() => this.#flush());
+    return promise;
+  }
+
+  /** Writes a dead letter of this group, after the events so far. @throws {StorageError} */
+  setLetter(offset: number, letter: Omit<Letter, "epoch">): Promise<unknown> {
+    const { journal, environment } = this.#on;
+    const time = journal.hasRecords && { sinceMs: Math.floor(environment.wallMs()) };
+    const write = (): Promise<unknown> =>
+      Promise.all([
+        this.#hasPosition || !journal.isUnified ? null : this.#writePosition(this.#cursor),
+        journal.setLetter(this.#name, offset, { ...letter, ...time, epoch: this.epochs.epoch }),
+      ]);
+    if (this.#events.length > this.#submitted) void this.commit();
+    const written = this.#gathering === null
+      ? write()
+      : new Promise((resolve) => this.#deferredLetters.push(() => resolve(write())));
+    this.#letterWrites.set(offset, written);
+    const forget = (): void => {
+      if (this.#letterWrites.get(offset) === written) this.#letterWrites.delete(offset);
+    };
+    written.then(forget, forget);
+    return written;
+  }
+
+  /** Like `commit`, and waits for a dead letter of `offset` that is being written. */
+  commitWithLetter(offset: number): Promise<void> {
+    const written = this.#letterWrites.get(offset);
+    return written === undefined ? this.commit() : written.then(() => this.commit());
+  }
+
+  /** Submits what requests are waiting for, and nothing afterwards. */
+  replace(): void {
+    this.#flush();
+    this.#isReplaced = true;
+  }
+
+  #restoreRetries({ retries }: StoredGroup): void {
+    const { nowMs, wallMs, settings } = this.#on.environment;
+    const [now, wall] = [nowMs(), wallMs()];
+    for (const [offset, retry] of [...retries].sort(([one], [other]) => one - other)) {
+      if (this.tracker.whereIs(offset, Infinity) === "finished") {
+        this.#dirtyRetries.add(offset);
+        continue;
+      }
+      this.#retried.set(offset, retry);
+      if (retry.limit) this.tracker.setLimit(offset, retry.limit);
+      const { attempts, claimMs, detail } = retry;
+      if (claimMs) {
+        const { token = ANY_TOKEN, sinceMs = wall, started = true, wasLost = false } = detail ?? {};
+        const times = { sinceMs: now - Math.max(0, wall - sinceMs), untilMs: now + claimMs };
+        this.tracker.restoreClaim(offset, { attempts, token, started, wasLost, ...times });
+      } else if (detail?.wasLost) this.tracker.lose(offset, attempts, detail.token);
+      else {
+        // The clock that set the due time may have been wrong.
+        const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
+        this.tracker.schedule(
+          offset,
+          attempts,
+          Math.min(Math.max(retry.dueMs - wall, 0), maxMs),
+          now,
+        );
+      }
+    }
+  }
+
+  #restoreBatches({ claims, retries, letters }: StoredGroup): void {
+    const { nowMs, wallMs } = this.#on.environment;
+    const { tracker } = this;
+    for (const batch of claims.values()) {
+      this.#batches.add(batch, true);
+      const { token, claimMs, limit, runs } = batch;
+      const sinceMs = nowMs() - Math.max(0, wallMs() - batch.sinceMs);
+      const untilMs = nowMs() + claimMs;
+      const claim = { attempts: 1, token, started: false, wasLost: false, sinceMs, untilMs };
+      for (const [from, to] of runs) {
+        for (let offset = from; offset < to; offset++) {
+          const isOverridden = retries.has(offset) || letters.has(offset);
+          if (isOverridden || tracker.stateOf(offset) !== "waiting") continue;
+          if (limit > 0) tracker.setLimit(offset, limit);
+          tracker.restoreClaim(offset, claim);
+        }
+      }
+    }
+  }
+
+  #flush(): void {
+    if (this.#gathering === null) return;
+    const { promise, resolve, reject } = this.#gathering;
+    this.#gathering = null;
+    const { committed } = this.tracker;
+    const writes: unknown[] = [this.#writing];
+    if (this.#events.length > this.#submitted) writes.push(this.#writeEvents());
+    for (const write of this.#deferredLetters.splice(0)) write();
+    if (committed > this.#cursor || !this.#hasPosition) writes.push(this.#writePosition(committed));
+    this.#dirtyFinished.deleteBelow(committed);
+    if (this.#hasEntries || this.#batches.size > 0) writes.push(this.#writeEntries());
+    this.#writing = promise;
+    Promise.all(writes).then(() => {
+      if (this.#writing === promise) this.#writing = null;
+      this.#finished.deleteBelow(committed);
+      resolve();
+    }, (error) => {
+      if (this.#writing === promise) this.#writing = null;
+      reject(error);
+    });
+  }
+
+  #writeEvents(): Promise<unknown> {
+    const { journal, history } = this.#on;
+    const events = this.#events.slice(this.#submitted);
+    this.#submitted = this.#events.length;
+    const written = journal.hasRecords
+      ? history.append(this.owner, events)
+      : Promise.all(events.map((event) => this.#writeOldOutcome(event)));
+    const settle = (hasFailed: boolean): void => {
+      this.#writingOutcomes = null;
+      this.#hasFailedOutcomes = hasFailed;
+      if (!hasFailed) this.#events.splice(0, events.length);
+      this.#submitted -= events.length;
+    };
+    this.#writingOutcomes = written.then(() => settle(false), () => settle(true));
+    return written;
+  }
+
+  #writeOldOutcome({ kind, offset, data }: JobEvent): Promise<unknown> {
+    const { journal } = this.#on;
+    return journal.writeFor(
+      resultTtlMsOf(journal.jobs.settings.get(this.#name)),
+      outcomeKey(this.#name, this.epochs.epoch, offset),
+      encodeOutcome(kind === EventKind.cancelled ? "cancelled" : data),
+    );
+  }
+
+  async #writePosition(cursor: number): Promise<void> {
+    const { journal } = this.#on;
+    const { created, epoch } = this.epochs;
+    this.#cursor = cursor;
+    this.#hasPosition = true;
+    try {
+      await journal.moveCursor(this.#name, { created, epoch, cursor: cursor || null });
+    } catch (error) {
+      const position = journal.groups.get(this.#name)?.position;
+      this.#hasPosition = position?.epoch === epoch;
+      this.#cursor = this.#hasPosition ? position?.cursor ?? 0 : 0;
+      throw error;
+    }
+  }
+
+  async #writeEntries(): Promise<void> {
+    const { journal } = this.#on;
+    const name = this.#name;
+    const finished = this.#finished;
+    const runs = this.#dirtyFinished.runs();
+    const retries = [...this.#dirtyRetries];
+    const batches = this.#batches.takeChanges((offset) =>
+      !this.#retried.has(offset) && this.tracker.stateOf(offset) !== "finished"
+    );
+    this.#dirtyFinished = new OffsetSet();
+    this.#dirtyRetries.clear();
+    // The page in which a run ends describes all of the run.
+    const pages = new Set(runs.map(([from]) => pageOf(finished.gapFrom(from) - 1)));
+    try {
+      await Promise.all([
+        ...[...pages].map((index) => journal.setPage(name, this.epochs.epoch, index, finished)),
+        ...retries.map((at) => journal.setRetry(name, at, this.#retried.get(at) ?? null)),
+        ...batches.map(([first, batch]) => journal.setClaims(name, first, batch)),
+      ]);
+    } catch (error) {
+      for (const [from, to] of runs) this.#dirtyFinished.add(from, to);
+      for (const offset of retries) this.#dirtyRetries.add(offset);
+      for (const [first] of batches) this.#batches.retry(first);
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,701 @@
+// What a consumer group has done with the records of one shard (spec/semantics.md §8.1): who holds
+// which, which are owed again, how far everything is finished. Pure: time comes in as an argument.
+// Rules: a record has one holder until its time is up; the cursor never passes a record that is not
+// finished; what is handed out and never settled is owed again.
+
+import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
+import { Lanes } from "./priority_lanes.ts";
+import { LostJobs } from "./lost_jobs.ts";
+import { OffsetSet } from "../journal/offset_set.ts";
+
+/** A record that is not to be handed out now. */
+interface Held {
+  /** Deliveries so far. */
+  readonly attempts: number;
+  /**
+   * `claimed`: a holder works on it; `delayed`: returned for later; `lost`: waits in `LostJobs`;
+   * `buried`: being set aside.
+   */
+  readonly state: "claimed" | "delayed" | "lost" | "buried";
+  readonly sinceMs: number;
+  /** When it is owed again. */
+  untilMs: number;
+  readonly holder: Holder | null;
+  /** Connection that took it back by name and gets it next; -1: none. */
+  reservedFor: number;
+  /** Names a worker's claim, also after it was lost; 0: the holder is no worker. */
+  readonly token: number;
+  /** Whether the claim counts as an attempt. A worker's does once its handler has started. */
+  started: boolean;
+  /** The worker had no free handler for it, and has not reported a start. */
+  isPrefetched: boolean;
+  /** Its last worker was lost. */
+  readonly wasLost: boolean;
+}
+
+/** What others may see of a `Held`. */
+export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
+
+/** The token of a restored claim whose journal had no room for one. It matches every token. */
+export const ANY_TOKEN = -1;
+
+/** Members whose last reclaim is remembered. */
+const MAX_RECLAIMS = 1024;
+/** Records in flight for which a millisecond passes between two looks at all of them. */
+const HELD_PER_MS = 1000;
+
+/** Records returned for later, which are held in memory, beyond which no new ones go out. */
+export const MAX_DELAYED = 100_000;
+
+/** Receives the changes of a tracker that have to survive it. */
+export interface TrackerObserver {
+  /** A record is finished; `isAhead`: the cursor has not passed it. */
+  finished(offset: number, isAhead: boolean): void;
+  /** A delivery failed, and the record is due again after `delayMs`. */
+  returned(offset: number, attempts: number, delayMs: number): void;
+  /** A claim that counted as an attempt has lapsed. */
+  lapsed(offset: number, claim: HeldView): void;
+  /** The records below `base` were removed, except those that are still open. */
+  trimmed(base: number): void;
+}
+
+/** What a group's settings ask of its tracker. */
+export interface TrackerRules {
+  /** Replaces the broker's delivery limit. */
+  readonly attempts: number | undefined;
+  readonly concurrency: number;
+  /** See `Lanes`; `null`: records are delivered in the order of their offsets. */
+  readonly perKey: number | null;
+}
+
+/** The state of one group on one shard. */
+export class GroupTracker {
+  /** Everything below is finished. */
+  committed: number;
+  #maxAttempts: number;
+  readonly #maxInFlight: number;
+  readonly #observer: TrackerObserver | undefined;
+  #rules: TrackerRules = { attempts: undefined, concurrency: Infinity, perKey: null };
+  #lanes: Lanes | null = null;
+  /** Delivery limits of unfinished jobs that have their own. */
+  readonly #limits = new Map<number, number>();
+  /** Next offset that was never handed out by this tracker. */
+  #highWater: number;
+  /** Below it a predecessor may have handed records out. */
+  readonly #inheritedBelow: number;
+  readonly #held = new Map<number, Held>();
+  /** To be handed out again, lowest first. */
+  readonly #owed = new OffsetSet();
+  /** Deliveries of those owed that had any. */
+  readonly #attempts = new Map<number, number>();
+  /** Finished and not below the cursor. */
+  readonly #finished = new OffsetSet();
+  /** By offset: how many directly below were settled without a delivery. */
+  readonly #skippedBefore = new Map<number, number>();
+  /** By member: the newest connection that reclaimed. */
+  readonly #reclaims = new Map<string, number>();
+  /** Records in `#held` that are reserved. */
+  #reserved = 0;
+  /** Records in `#held` that were returned for later: nobody has them, so they take no place. */
+  #delayed = 0;
+  readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
+  /** What is still open below was spared by `trim`. */
+  #trimmedTo = 0;
+  /** The lanes know the owed records below, which no scan of the log will find. */
+  #placedBelow = 0;
+  /** Records in `#held` whose last delivery lapsed: to be set aside. */
+  #spent: number[] = [];
+  /** Nothing in `#held` is owed again before. */
+  #nextLapseMs = Infinity;
+  /** No last delivery lapses before. */
+  #nextSpentMs = Infinity;
+
+  /**
+   * `inheritedBelow`: settles of records below are taken although this tracker did not hand them
+   * out; `owed`: finished records that an operator put back.
+   */
+  constructor(options: {
+    readonly committed: number;
+    readonly inheritedBelow: number;
+    readonly finished?: OffsetSet;
+    readonly owed: readonly number[];
+    readonly maxAttempts: number;
+    readonly maxInFlight: number;
+  }, observer?: TrackerObserver) {
+    this.#observer = observer;
+    this.committed = options.committed;
+    this.#highWater = options.committed;
+    this.#inheritedBelow = options.inheritedBelow;
+    this.#maxAttempts = options.maxAttempts;
+    this.#maxInFlight = options.maxInFlight;
+    for (const [from, to] of options.finished?.runs() ?? []) this.#finished.add(from, to);
+    this.#finished.deleteBelow(this.committed);
+    for (const offset of options.owed) this.redrive(offset);
+    this.#advance();
+  }
+
+  /** Finished records above the cursor. */
+  get finishedAhead(): number {
+    return this.#finished.size;
+  }
+
+  /** Records that are claimed, delayed or being set aside. */
+  get inFlight(): number {
+    return this.#held.size - this.#lost.size;
+  }
+
+  /** Records to be handed out again. */
+  get owed(): number {
+    return this.#owed.size + this.#lost.size;
+  }
+
+  /** Most deliveries of a record that is not finished. */
+  get highestAttempts(): number {
+    let highest = 0;
+    for (const { attempts } of this.#held.values()) highest = Math.max(highest, attempts);
+    for (const attempts of this.#attempts.values()) highest = Math.max(highest, attempts);
+    return highest;
+  }
+
+  /** When the oldest claim that stands was made; `null`: there is none. */
+  get oldestClaimMs(): number | null {
+    let oldest: number | null = null;
+    for (const { state, sinceMs } of this.#held.values()) {
+      if (state === "claimed" && sinceMs < (oldest ?? Infinity)) oldest = sinceMs;
+    }
+    return oldest;
+  }
+
+  /** Whether a group that began at the start of the log has been handed anything. */
+  get used(): boolean {
+    return this.#highWater > 0;
+  }
+
+  /** A time before which no record in flight is owed again; `Infinity`: none is in flight. */
+  get nextLapseMs(): number {
+    return this.#held.size === 0 ? Infinity : Math.min(this.#nextLapseMs, this.#lost.dueMs);
+  }
+
+  /** A time before which no last delivery lapses; `Infinity`: there is none. */
+  get nextSpentMs(): number {
+    return this.#held.size === 0 ? Infinity : this.#nextSpentMs;
+  }
+
+  /** Whether a poll might get something. */
+  hasWork(tail: number): boolean {
+    if (this.#room <= 0) return false;
+    if (this.#lost.next !== undefined) return true;
+    if (this.#lanes === null) {
+      return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
+    }
+    return this.#takesNew && (this.#lanes.hasReady || this.#lanes.needsScan(tail));
+  }
+
+  /** Records that wait for the end of their back-off. */
+  get delayed(): number {
+    return this.#delayed;
+  }
+
+  /** The caller fills them before `claim`; `null`: there are none. */
+  get lanes(): Lanes | null {
+    return this.#lanes;
+  }
+
+  /** Applies to later deliveries. */
+  setRules(rules: TrackerRules): void {
+    const before = this.#rules;
+    this.#rules = rules;
+    if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
+    if (rules.perKey === before.perKey) return;
+    this.#highWater = this.committed;
+    const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
+    for (const offset of this.#held.keys()) lanes?.held(offset);
+    // The scan finds what is owed from the cursor and the start of the log on.
+    this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
+    for (const [from, to] of this.#owed.runs(0, this.#placedBelow)) {
+      for (let offset = from; offset < to; offset++) lanes?.owed(offset);
+    }
+  }
+
+  /** Gives an unfinished job its own delivery limit. */
+  setLimit(offset: number, attempts: number): void {
+    if (this.stateOf(offset) === "finished") return;
+    this.#limits.set(offset, attempts);
+    const held = this.#held.get(offset);
+    if (held !== undefined) this.#lapsesAt(offset, held);
+  }
+
+  /** A job's own delivery limit; 0: it has none. */
+  ownLimit(offset: number): number {
+    return this.#limits.get(offset) ?? 0;
+  }
+
+  /** What has become of a record; `active` if it is held other than for a back-off. */
+  stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
+    const held = this.#held.get(offset);
+    if (held !== undefined) return held.state === "delayed" ? "retrying" : "active";
+    const isPassed = offset < this.committed || this.#finished.has(offset);
+    return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
+  }
+
+  /** Claimed, delayed, lost and buried records, in no order. */
+  get held(): ReadonlyMap<number, HeldView> {
+    return this.#held;
+  }
+
+  /** The lowest offset from `from` and the cursor on that is not finished. */
+  unfinishedFrom(from: number): number {
+    return this.#finished.gapFrom(Math.max(from, this.committed));
+  }
+
+  /** Runs of offsets between `from` and `to` that have been finished, redriven ones included. */
+  finishedRuns(from: number, to: number): [from: number, to: number][] {
+    const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
+    return runs.map(([start, end]) => [Math.max(start, from), Math.min(end, to)]);
+  }
+
+  /** Honours a claim that a predecessor journaled. */
+  restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched">): void {
+    this.#drop(offset);
+    const holder = { connection: -1, member: null };
+    this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder });
+  }
+
+  /** Queues an open record whose worker was lost after it had used `attempts`. */
+  lose(offset: number, attempts: number, token: number): void {
+    this.#drop(offset);
+    this.#hold(offset, { ...unheld("lost", attempts), token, wasLost: true });
+    this.#lost.add(offset);
+  }
+
+  get #room(): number {
+    return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.inFlight + this.#delayed;
+  }
+
+  #limitOf(offset: number): number {
+    return this.#limits.get(offset) ?? this.#rules.attempts ?? this.#maxAttempts;
+  }
+
+  get #takesNew(): boolean {
+    return this.#delayed < MAX_DELAYED;
+  }
+
+  /** Raises the delivery limit to at least `maxAttempts`. */
+  allowAttempts(maxAttempts: number): void {
+    this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
+  }
+
+  /** Lets go of everything whose time is up. */
+  expire(nowMs: number): void {
+    this.#lost.advance(nowMs);
+    if (nowMs < this.#nextLapseMs) return;
+    let next = Infinity;
+    let nextSpent = Infinity;
+    for (const [offset, held] of this.#held) {
+      const { attempts, untilMs, state, started, token } = held;
+      // A restored delay may exceed the limit until a poll raises that again.
+      const isLast = state === "claimed" && attempts >= this.#limitOf(offset);
+      if (untilMs > nowMs) {
+        next = Math.min(next, untilMs);
+        if (isLast) nextSpent = Math.min(nextSpent, untilMs);
+        continue;
+      }
+      if (state === "claimed" && started) this.#observer?.lapsed(offset, held);
+      if (isLast && started) {
+        this.bury(offset, token > 0);
+        this.#spent.push(offset);
+        continue;
+      }
+      const used = state === "claimed" && !started ? attempts - 1 : attempts;
+      if (token > 0) this.lose(offset, used, token);
+      else this.#owe(offset, used);
+      if (state === "claimed") this.#observer?.returned(offset, used, 0);
+    }
+    // A look at very many is not taken for each of them.
+    this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
+    this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
+  }
+
+  /** What ran out of attempts since the last call: to be set aside, then finished. */
+  takeSpent(): number[] {
+    if (this.#spent.length === 0) return [];
+    const spent = this.#spent;
+    this.#spent = [];
+    return spent;
+  }
+
+  /** Hands out records: reclaimed ones, then a lost one, then those owed, then new ones. */
+  claim(request: ClaimRequest): Claimed {
+    const { nowMs, tail, max, holder, token = 0, free = Infinity } = request;
+    this.expire(nowMs);
+    if (request.reclaim && holder.member !== null) this.#reserve(holder.member, holder.connection);
+    const claims: Claim[] = [];
+    const exhausted = this.takeSpent();
+    const give = (offset: number, attempts: number, wasLost = false): void => {
+      this.#drop(offset);
+      if (attempts >= this.#limitOf(offset)) {
+        this.#hold(offset, unheld("buried", attempts));
+        exhausted.push(offset);
+        return;
+      }
+      this.#hold(offset, {
+        attempts: attempts + 1,
+        state: "claimed",
+        sinceMs: nowMs,
+        untilMs: nowMs + request.visibilityMs,
+        holder,
+        reservedFor: -1,
+        token,
+        started: token === 0,
+        isPrefetched: claims.length >= free,
+        wasLost,
+      });
+      if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.#limitOf(offset));
+      claims.push({ offset, attempts: attempts + 1 });
+    };
+    for (const offset of this.#reservedFor(holder.connection)) {
+      if (claims.length >= max) break;
+      const { attempts } = this.#held.get(offset)!;
+      this.#observer?.returned(offset, attempts, 0);
+      give(offset, attempts);
+    }
+    // What is being set aside takes nobody's place.
+    const hasRoom = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
+    while (hasRoom()) {
+      const lost = this.#lost.next;
+      const offset = lost ?? this.#next(tail);
+      if (offset === undefined) break;
+      give(offset, this.attemptsOf(offset), lost !== undefined);
+    }
+    const left = this.#lanes?.hasReady ?? (!this.#owed.empty || this.#highWater < tail);
+    claims.sort((one, other) => one.offset - other.offset);
+    return { claims, exhausted, capped: claims.length < max && left };
+  }
+
+  /** The next record to hand out. */
+  #next(tail: number): number | undefined {
+    if (this.#lanes !== null) {
+      const offset = this.#takesNew ? this.#lanes.take(this.#isWaiting) : undefined;
+      this.#highWater = Math.max(this.#highWater, (offset ?? -1) + 1);
+      return offset;
+    }
+    if (!this.#owed.empty) return this.#owed.first;
+    while (this.#highWater < tail && this.#takesNew) {
+      const offset = this.#finished.gapFrom(this.#highWater);
+      this.#highWater = Math.min(offset + 1, tail);
+      if (offset < tail && !this.#held.has(offset)) return offset;
+    }
+    return undefined;
+  }
+
+  readonly #isWaiting = (offset: number): boolean => this.stateOf(offset) === "waiting";
+
+  /** Takes back claims that never reached their holder: no attempt is counted. */
+  takeBack(claims: readonly Claim[]): void {
+    for (const { offset, attempts } of claims) {
+      if (this.#held.get(offset)?.attempts === attempts) this.#undo(offset, attempts);
+    }
+  }
+
+  /** Undoes a record's latest delivery, unless a worker lost it; `false` if another is named. */
+  refund(offset: number, attempts: number, token = 0): boolean {
+    const held = this.#held.get(offset);
+    const isLatest = held === undefined
+      ? this.attemptsOf(offset) === attempts
+      : isClaim(held, attempts, token);
+    if (attempts === 0 || !isLatest) return false;
+    this.#undo(offset, attempts);
+    // The lapse was journaled as a failed delivery.
+    if (held === undefined) this.#observer?.returned(offset, attempts - 1, 0);
+    return true;
+  }
+
+  /** Whether a record is claimed by another delivery than the one that is named. */
+  isClaimedByOther(offset: number, attempts: number, token: number): boolean {
+    const held = this.#held.get(offset);
+    return held?.state === "claimed" && !isClaim(held, attempts, token);
+  }
+
+  /** The handler of a claim has started, so the claim counts as an attempt. */
+  start(offset: number, nowMs: number): void {
+    const held = this.#held.get(offset);
+    if (held?.state !== "claimed" || held.started) return;
+    [held.started, held.isPrefetched] = [true, false];
+    this.#lost.started(offset, nowMs);
+  }
+
+  /** Ends a back-off now; returns whether there was one. */
+  promote(offset: number): boolean {
+    const held = this.#held.get(offset);
+    if (held?.state !== "delayed") return false;
+    this.#owe(offset, held.attempts);
+    this.#observer?.returned(offset, held.attempts, 0);
+    return true;
+  }
+
+  /** Where an offset stands that a client names; `tail`: end of the log. */
+  whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
+    if (offset >= tail) return "outside";
+    if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
+    if (offset < this.committed || this.#finished.has(offset)) return "finished";
+    const known = offset < this.#highWater || offset < this.#inheritedBelow;
+    return known ? "open" : "not_handed_out";
+  }
+
+  /** Offsets directly below one that were settled without a delivery. */
+  skippedBefore(offset: number): number {
+    return this.#skippedBefore.get(offset) ?? 0;
+  }
+
+  /** Whether `trim` would find anything. */
+  reachesBelow(base: number): boolean {
+    return this.#trimmedTo < base && Math.min(this.committed, this.#owed.first ?? base) < base;
+  }
+
+  /** A record is done with, whoever holds it. */
+  finish(offset: number): void {
+    this.#drop(offset);
+    this.#lanes?.finished(offset);
+    this.#limits.delete(offset);
+    this.#skippedBefore.delete(offset);
+    if (offset >= this.committed) {
+      this.#finished.add(offset);
+      this.#advance();
+    }
+    this.#observer?.finished(offset, offset >= this.committed);
+  }
+
+  /** A record turned out to be none: it is finished, and the next one says so. */
+  skip(offset: number): void {
+    const before = this.#skippedBefore.get(offset) ?? 0;
+    this.finish(offset);
+    this.#skippedBefore.set(offset + 1, before + 1);
+  }
+
+  /**
+   * Everything below `base` was removed from the log, but `spared` can still be read. Answers how
+   * much of the rest was not finished.
+   */
+  trim(base: number, spared: Iterable<number> = []): number {
+    const removed = new OffsetSet();
+    if (base > 0) removed.add(0, base);
+    for (const offset of spared) {
+      const state = offset < base ? this.stateOf(offset) : "finished";
+      if (state !== "finished") removed.delete(offset);
+      // No scan will come to it.
+      const isPlaced = this.#owed.has(offset) && offset < this.#placedBelow;
+      if (state === "waiting" && !isPlaced) this.#owe(offset, this.attemptsOf(offset));
+    }
+    this.#placedBelow = this.#trimmedTo = base;
+    const { committed } = this;
+    let trimmed = 0;
+    for (const offset of this.#held.keys()) {
+      if (!removed.has(offset)) continue;
+      if (offset < committed) trimmed++;
+      this.#lanes?.finished(offset);
+      this.#drop(offset);
+    }
+    for (const known of [this.#attempts, this.#limits]) {
+      for (const offset of known.keys()) if (removed.has(offset)) known.delete(offset);
+    }
+    const skippedFrom = Math.max(committed, this.#finished.lastEnd(base));
+    if (skippedFrom < base && removed.gapFrom(skippedFrom) === base) {
+      this.#skippedBefore.set(base, base - skippedFrom);
+    }
+    trimmed += this.#owed.sizeBelow(committed) - this.#finished.size;
+    for (const [from, to] of removed.runs()) {
+      this.#owed.delete(from, to);
+      if (to > committed) this.#finished.add(Math.max(from, committed), to);
+    }
+    trimmed += this.#finished.size - this.#owed.sizeBelow(committed);
+    this.#advance();
+    this.#observer?.trimmed(base);
+    return trimmed;
+  }
+
+  /**
+   * Gives a record back, at once or after `delayMs`. With `attempts` only that delivery, while it
+   * stands: else it is `stale`. `spent`: it was the last one, and the record is to be set aside.
+   */
+  release(
+    offset: number,
+    attempts: number,
+    delayMs: number,
+    nowMs: number,
+    token = 0,
+  ): "owed" | "stale" | "spent" {
+    const held = this.#held.get(offset);
+    const isCurrent = stands(held, attempts, token, nowMs) || wasLostBy(held, token) ||
+      this.#isInherited(offset, attempts);
+    if (attempts !== 0 && !isCurrent) return "stale";
+    if (held?.state === "buried") return "owed";
+    const deliveries = attempts || this.attemptsOf(offset);
+    if (deliveries >= this.#limitOf(offset)) {
+      this.#drop(offset);
+      this.#hold(offset, unheld("buried", deliveries));
+      return "spent";
+    }
+    this.schedule(offset, deliveries, delayMs, nowMs);
+    this.#observer?.returned(offset, deliveries, delayMs);
+    return "owed";
+  }
+
+  /** Makes an open record that has had `attempts` deliveries due after `delayMs`. */
+  schedule(offset: number, attempts: number, delayMs: number, nowMs: number): void {
+    if (delayMs === 0) return this.#owe(offset, attempts);
+    this.#drop(offset);
+    this.#hold(offset, {
+      ...unheld("delayed", attempts),
+      sinceMs: nowMs,
+      untilMs: nowMs + delayMs,
+    });
+  }
+
+  /** Lets a delivery that stands stand until `extendMs` from now; `false` when it does not. */
+  extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
+    const held = this.#held.get(offset);
+    if (!stands(held, attempts, token, nowMs)) return false;
+    held!.untilMs = nowMs + extendMs;
+    this.#lapsesAt(offset, held!);
+    return true;
+  }
+
+  attemptsOf(offset: number): number {
+    return this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
+  }
+
+  /** Keeps an open record from everybody while it is being set aside. */
+  bury(offset: number, wasLost = false): void {
+    const attempts = this.attemptsOf(offset);
+    this.#drop(offset);
+    this.#hold(offset, { ...unheld("buried", attempts), wasLost });
+  }
+
+  /** Records could not be set aside: they are owed again, as they were. */
+  unbury(offsets: readonly number[]): void {
+    for (const offset of offsets) {
+      const held = this.#held.get(offset);
+      if (held?.state === "buried") this.#owe(offset, held.attempts);
+    }
+  }
+
+  /** Puts a finished record back, with all its attempts; the cursor never moves back. */
+  redrive(offset: number): void {
+    this.#finished.delete(offset);
+    this.#owe(offset, 0);
+    if (offset < this.#trimmedTo) this.#trimmedTo = 0;
+  }
+
+  /** Whether a predecessor may have made this delivery, and the record has had none since. */
+  #isInherited(offset: number, attempts: number): boolean {
+    return offset < this.#inheritedBelow && this.#held.get(offset)?.state !== "claimed" &&
+      attempts === this.attemptsOf(offset) + 1;
+  }
+
+  #owe(offset: number, attempts: number): void {
+    this.#drop(offset);
+    this.#owed.add(offset);
+    this.#lanes?.owed(offset);
+    if (attempts > 0) this.#attempts.set(offset, attempts);
+  }
+
+  /** Makes a record wait as it did before delivery number `attempts`. */
+  #undo(offset: number, attempts: number): void {
+    if (this.#held.get(offset)?.wasLost) this.lose(offset, attempts - 1, 0);
+    else this.#owe(offset, attempts - 1);
+  }
+
+  #hold(offset: number, held: Held): void {
+    this.#held.set(offset, held);
+    if (held.state === "delayed") this.#delayed++;
+    this.#lanes?.held(offset);
+    this.#lapsesAt(offset, held);
+  }
+
+  #lapsesAt(offset: number, { attempts, untilMs }: Pick<Held, "attempts" | "untilMs">): void {
+    this.#nextLapseMs = Math.min(this.#nextLapseMs, untilMs);
+    if (attempts >= this.#limitOf(offset)) this.#nextSpentMs = Math.min(this.#nextSpentMs, untilMs);
+  }
+
+  /** Forgets who holds a record and that it is owed. */
+  #drop(offset: number): void {
+    const held = this.#held.get(offset);
+    if (held !== undefined) {
+      this.#held.delete(offset);
+      if (held.reservedFor >= 0) this.#reserved--;
+      if (held.state === "delayed") this.#delayed--;
+      if (held.wasLost) this.#lost.delete(offset);
+      return;
+    }
+    if (!this.#owed.empty) this.#owed.delete(offset);
+    this.#attempts.delete(offset);
+  }
+
+  #advance(): void {
+    const end = this.#finished.gapFrom(this.committed);
+    if (end === this.committed) return;
+    this.#finished.delete(this.committed, end);
+    this.committed = end;
+    this.#highWater = Math.max(this.#highWater, end);
+  }
+
+  /** Once per connection, and only for one newer than all that did it before. */
+  #reserve(member: string, connection: number): void {
+    const last = this.#reclaims.get(member) ?? -1;
+    if (connection <= last) return;
+    this.#reclaims.delete(member);
+    this.#reclaims.set(member, connection);
+    if (this.#reclaims.size > MAX_RECLAIMS) {
+      this.#reclaims.delete(this.#reclaims.keys().next().value!);
+    }
+    for (const held of this.#held.values()) {
+      const { state, holder } = held;
+      if (state !== "claimed" || holder!.member !== member) continue;
+      if (holder!.connection >= connection) continue;
+      if (held.reservedFor < 0) this.#reserved++;
+      held.reservedFor = connection;
+    }
+  }
+
+  #reservedFor(connection: number): number[] {
+    if (this.#reserved === 0) return [];
+    const offsets: number[] = [];
+    for (const [offset, { reservedFor }] of this.#held) {
+      if (reservedFor === connection) offsets.push(offset);
+    }
+    return offsets.sort((one, other) => one - other);
+  }
+}
+
+/** A record that has no holder and does not lapse. */
+function unheld(state: Held["state"], attempts: number): Held {
+  return {
+    attempts,
+    state,
+    sinceMs: 0,
+    untilMs: Infinity,
+    holder: null,
+    reservedFor: -1,
+    token: 0,
+    started: true,
+    isPrefetched: false,
+    wasLost: false,
+  };
+}
+
+/** Whether a record is claimed by the delivery that is named. Token 0 names none. */
+function isClaim(held: Held, attempts: number, token: number): boolean {
+  return held.state === "claimed" && held.attempts === attempts &&
+    (token === 0 || held.token === token || held.token === ANY_TOKEN);
+}
+
+/** Whether a delivery holds a record now. A worker's does until another may have got the record. */
+function stands(held: Held | undefined, attempts: number, token: number, nowMs: number): boolean {
+  if (held === undefined || !isClaim(held, attempts, token)) return false;
+  return token !== 0 || held.untilMs > nowMs;
+}
+
+/** Whether the claim of `token` has lapsed, and the record was not delivered since. */
+function wasLostBy(held: Held | undefined, token: number): boolean {
+  return held?.state === "lost" && token !== 0 && held.token === token;
+}

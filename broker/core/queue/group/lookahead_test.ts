@@ -1,0 +1,149 @@
+// Priorities and key order behind a backlog that does not fit into the lanes.
+
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { FieldWriter } from "../journal/fields.ts";
+import { writeStamped } from "../journal/job_stamp.ts";
+import { NO_BLOCK } from "../../stream/record_batch.ts";
+import { GroupWorld, PLAIN_POLL } from "../testing/group_fixture.ts";
+import type { GroupTracker } from "./group_tracker.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import { type LaneLimits, Lanes } from "./priority_lanes.ts";
+import { scanLanes } from "./scan_lanes.ts";
+
+interface ModelJob {
+  readonly offset: number;
+  readonly key: number | null;
+  readonly priority: number;
+  state: "waiting" | "active" | "finished";
+}
+
+function blockOf(key: number | null): Uint8Array {
+  return key === null ? NO_BLOCK : new FieldWriter(13).uint(1, 1).uint(4, 4).uint(4, key).uint(4, 0)
+    .written;
+}
+
+/** Lanes with a limit of one job per key, over a log in memory with pages of one record. */
+function model(limits: LaneLimits) {
+  const lanes = new Lanes(1, limits);
+  const jobs: ModelJob[] = [];
+  const at = (first: number) => {
+    const { key, priority } = jobs[first]!;
+    const out = new FieldWriter(128);
+    const stamp = { kind: 0, name: "p", priority, attempts: 0, request: 0, timeMs: 0, link: 0 };
+    writeStamped(out, blockOf(key), stamp);
+    return { first, payloads: [NO_BLOCK], blocks: [out.written.subarray(4)] };
+  };
+  const shard = { base: 0, tail: 0, active: true };
+  const on = { shard, pages: { at }, journal: { jobs: { hasPriorities: true } } };
+  const stateOf = (offset: number) => jobs[offset]!.state;
+  const unfinishedFrom = (from: number): number =>
+    jobs[from]?.state === "finished" ? unfinishedFrom(from + 1) : from;
+  const tracker = { lanes, stateOf, unfinishedFrom } as unknown as GroupTracker;
+  return {
+    jobs,
+    add(key: number | null, priority: number): void {
+      shard.tail = jobs.push({ offset: jobs.length, key, priority, state: "waiting" });
+    },
+    async take(waitsForCheck = true): Promise<ModelJob | undefined> {
+      do {
+        do await scanLanes(on as unknown as GroupShard, tracker, lanes); while (
+          waitsForCheck && lanes.needsScan(jobs.length)
+        );
+        const job = jobs[lanes.take((offset) => stateOf(offset) === "waiting") ?? -1];
+        if (job !== undefined) return Object.assign(job, { state: "active" });
+      } while (lanes.needsScan(jobs.length));
+    },
+    settle(job: ModelJob, state: "waiting" | "finished"): void {
+      job.state = state;
+      lanes[state === "waiting" ? "owed" : "finished"](job.offset);
+    },
+    /** The jobs that key order allows to start. */
+    heads: (): ModelJob[] =>
+      jobs.filter(({ offset, key, state }) =>
+        state === "waiting" &&
+        (key === null || jobs.find((job) => job.key === key && job.state !== "finished") ===
+            jobs[offset])
+      ),
+  };
+}
+
+const JOB = fc.tuple(fc.option(fc.nat(9)), fc.constantFrom(0, 0, 3, 7));
+
+Deno.test("the highest priority that key order allows runs next, behind any backlog", async () => {
+  const steps = fc.array(fc.option(JOB, { freq: 3 }), { size: "large" });
+  await fc.assert(fc.asyncProperty(steps, fc.boolean(), async (steps, isBoundByLanes) => {
+    const [waiting, lanes] = isBoundByLanes ? [1000, 2] : [2, 1000];
+    const { add, take, settle, heads } = model({ waiting, lanes, ahead: 1000 });
+    for (const step of [...steps, ...steps.map(() => null)]) {
+      if (step !== null) {
+        add(...step);
+        continue;
+      }
+      const allowed = heads();
+      const job = await take();
+      assert(job === undefined ? allowed.length === 0 : allowed.includes(job));
+      if (job === undefined) continue;
+      assertEquals(job.priority, Math.max(...allowed.map(({ priority }) => priority)));
+      settle(job, "finished");
+    }
+  }));
+});
+
+Deno.test("with full quotas, retries and cancels, key order holds and no job is lost", async () => {
+  const action = fc.constantFrom("add", "add", "add", "take", "take", "finish", "retry", "cancel");
+  const steps = fc.array(fc.tuple(action, JOB, fc.nat(99)), { size: "large" });
+  await fc.assert(fc.asyncProperty(steps, async (steps) => {
+    const { jobs, add, take, settle, heads } = model({ waiting: 3, lanes: 2, ahead: 2 });
+    const having = (state: string) => jobs.filter((job) => job.state === state);
+    const takeInOrder = async () => {
+      const [allowed, job] = [heads(), await take(false)];
+      assert(job === undefined || allowed.includes(job));
+      return job;
+    };
+    for (const [action, job, dice] of steps) {
+      const among = having(action === "cancel" ? "waiting" : "active");
+      const chosen = among[dice % among.length];
+      if (action === "add") add(...job);
+      else if (action === "take") await takeInOrder();
+      else if (chosen) settle(chosen, action === "retry" ? "waiting" : "finished");
+    }
+    for (const job of having("active")) settle(job, "finished");
+    for (let job; (job = await takeInOrder());) settle(job, "finished");
+    assertEquals(having("waiting"), []);
+  }));
+});
+
+Deno.test("a backlog of one priority does not hide a higher one", async () => {
+  const { add, take, settle } = model({ waiting: 4, lanes: 4, ahead: 4 });
+  for (const priority of [0, 3, 7]) for (let n = 0; n < 20; n++) add(null, priority);
+  const order: number[] = [];
+  for (let job; (job = await take()); settle(job, "finished")) order.push(job.priority);
+  assertEquals(order, [7, 3, 0].flatMap((priority) => Array(20).fill(priority)));
+});
+
+Deno.test("an urgent job passes 110,000 keys but not its own, also after a restart", async () => {
+  const world = await GroupWorld.open();
+  let sequence = 0;
+  const add = async (keys: number[], priority: number): Promise<number> => {
+    const fields = { publisher: null, attempts: 0, id: null, dedupeMs: 0, dueMs: null };
+    const jobs = keys.map((key) => (
+      { ...fields, payload: Uint8Array.of(1), block: blockOf(key), priority, replace: false }
+    ));
+    const added = await world.groups.jobs.add({ producer: "p", sequence: ++sequence, jobs }, null);
+    return added[0]!.offset!;
+  };
+  const next = async () => (await world.group().poll(PLAIN_POLL))[0]!.offset;
+  await world.groups.configure("workers", { key_concurrency: 1 });
+  for (let from = 0; from < 110_000; from += 1000) {
+    await add(Array.from({ length: 1000 }, (_, n) => from + n), 0);
+  }
+  assertEquals(await next(), 0);
+  await add([109_999], 7);
+  const urgent = await add([200_000], 7);
+  assertEquals([await next(), await next()], [urgent, 1]);
+  const another = await add([200_001], 5);
+  await world.restart();
+  assertEquals([await next(), await next()], [another, 2]);
+  await world.close();
+});

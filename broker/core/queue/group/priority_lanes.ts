@@ -1,0 +1,197 @@
+// Chooses the next job of a group that has priorities or a limit per key (spec/jobs.md §4). A lane
+// holds the waiting offsets of one key, or the keyless ones of one priority. Pure, and derived from
+// the log. Rules: a lane gives its lowest offset; ready lanes of the highest priority take turns.
+
+import { Ring } from "../../ring.ts";
+import { type LaneJob, Lookahead } from "./lookahead.ts";
+
+const PRIORITIES = 8;
+
+/** What bounds the memory of one group's lanes. */
+export interface LaneLimits {
+  /** The scan pauses at this many waiting jobs, or lanes. */
+  readonly waiting: number;
+  readonly lanes: number;
+  /** Waiting jobs beyond the scan, for each priority above 0. */
+  readonly ahead: number;
+}
+
+const LIMITS: LaneLimits = { waiting: 1_000_000, lanes: 100_000, ahead: 20_000 };
+
+interface Lane {
+  /** The key's hash, or for keyless jobs -1 - priority. */
+  readonly id: number;
+  /** A min-heap of `offset * PRIORITIES + priority`. Some may no longer be waiting. */
+  readonly waiting: number[];
+  /** Jobs that are claimed or in their back-off. */
+  held: number;
+  isReady: boolean;
+}
+
+/** The lanes of one group. */
+export class Lanes {
+  /** Offsets below have been placed. */
+  scanned = 0;
+  /** Held or owed offsets whose lane is not known. Nothing is taken until they are placed. */
+  readonly unplaced = new Set<number>();
+  /** Prioritized jobs from `scanned` on. */
+  readonly ahead: Lookahead;
+  /** Whether any job of the shard has a priority; set by the scan. */
+  hasPriorities = (): boolean => false;
+  /** The order check of `ahead` that is in progress. */
+  checking: Promise<void> | null = null;
+  readonly #limits: LaneLimits;
+  readonly #lanes = new Map<number, Lane>();
+  readonly #held = new Map<number, { readonly lane: Lane; readonly job: number }>();
+  /** Highest priority first. */
+  readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
+  #waiting = 0;
+
+  /** `perKey`: held jobs of one key; with `Infinity`, keys are ignored. */
+  constructor(readonly perKey: number, limits = LIMITS) {
+    this.#limits = limits;
+    const enqueue = ({ offset, lane, priority }: LaneJob): void =>
+      this.#enqueue(this.#laneOf(lane), offset * PRIORITIES + priority);
+    this.ahead = new Lookahead({ scanned: () => this.scanned, enqueue }, PRIORITIES, limits.ahead);
+  }
+
+  /** Whether the scan has to pause. */
+  get isFull(): boolean {
+    return this.#waiting >= this.#limits.waiting || this.#lanes.size >= this.#limits.lanes;
+  }
+
+  /** Whether `take` may find a job. */
+  get hasReady(): boolean {
+    return this.#ready.some(({ length }) => length > 0);
+  }
+
+  /** Whether there are records to place. */
+  needsScan(tail: number): boolean {
+    if (this.unplaced.size > 0) return true;
+    if (this.scanned >= tail) return false;
+    if (!this.isFull) return true;
+    return this.hasPriorities() && (this.ahead.cursor < tail || this.ahead.unchecked > 0);
+  }
+
+  /** The id of a job's lane. */
+  idOf(key: Uint8Array | null, priority: number): number {
+    return key === null || this.perKey === Infinity ? -1 - priority : hashOf(key);
+  }
+
+  /** Puts an unfinished job into its lane. */
+  place(offset: number, key: Uint8Array | null, priority: number, isHeld: boolean): void {
+    const isPlaced = !this.unplaced.delete(offset) && this.ahead.has(offset);
+    if (!isPlaced && !this.#held.has(offset)) {
+      const lane = this.#laneOf(this.idOf(key, priority));
+      const job = offset * PRIORITIES + priority;
+      if (isHeld) this.#hold(lane, offset, job);
+      else this.#enqueue(lane, job);
+    }
+    if (offset < this.scanned) this.ahead.scanned(offset);
+  }
+
+  /** The next offset to deliver, which counts as held from now on. */
+  take(isWaiting: (offset: number) => boolean): number | undefined {
+    while (this.unplaced.size === 0) {
+      const lane = this.#ready.find(({ length }) => length > 0)?.shift();
+      if (lane === undefined) break;
+      lane.isReady = false;
+      if (!this.#hasRoom(lane)) continue;
+      const job = popLowest(lane.waiting);
+      this.#waiting--;
+      const offset = Math.floor(job / PRIORITIES);
+      this.ahead.taken(offset);
+      const { waiting, lanes } = this.#limits;
+      if (2 * this.#waiting < waiting && 2 * this.#lanes.size < lanes) this.ahead.shrink();
+      const isTaken = isWaiting(offset);
+      if (isTaken) this.#hold(lane, offset, job);
+      this.#update(lane);
+      if (isTaken) return offset;
+    }
+    return undefined;
+  }
+
+  /** The tracker holds a job, whether or not it came from `take`. */
+  held(offset: number): void {
+    if (!this.#held.has(offset)) this.unplaced.add(offset);
+  }
+
+  /** A job is to be delivered again. */
+  owed(offset: number): void {
+    const held = this.#held.get(offset);
+    if (held === undefined) return void this.unplaced.add(offset);
+    this.#held.delete(offset);
+    held.lane.held--;
+    this.#enqueue(held.lane, held.job);
+  }
+
+  finished(offset: number): void {
+    this.ahead.finished(offset);
+    const held = this.#held.get(offset);
+    if (held === undefined) return void this.unplaced.delete(offset);
+    this.#held.delete(offset);
+    held.lane.held--;
+    this.#update(held.lane);
+  }
+
+  #laneOf(id: number): Lane {
+    let lane = this.#lanes.get(id);
+    if (lane === undefined) {
+      this.#lanes.set(id, lane = { id, waiting: [], held: 0, isReady: false });
+    }
+    return lane;
+  }
+
+  #hold(lane: Lane, offset: number, job: number): void {
+    this.#held.set(offset, { lane, job });
+    lane.held++;
+  }
+
+  #enqueue(lane: Lane, job: number): void {
+    push(lane.waiting, job);
+    this.#waiting++;
+    this.#update(lane);
+  }
+
+  #hasRoom({ id, held }: Lane): boolean {
+    return id < 0 || held < this.perKey;
+  }
+
+  #update(lane: Lane): void {
+    const first = lane.waiting[0];
+    if (first === undefined && lane.held === 0) this.#lanes.delete(lane.id);
+    if (first === undefined || lane.isReady || !this.#hasRoom(lane)) return;
+    lane.isReady = true;
+    this.#ready[PRIORITIES - 1 - first % PRIORITIES]!.push(lane);
+  }
+}
+
+/** 52 bits. Keys that collide share a limit, which is stricter than asked and never wrong. */
+function hashOf(key: Uint8Array): number {
+  let [low, high] = [0x811c9dc5, key.length];
+  for (const byte of key) {
+    low = Math.imul(low ^ byte, 0x01000193);
+    high = Math.imul(high ^ high >>> 15 ^ byte, 0x9e3779b1);
+  }
+  return (high >>> 12) * 2 ** 32 + (low >>> 0);
+}
+
+function push(heap: number[], value: number): void {
+  let at = heap.length;
+  for (; at > 0 && heap[(at - 1) >> 1]! > value; at = (at - 1) >> 1) {
+    heap[at] = heap[(at - 1) >> 1]!;
+  }
+  heap[at] = value;
+}
+
+function popLowest(heap: number[]): number {
+  const [lowest, last] = [heap[0]!, heap.pop()!];
+  let at = 0;
+  for (let child = 1; child < heap.length; at = child, child = 2 * at + 1) {
+    if (child + 1 < heap.length && heap[child + 1]! < heap[child]!) child++;
+    if (heap[child]! >= last) break;
+    heap[at] = heap[child]!;
+  }
+  if (heap.length > 0) heap[at] = last;
+  return lowest;
+}

@@ -1,0 +1,29 @@
+// The records behind dead letters, with their causes, as many as fit one answer.
+
+import type { DeadLetterCause } from "../journal/journal_format.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import { readClaims } from "../shared/read_claims.ts";
+import type { ClaimedRecord } from "../shared/read_claims.ts";
+
+/** Most records of one answer; each may lie in another part of the log. */
+const MAX_RECORDS = 256;
+
+/** A record that was set aside. */
+export type DeadLetter = ClaimedRecord & DeadLetterCause;
+
+/** The first of `offsets`, ascending, that the log still holds. @throws {StorageError} */
+export async function readDeadLetters(
+  { journal, pages, shard }: GroupShard,
+  group: string,
+  offsets: readonly number[],
+): Promise<DeadLetter[]> {
+  const held = offsets.filter((offset) => pages.has(offset) && offset < shard.tail).slice(
+    0,
+    MAX_RECORDS,
+  );
+  const { records } = await readClaims(pages, held.map((offset) => ({ offset, attempts: 0 })));
+  return records.map((record) => {
+    const { attempts = 0, reason = "" } = journal.deadLetters(group).get(record.offset) ?? {};
+    return { ...record, attempts, reason };
+  });
+}

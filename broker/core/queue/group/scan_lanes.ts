@@ -1,0 +1,106 @@
+// Reads keys and priorities from the log into a group's lanes. Rule: if the shard has priorities, a
+// scan ends only when it has looked as far as the tail, so that the next delivery respects them.
+
+import { TrimmedError } from "@felix/storage";
+import { keyIn, priorityIn } from "../journal/job_stamp.ts";
+import type { GroupTracker } from "./group_tracker.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import type { Lanes } from "./priority_lanes.ts";
+import type { LaneJob } from "./lookahead.ts";
+import { blockAt, type RecordPage } from "../shared/record_pages.ts";
+
+/** Disk reads per call without priorities, so that a new leader delivers while it scans. */
+const MAX_READS = 256;
+/** Deliveries wait for the order check of this many jobs. That of fewer runs in the background. */
+const BULK_CHECK = 1000;
+
+/** Places the next part of what is not placed yet. One call at a time. @throws {StorageError} */
+export async function scanLanes(
+  on: GroupShard,
+  tracker: GroupTracker,
+  lanes: Lanes,
+): Promise<void> {
+  const { shard, pages, journal } = on;
+  lanes.hasPriorities = () => journal.jobs.hasPriorities;
+  const place = (page: RecordPage, offset: number): void => {
+    const state = tracker.stateOf(offset);
+    if (state === "finished") return lanes.finished(offset);
+    const block = blockAt(page, offset);
+    lanes.place(offset, keyIn(block), priorityIn(block), state !== "waiting");
+  };
+  try {
+    for (const offset of [...lanes.unplaced].sort((one, other) => one - other)) {
+      if (!pages.has(offset)) lanes.finished(offset);
+      else place(await pages.at(offset), offset);
+    }
+    const { tail } = shard;
+    const maxReads = lanes.hasPriorities() ? Infinity : MAX_READS;
+    for (let reads = 0; reads < maxReads && lanes.scanned < tail && !lanes.isFull;) {
+      if (lanes.scanned < shard.base) lanes.ahead.trim(shard.base);
+      const from = lanes.scanned = tracker.unfinishedFrom(Math.max(lanes.scanned, shard.base));
+      if (from >= tail) break;
+      let page = pages.at(from);
+      if (page instanceof Promise) [page, reads] = [await page, reads + 1];
+      lanes.scanned = Math.min(page.first + page.payloads.length, tail);
+      for (let offset = from; offset < lanes.scanned; offset++) place(page, offset);
+    }
+    if (lanes.hasPriorities()) await lookAhead(on, tracker, lanes, tail);
+  } catch (error) {
+    // Retention was faster; the next call starts at the new base.
+    if (!(error instanceof TrimmedError)) throw error;
+  }
+}
+
+async function lookAhead(
+  on: GroupShard,
+  tracker: GroupTracker,
+  lanes: Lanes,
+  tail: number,
+): Promise<void> {
+  const { ahead } = lanes;
+  for (let from = ahead.cursor; from < tail; from = ahead.cursor) {
+    await readWaiting(on, tracker, lanes, from, tail, (to, jobs) => ahead.read(from, to, jobs));
+  }
+  if (ahead.unchecked === 0) return;
+  const checking = lanes.checking ??= checkOrder(on, tracker, lanes).finally(() => {
+    lanes.checking = null;
+  });
+  if (ahead.unchecked >= BULK_CHECK || !lanes.hasReady) await checking;
+  // The jobs remain unchecked, so the next scan tries again.
+  else checking.catch(() => {});
+}
+
+async function checkOrder(on: GroupShard, tracker: GroupTracker, lanes: Lanes): Promise<void> {
+  const check = lanes.ahead.check((offset) => tracker.stateOf(offset) === "waiting");
+  for (let from = lanes.scanned; from < check.end;) {
+    if (!on.shard.active || tracker.lanes !== lanes) return;
+    await readWaiting(on, tracker, lanes, from, check.end, (to, jobs) => {
+      jobs.forEach(check.visit);
+      from = to;
+    });
+  }
+  check.finish();
+}
+
+/** Reads one page. `use` is called in the turn in which its jobs were found waiting. */
+async function readWaiting(
+  { shard, pages }: GroupShard,
+  tracker: GroupTracker,
+  lanes: Lanes,
+  from: number,
+  end: number,
+  use: (to: number, jobs: readonly LaneJob[]) => void,
+): Promise<void> {
+  const first = tracker.unfinishedFrom(Math.max(from, shard.base));
+  if (first >= end) return use(end, []);
+  const page = await pages.at(first);
+  const to = Math.min(page.first + page.payloads.length, end);
+  const jobs: LaneJob[] = [];
+  for (let offset = first; offset < to; offset++) {
+    if (tracker.stateOf(offset) !== "waiting") continue;
+    const block = blockAt(page, offset);
+    const priority = priorityIn(block);
+    jobs.push({ offset, lane: lanes.idOf(keyIn(block), priority), priority });
+  }
+  use(to, jobs);
+}

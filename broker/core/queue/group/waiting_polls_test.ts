@@ -1,0 +1,140 @@
+// Polls that wait: what wakes them, whom a record goes to, and that they cost nothing while idle
+// (spec/semantics.md §8.2, §12).
+
+import { assertEquals } from "@std/assert";
+import { GroupWorld, settled } from "../testing/group_fixture.ts";
+import type { GroupWorldOptions } from "../testing/group_fixture.ts";
+import type { PollRequest } from "../shared/group_types.ts";
+
+/** A poll that is under way, and what came of it. */
+class Poll {
+  result: string | null = null;
+  readonly #gone = new AbortController();
+
+  constructor(world: GroupWorld, max = 10, options: Partial<PollRequest> = {}) {
+    const request = {
+      waitMs: 30_000,
+      ...options,
+      hurry: this.#gone.signal,
+      gone: this.#gone.signal,
+    };
+    world.poll(max, request).then((result) => this.result = result);
+  }
+
+  /** The client goes away. */
+  cancel(): void {
+    this.#gone.abort();
+  }
+}
+
+function test(
+  name: string,
+  records: number,
+  body: (world: GroupWorld) => Promise<void>,
+  options: GroupWorldOptions = {},
+): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, options);
+    await body(world);
+    await world.close();
+    await settled();
+    assertEquals(world.time.armed, 0, "timers are left");
+  });
+}
+
+test("QU39 an append wakes a waiting poll", 1, async (world) => {
+  await world.poll(1);
+  const poll = new Poll(world);
+  await world.time.pass(1000);
+  assertEquals(poll.result, null);
+  await world.append(1);
+  await settled();
+  assertEquals(poll.result, "1#1");
+});
+
+test("QU40, QU41 a return and a lapse wake a waiting poll", 2, async (world) => {
+  await world.poll(2, { visibilityMs: 2000 });
+  const [first, second] = [new Poll(world, 1), new Poll(world, 1)];
+  await settled();
+  world.group().nack(1, 1, 0);
+  await settled();
+  assertEquals([first.result, second.result], ["1#2", null]);
+  await world.time.pass(1999);
+  assertEquals(second.result, null);
+  await world.time.pass(1);
+  assertEquals(second.result, "0#2");
+});
+
+test("a delayed return wakes a waiting poll when its time has come", 1, async (world) => {
+  await world.poll(1);
+  const poll = new Poll(world);
+  await settled();
+  world.group().nack(0, 1, 5000);
+  await world.time.pass(4999);
+  assertEquals(poll.result, null);
+  await world.time.pass(1);
+  assertEquals(poll.result, "0#2");
+});
+
+test("QU42 a client that went away is handed nothing", 0, async (world) => {
+  const poll = new Poll(world);
+  await world.time.pass(1000);
+  poll.cancel();
+  await world.append(1);
+  await settled();
+  assertEquals([poll.result, await world.poll(1)], ["", "0#1"]);
+});
+
+test("QU43 a poll waits 30 seconds at most", 0, async (world) => {
+  const poll = new Poll(world, 1, { waitMs: 60_000 });
+  await world.time.pass(29_999);
+  assertEquals(poll.result, null);
+  await world.time.pass(1);
+  assertEquals(poll.result, "");
+});
+
+test("QU45 a poll that met the bound is woken by an ack", 3, async (world) => {
+  assertEquals(await world.poll(3), "0#1 1#1");
+  const poll = new Poll(world, 3);
+  await settled();
+  assertEquals([poll.result, world.counters.capped], [null, 2]);
+  await world.group().ack(0);
+  await settled();
+  assertEquals(poll.result, "2#1");
+}, { maxInFlight: 2 });
+
+test("one record wakes one poll, the one that waits longest", 0, async (world) => {
+  const polls = Array.from({ length: 5 }, () => new Poll(world, 2));
+  await settled();
+  await world.append(1);
+  await settled();
+  assertEquals(polls.map(({ result }) => result), ["0#1", null, null, null, null]);
+  await world.append(5);
+  await settled();
+  assertEquals(polls.map(({ result }) => result), ["0#1", "1#1 2#1", "3#1 4#1", "5#1", null]);
+  polls[4]!.cancel();
+});
+
+test("a seek, a redrive and a delete wake waiting polls", 2, async (world) => {
+  await world.poll(2);
+  for (const offset of [0, 1]) await world.group().deadLetter(offset);
+  const polls = Array.from({ length: 3 }, () => new Poll(world, 1));
+  await settled();
+  await world.group().redrive(1);
+  await settled();
+  assertEquals(polls[0]!.result, "1#1");
+  await world.group().seek({ offset: 1 }, false);
+  await settled();
+  assertEquals(polls[1]!.result, "1#1");
+  await world.group().delete();
+  await settled();
+  assertEquals(polls[2]!.result, "0#1");
+});
+
+test("groups that are closed answer their polls with nothing", 0, async (world) => {
+  const poll = new Poll(world);
+  await settled();
+  await world.restart();
+  await settled();
+  assertEquals(poll.result, "");
+});

@@ -1,0 +1,143 @@
+// Decides what one `add` request writes (spec/jobs.md §3). Rules: a refused request writes nothing;
+// a repeated one writes only what is missing, and gets the same answer.
+
+import { crc32 } from "@felix/storage";
+import { invalid } from "../shared/group_refused.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import type { ArchivedId } from "../journal/id_block.ts";
+import type { StampedJob } from "./job_appender.ts";
+import {
+  decodeTimer,
+  type IdEntry,
+  type JobBody,
+  PREFIX,
+  type Timer,
+} from "../journal/job_format.ts";
+import { chargeOf, type JobLedger } from "./job_ledger.ts";
+import { StampKind } from "../journal/job_stamp.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** A job to add. */
+export interface NewJob extends JobBody {
+  readonly id: string | null;
+  readonly dedupeMs: number;
+  /** Unix time; `null`: at once. Needs an id. */
+  readonly dueMs: number | null;
+  /** Adds the job although its id is taken, in place of a delayed one. Needs a due time. */
+  readonly replace: boolean;
+}
+
+/** The jobs of one request. */
+export interface AddRequest {
+  readonly producer: string;
+  readonly sequence: number;
+  readonly jobs: readonly NewJob[];
+}
+
+/** What became of a job. */
+export interface AddedJob {
+  /** `null`: it is not in the stream. */
+  readonly offset: number | null;
+  readonly isDuplicate: boolean;
+  /** Without an offset: tells it from other jobs with its id. */
+  readonly request?: number;
+}
+
+/** Producers may use more of the budget, so that plain jobs are accepted when timers are not. */
+const PRODUCER_SHARE = 0.9;
+const encoder = new TextEncoder();
+
+/** Resolves when the jobs are committed. @throws {GroupRefused | StorageError | UnkeptError} */
+export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
+  const { producer, sequence, jobs } = add;
+  const { journal, environment: { wallMs, jobs: { counters } } } = on;
+  const { entries } = journal.jobs;
+  const producerKey = PREFIX.producer + producer;
+  // `join` makes a flat string; a concatenation would keep both its parts in memory.
+  const keys = jobs.map(({ id }) => id === null ? producerKey : [PREFIX.id, id].join(""));
+  const identity = encoder.encode(`${producer} ${sequence}`);
+  const request = crc32(identity, 0, identity.length);
+
+  /** The offsets of this request's jobs without an id, as far as they are in the stream. */
+  const plainOffsets = (): number[] => {
+    const entry = entries.get(producerKey);
+    if (entry?.type !== "producer" || entry.sequence < sequence) return [];
+    if (entry.sequence > sequence) throw invalid("the producer has sent a newer request");
+    const offsets: number[] = [];
+    for (const [from, to] of entry.runs) for (let at = from; at < to; at++) offsets.push(at);
+    return offsets;
+  };
+
+  return ledger.locks.run([producerKey, ...keys], async () => {
+    if (ledger.appender.failure !== null) throw ledger.appender.failure;
+    const delayed = keys.filter((key) => key !== producerKey && ledger.hasTimer(key));
+    const values = delayed.length === 0 ? null : await journal.cache.valuesOf(delayed);
+    const nowMs = wallMs();
+    const addedMs = journal.hasRecords ? Math.floor(nowMs) : undefined;
+    const appends: StampedJob[] = [];
+    const timers = new Map<string, Timer>();
+    const seen = new Set<string>();
+    const replaced: ArchivedId[] = [];
+    /** By id of a duplicate, the request that added the original. */
+    const requests = new Map<string, number>();
+    let present = plainOffsets().length;
+    let newBytes = 0;
+
+    const duplicates = jobs.map((body, at): boolean => {
+      const { id, dueMs, dedupeMs, priority, attempts } = body;
+      const key = keys[at]!;
+      const append = (kind: number, name: string, request: number, timeMs: number): void => {
+        const stamp = { kind, name, priority, attempts, request, timeMs, link: 0 };
+        appends.push({ key, body, stamp });
+      };
+      if (id === null) {
+        if (present-- <= 0) append(StampKind.producer, producer, sequence, 0);
+        return false;
+      }
+      if (seen.has(key) && !(body.replace && timers.has(key))) return true;
+      const [entry, value] = [entries.get(key), values?.get(key)];
+      const owner = value === undefined ? entry : decodeTimer(value);
+      const isRepeated = owner !== undefined && "request" in owner && owner.request === request;
+      const isTaken = value !== undefined ||
+        entry?.type === "placed" && (nowMs < entry.takenUntilMs || journal.isOpen(entry.offset));
+      if (!isRepeated && isTaken && !body.replace) {
+        requests.set(key, (owner as Timer | IdEntry).request);
+        return true;
+      }
+      seen.add(key);
+      if (isRepeated) return false;
+      if (value !== undefined) {
+        replaced.push({ type: "cancelled", id, offset: 0, request: (owner as Timer).request });
+      }
+      if (owner === undefined) newBytes += chargeOf();
+      if (dueMs === null) append(StampKind.id, id, request, nowMs + dedupeMs);
+      else timers.set(key, { dueMs, request, dedupeMs, addedMs, body });
+      return false;
+    });
+
+    // Delayed jobs go to the journal, which does not refuse them itself.
+    if (timers.size > 0) {
+      on.log.checkSpace(jobs.reduce((sum, { payload }) => sum + payload.length, 0));
+    }
+    ledger.admit(newBytes);
+    if (!entries.has(producerKey)) ledger.admit(chargeOf(), PRODUCER_SHARE);
+    const archiving = ledger.archiveIds(timers.keys());
+    if (archiving !== null) await archiving;
+    const writes: Promise<void>[] = [];
+    timers.forEach((timer, key) => writes.push(ledger.putTimer(key, timer, !!values?.has(key))));
+    if (appends.length > 0) writes.push(ledger.appender.append(appends));
+    await allEnded(writes);
+    for (const id of replaced) ledger.archive.add(id);
+    if (on.log.isSynced && timers.size + delayed.length > 0) await journal.syncLikeStream();
+    counters.added += appends.length + timers.size;
+
+    const offsets = plainOffsets().reverse();
+    return duplicates.map((isDuplicate, at) => {
+      if (isDuplicate) counters.duplicates++;
+      if (keys[at] === producerKey) return { offset: offsets.pop()!, isDuplicate };
+      const entry = entries.get(keys[at]!);
+      if (entry?.type === "placed") return { offset: entry.offset, isDuplicate };
+      return { offset: null, isDuplicate, request: requests.get(keys[at]!) ?? request };
+    });
+  });
+}

@@ -1,0 +1,89 @@
+// Deletes ids, producers and outcomes that are no longer needed, a part each second. Rule: an entry
+// outlives every retry of its request, measured on the monotonic clock; an id is archived before
+// its entry is deleted.
+
+import type { GroupShard } from "../shared/group_types.ts";
+import { type Entry, outcomeKey, PREFIX, resultTtlMsOf } from "../journal/job_format.ts";
+import type { JobLedger } from "./job_ledger.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** An entry is deleted when two passes this far apart have found it unneeded and unchanged. */
+export const PASS_MS = 60_000;
+/** Outcomes of version 3 per shard, beyond which those closest to their expiry go first. */
+export const MAX_OUTCOMES = 100_000;
+/** Entries that one step looks at, and deletes in one turn. */
+const STEP_ENTRIES = 32_768;
+const TURN_ENTRIES = 1024;
+
+/** Sweeps one shard. */
+export class EntrySweeper {
+  readonly #on: GroupShard;
+  readonly #ledger: JobLedger;
+  /** What the previous and the running pass found unneeded. */
+  #marked = new Set<Entry>();
+  #marking = new Set<Entry>();
+  #pass: MapIterator<string> | null = null;
+  #left = 0;
+  #nextPassMs = 0;
+
+  constructor(on: GroupShard, ledger: JobLedger) {
+    this.#on = on;
+    this.#ledger = ledger;
+  }
+
+  /** One call at a time. @throws {StorageError} */
+  async step(): Promise<void> {
+    const { journal: { cache, jobs: { entries, outcomes, settings } }, environment } = this.#on;
+    const isTrusted = environment.isClockTrusted?.() ?? true;
+    const expired = isTrusted ? cache.sweep(environment.wallMs(), STEP_ENTRIES) : 0;
+    cache.sweep(Infinity, outcomes.size - expired - MAX_OUTCOMES);
+    await cache.projection.writes.settled();
+    const { archive } = this.#ledger;
+    await archive.flush(environment.wallMs());
+    if (!isTrusted || environment.nowMs() < this.#nextPassMs) return;
+    if (this.#pass === null) [this.#pass, this.#left] = [entries.keys(), entries.size];
+    for (let done = 0; done < STEP_ENTRIES && this.#left > 0; done += TURN_ENTRIES) {
+      const keys = this.#pass.take(Math.min(TURN_ENTRIES, this.#left)).toArray();
+      this.#left -= TURN_ENTRIES;
+      const doomed = keys.filter((key) => !this.#ledger.locks.has(key) && this.#isDoomed(key));
+      await this.#ledger.locks.run(doomed, () => this.#remove(doomed));
+    }
+    if (this.#left > 0) return;
+    const ttlMs = Math.max(...[...settings.values()].map(resultTtlMsOf), 0) || resultTtlMsOf({});
+    await archive.remove(({ writtenMs }) => writtenMs + ttlMs <= environment.wallMs());
+    [this.#pass, this.#marked, this.#marking] = [null, this.#marking, new Set()];
+    this.#nextPassMs = environment.nowMs() + PASS_MS;
+  }
+
+  async #remove(keys: readonly string[]): Promise<void> {
+    const { journal, environment } = this.#on;
+    const { archive } = this.#ledger;
+    for (const key of keys) {
+      const entry = journal.jobs.entries.get(key)!;
+      if ("request" in entry) archive.add({ ...entry, id: key.slice(PREFIX.id.length) });
+    }
+    await archive.flush(environment.wallMs());
+    await allEnded(keys.map((key) => this.#ledger.put(key, null)));
+  }
+
+  #isDoomed(key: string): boolean {
+    const entry = this.#on.journal.jobs.entries.get(key)!;
+    if (this.#isNeeded(entry)) return false;
+    if (this.#marked.has(entry)) return true;
+    this.#marking.add(entry);
+    return false;
+  }
+
+  #isNeeded(entry: Entry): boolean {
+    if (entry.type !== "placed") return entry.type === "schedule";
+    const { journal, environment } = this.#on;
+    const { offset, takenUntilMs } = entry;
+    if (environment.wallMs() < takenUntilMs || journal.isOpen(offset)) return true;
+    for (const name of journal.jobs.settings.keys()) {
+      const group = journal.groups.get(name);
+      const key = outcomeKey(name, group?.position?.epoch ?? 0, offset);
+      if (group?.letters.has(offset) || journal.jobs.outcomes.has(key)) return true;
+    }
+    return false;
+  }
+}

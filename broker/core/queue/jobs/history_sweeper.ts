@@ -1,0 +1,162 @@
+// Keeps the job history of a shard small: merges the parts of a page, and removes what has expired.
+// Rules: a job's errors stay while it is unfinished, dead or has an outcome; a merged part replaces
+// the last of its inputs before the others are deleted, so every prefix of the journal has it all.
+
+import type { GroupShard } from "../shared/group_types.ts";
+import { PAGE_OFFSETS } from "../journal/journal_format.ts";
+import { encodePart, EventKind, OUTCOMES, parseOwner } from "../journal/history_format.ts";
+import type { JobEvent, Part } from "../journal/history_format.ts";
+import { resultTtlMsOf } from "../journal/job_format.ts";
+import { MAX_ERRORS, PART_BYTES } from "../journal/job_history.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** Pages that one step looks at, bytes that it reads, and parts that it deletes unread. */
+const STEP = { pages: 16_384, bytes: 16 * 1024 * 1024, deletes: 8192 };
+/** A page that still gets events is merged once it has this many small parts. */
+const CROWDED_PARTS = 64;
+/** A page without an event for this long is merged whatever it has. */
+const QUIET_MS = 10_000;
+
+interface Page {
+  readonly owner: string;
+  readonly index: number;
+}
+
+/** Sweeps one shard. */
+export class HistorySweeper {
+  readonly #on: GroupShard;
+  /** Journals the checkpoint. */
+  readonly #checkpoint: () => Promise<void>;
+  #pass: Iterator<Page> | null = null;
+
+  constructor(on: GroupShard, checkpoint: () => Promise<void>) {
+    this.#on = on;
+    this.#checkpoint = checkpoint;
+  }
+
+  /** One call at a time. @throws {StorageError} */
+  async step(): Promise<void> {
+    const pass = this.#pass ??= this.#pages();
+    const doomed: Part[] = [];
+    let bytes = 0;
+    for (let seen = 0; seen < STEP.pages && bytes < STEP.bytes; seen++) {
+      const { done, value } = pass.next();
+      if (done) this.#pass = null;
+      if (done) break;
+      for (const run of this.#plan(value, doomed)) {
+        bytes += run.reduce((sum, part) => sum + part.bytes, 0);
+        await this.#rewrite(value.owner, run, Infinity);
+      }
+      if (doomed.length >= STEP.deletes) break;
+    }
+    await this.#expiring(doomed);
+    await allEnded(doomed.map(({ key }) => this.#on.journal.write(key, null)));
+  }
+
+  /** Removes events from `tail` on, whose offsets will be used again. @throws {StorageError} */
+  async clamp(tail: number): Promise<boolean> {
+    let wasAhead = false;
+    for (const { owner, index } of this.#pages()) {
+      for (const part of this.#partsOf({ owner, index }).filter(({ to }) => to > tail)) {
+        wasAhead = true;
+        await this.#rewrite(owner, [part], tail);
+      }
+    }
+    return wasAhead;
+  }
+
+  *#pages(): Generator<Page> {
+    for (const [owner, pages] of [...this.#on.journal.jobs.history.owners]) {
+      for (const index of [...pages.keys()]) yield { owner, index };
+    }
+  }
+
+  #partsOf({ owner, index }: Page): readonly Part[] {
+    return this.#on.journal.jobs.history.partsAt(owner, index * PAGE_OFFSETS);
+  }
+
+  /** Adds what can be deleted unread to `doomed`; returns the runs of parts to be rewritten. */
+  #plan(page: Page, doomed: Part[]): Part[][] {
+    const { journal, history, environment: { wallMs } } = this.#on;
+    const { group, created } = parseOwner(page.owner);
+    const isDeleted = journal.groups.get(group)?.position?.created !== created;
+    const [parts, horizonMs] = [this.#partsOf(page), this.#horizonMs(group)];
+    const runs: Part[][] = [];
+    let runBytes = Infinity;
+    for (const part of parts) {
+      if (!history.seal(page.owner, part)) break;
+      if (isDeleted || (part.newestMs <= horizonMs && !(part.kinds & EventKind.failed))) {
+        doomed.push(part);
+        continue;
+      }
+      if (runBytes + part.bytes > PART_BYTES) {
+        runs.push([]);
+        runBytes = 0;
+      }
+      runs.at(-1)!.push(part);
+      runBytes += part.bytes;
+    }
+    const isQuiet = parts.every(({ newestMs }) => Math.abs(wallMs() - newestMs) > QUIET_MS);
+    const isPinned = ({ pinnedBy }: Part): boolean =>
+      pinnedBy?.every((offset) => this.#keepsErrors(page.owner, offset)) ?? false;
+    return runs.filter((run) =>
+      run.length >= (isQuiet ? 2 : CROWDED_PARTS) ||
+      run.some((part) => part.newestMs <= horizonMs && !isPinned(part))
+    );
+  }
+
+  /** Replaces consecutive parts by one, without what has expired or lies from `tail` on. */
+  async #rewrite(owner: string, run: readonly Part[], tail: number): Promise<void> {
+    const { journal, history } = this.#on;
+    const all = (await history.read(run)).flat();
+    const horizonMs = this.#horizonMs(parseOwner(owner).group);
+    const errors = new Map<number, number>();
+    const isKept = ({ kind, offset, endedMs }: JobEvent): boolean => {
+      if (offset >= tail) return false;
+      if (kind !== EventKind.failed) return endedMs > horizonMs;
+      errors.set(offset, (errors.get(offset) ?? 0) + 1);
+      if (errors.get(offset)! > MAX_ERRORS) return false;
+      return endedMs > horizonMs || this.#keepsErrors(owner, offset);
+    };
+    const events = all.toReversed().filter(isKept).reverse();
+    const isUnchanged = run.length === 1 && events.length === all.length;
+    const { key, from } = run.at(-1)!;
+    if (!isUnchanged) {
+      if (events.length < all.length) await this.#expiring(run);
+      // Committed first: a failed append must not be followed by a successful delete.
+      await journal.write(key, events.length === 0 ? null : encodePart(events));
+      await allEnded(run.slice(0, -1).map((part) => journal.write(part.key, null)));
+    }
+    const merged = journal.jobs.history.partsAt(owner, from).find((part) => part.key === key);
+    if (merged !== undefined && merged.newestMs <= horizonMs) {
+      merged.pinnedBy = [...new Set(events.map(({ offset }) => offset))];
+    }
+  }
+
+  /** Whether a job is unfinished or dead, or may have an outcome that has not expired. */
+  #keepsErrors(owner: string, offset: number): boolean {
+    const { journal } = this.#on;
+    const { group } = parseOwner(owner);
+    const stored = journal.groups.get(group);
+    if (stored !== undefined && (stored.letters.has(offset) || !stored.isFinished(offset))) {
+      return true;
+    }
+    const horizonMs = this.#horizonMs(group);
+    return journal.jobs.history.partsAt(owner, offset).some(({ kinds, from, to, newestMs }) =>
+      (kinds & OUTCOMES) !== 0 && from <= offset && offset < to && newestMs > horizonMs
+    );
+  }
+
+  /** Outcomes up to this Unix time have expired. */
+  #horizonMs(group: string): number {
+    const { journal, environment } = this.#on;
+    return environment.wallMs() - resultTtlMsOf(journal.jobs.settings.get(group));
+  }
+
+  /** Before outcomes go, makes sure that their jobs will not pass for completed without one. */
+  async #expiring(parts: readonly Part[]): Promise<void> {
+    const { jobs } = this.#on.journal;
+    for (const { kinds, to } of parts) if (kinds & OUTCOMES) jobs.expireBelow(to);
+    if (jobs.expiredBelow > (jobs.checkpoint?.expired ?? Infinity)) await this.#checkpoint();
+  }
+}

@@ -1,0 +1,101 @@
+// Ids that are no longer taken, so that their jobs can still be found by them (spec/jobs.md §3).
+// They are stored in blocks; memory holds a Bloom filter of each, two bytes for an id.
+
+import { keyHash } from "@felix/storage";
+import type { GroupJournal } from "../journal/group_journal.ts";
+import {
+  type ArchivedId,
+  decodeBlock,
+  encodeBlock,
+  type IdBlock,
+  mayHold,
+} from "../journal/id_block.ts";
+import { PREFIX } from "../journal/job_format.ts";
+
+const BLOCK_IDS = 1024;
+/** A block with fewer ids is rewritten with the next ones, so that blocks stay few. */
+const SMALL_BLOCK_IDS = 64;
+/** While the journal takes no writes, ids beyond these are forgotten. */
+const MAX_PENDING = 64 * BLOCK_IDS;
+
+/** The archive of one shard. */
+export class IdArchive {
+  readonly #journal: GroupJournal;
+  /** Not committed yet, oldest first. */
+  readonly #pending: ArchivedId[] = [];
+  /** The ids of the block that was written last, if it is small. */
+  #small: readonly ArchivedId[] = [];
+  #flushing: Promise<void> = Promise.resolve();
+  /** The block that was read last. */
+  #cached: { readonly block: IdBlock; readonly ids: readonly ArchivedId[] } | null = null;
+
+  constructor(journal: GroupJournal) {
+    this.#journal = journal;
+  }
+
+  /** Adds an id with the next `flush`, if the journal has the format for it. */
+  add(id: ArchivedId): void {
+    if (this.#journal.hasRecords && this.#pending.length < MAX_PENDING) this.#pending.push(id);
+  }
+
+  /** Whether some ids are not committed yet. */
+  get hasPending(): boolean {
+    return this.#pending.length > 0;
+  }
+
+  /** Resolves when the ids added so far are committed. @throws {StorageError} */
+  flush(wallMs: number): Promise<void> {
+    const write = () => this.#writePending(wallMs);
+    return this.#flushing = this.#flushing.then(write, write);
+  }
+
+  /** Deletes the blocks for which `isDoomed` holds. @throws {StorageError} */
+  async remove(isDoomed: (block: IdBlock) => boolean): Promise<void> {
+    const writes: Promise<unknown>[] = [];
+    for (const [number, block] of this.#journal.jobs.idBlocks) {
+      if (isDoomed(block)) writes.push(this.#journal.write(PREFIX.ids + number, null));
+    }
+    await Promise.all(writes);
+  }
+
+  /** The newest job of an id, or the one that `request` added. @throws {StorageError} */
+  async find(id: string, request?: number): Promise<ArchivedId | undefined> {
+    const matches = (each: ArchivedId): boolean =>
+      each.id === id && (request ?? each.request) === each.request;
+    const pending = this.#pending.findLast(matches);
+    if (pending !== undefined) return pending;
+    const hash = keyHash(id);
+    const likely: [number, IdBlock][] = [];
+    for (const entry of this.#journal.jobs.idBlocks) {
+      if (mayHold(entry[1].filter, hash)) likely.push(entry);
+    }
+    for (const [number, block] of likely.sort(([one], [other]) => other - one)) {
+      const found = (await this.#read(PREFIX.ids + number, block)).findLast(matches);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  async #writePending(wallMs: number): Promise<void> {
+    const { jobs } = this.#journal;
+    for (let left = this.#pending.length; left > 0;) {
+      const before = jobs.idBlocks.has(jobs.lastIdBlock) ? this.#small : [];
+      const added = this.#pending.slice(0, BLOCK_IDS - before.length);
+      const ids = [...before, ...added];
+      if (before.length === 0) jobs.lastIdBlock++;
+      this.#small = [];
+      await this.#journal.write(PREFIX.ids + jobs.lastIdBlock, encodeBlock(ids, wallMs));
+      if (ids.length < SMALL_BLOCK_IDS) this.#small = ids;
+      left -= this.#pending.splice(0, added.length).length;
+    }
+  }
+
+  async #read(key: string, block: IdBlock): Promise<readonly ArchivedId[]> {
+    if (this.#cached?.block === block) return this.#cached.ids;
+    const value = (await this.#journal.cache.valuesOf([key])).get(key);
+    // It may have expired while another block was read.
+    const ids = value === undefined ? [] : decodeBlock(value);
+    this.#cached = { block, ids };
+    return ids;
+  }
+}

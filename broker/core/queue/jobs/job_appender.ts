@@ -1,0 +1,100 @@
+// Appends stamped records to a shard. Unlike a publish, an append here has no timeout: its caller
+// holds ids until the outcome is known. If that can never be known, nothing more is appended.
+
+import { StorageError } from "@felix/storage";
+import { type KeepFailure, UnkeptError } from "../../committer.ts";
+import { type RecordBatch, recordBatchOf } from "../../stream/record_batch.ts";
+import { Ring } from "../../ring.ts";
+import type { StreamShard } from "../../stream/stream_shard.ts";
+import { FieldWriter } from "../journal/fields.ts";
+import type { JobBody } from "../journal/job_format.ts";
+import { type Stamp, stampedBytes, writeStamped } from "../journal/job_stamp.ts";
+
+/** A job on its way into the stream. */
+export interface StampedJob {
+  /** The journal key that the stamp changes. */
+  readonly key: string;
+  readonly body: JobBody;
+  readonly stamp: Stamp;
+}
+
+interface Append extends PromiseWithResolvers<void> {
+  readonly jobs: readonly StampedJob[];
+  first: number;
+}
+
+/** The job appends of one shard, in order. */
+export class JobAppender {
+  readonly #shard: StreamShard;
+  readonly #committed: (job: StampedJob, offset: number) => void;
+  readonly #queued = new Ring<Append>();
+  readonly #staged = new Set<Append>();
+  #failure: KeepFailure | null = null;
+
+  /** `committed` is called for each job before its append resolves. */
+  constructor(shard: StreamShard, committed: (job: StampedJob, offset: number) => void) {
+    this.#shard = shard;
+    this.#committed = committed;
+    shard.onJobRoom = (): void => this.#stageQueued();
+  }
+
+  /** Why nothing can be appended any more. */
+  get failure(): KeepFailure | null {
+    return this.#failure;
+  }
+
+  /** `committed` has been called for every job below this offset. */
+  get reportedBelow(): number {
+    const [oldest] = this.#staged;
+    return Math.min(oldest?.first ?? Infinity, this.#shard.tail);
+  }
+
+  /** Appends jobs of one publisher. @throws {StorageError | UnkeptError} */
+  append(jobs: readonly StampedJob[]): Promise<void> {
+    if (this.#failure !== null) return Promise.reject(this.#failure);
+    const append = { ...Promise.withResolvers<void>(), jobs, first: 0 };
+    this.#queued.push(append);
+    this.#stageQueued();
+    return append.promise;
+  }
+
+  /** Fails every append, now and from now on. */
+  close(failure: KeepFailure): void {
+    this.#failure ??= failure;
+    for (const { reject } of this.#staged) reject(failure);
+    while (this.#queued.length > 0) this.#queued.shift()!.reject(failure);
+  }
+
+  #stageQueued(): void {
+    const shard = this.#shard;
+    while (this.#queued.length > 0 && shard.active && shard.mayAppend()) {
+      const append = this.#queued.shift()!;
+      append.first = shard.log!.tail;
+      this.#staged.add(append);
+      void shard.stage([batchOf(append.jobs)], (failure) => this.#ended(append, failure));
+    }
+  }
+
+  #ended(append: Append, failure: KeepFailure | null): void {
+    if (this.#failure !== null) return;
+    if (failure === null) {
+      append.jobs.forEach((job, at) => this.#committed(job, append.first + at));
+      this.#staged.delete(append);
+      append.resolve();
+    } else if (failure instanceof UnkeptError && failure.verdict !== null) {
+      failure.verdict.then(() => this.#ended(append, null), (error) => this.close(error));
+    } else if (failure instanceof StorageError && this.#shard.log!.tail === append.first) {
+      this.#staged.delete(append);
+      append.reject(failure);
+    } else this.close(failure);
+  }
+}
+
+function batchOf(jobs: readonly StampedJob[]): RecordBatch {
+  let maxBytes = 0;
+  for (const { body, stamp } of jobs) maxBytes += stampedBytes(body.block, stamp);
+  const blocks = new FieldWriter(maxBytes);
+  for (const { body, stamp } of jobs) writeStamped(blocks, body.block, stamp);
+  const batch = recordBatchOf(jobs.map(({ body }) => body.payload));
+  return { ...batch, blocks: blocks.written, publisher: jobs[0]!.body.publisher };
+}

@@ -1,0 +1,185 @@
+// Appends delayed jobs and the ticks of schedules when the wall clock says that they are due
+// (spec/jobs.md §3). Rule: the append alone decides that one has fired.
+
+import type { CacheEntry } from "@felix/storage";
+import type { GroupShard } from "../shared/group_types.ts";
+import type { StampedJob } from "./job_appender.ts";
+import { decodeTimer, PREFIX, type Schedule } from "../journal/job_format.ts";
+import type { JobLedger } from "./job_ledger.ts";
+import { StampKind } from "../journal/job_stamp.ts";
+import { allEnded } from "./key_locks.ts";
+import type { TimerSlot } from "../journal/timer_heap.ts";
+
+/** Bounds of one round. Finding a schedule's next tick takes a fraction of a millisecond. */
+const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
+/** The wall clock may be set, so no wait is longer. It is also the pause after a failure. */
+const MAX_WAIT_MS = 1000;
+/** With `missed: "none"`, a later tick is skipped. */
+const GRACE_MS = 60_000;
+/** With `missed: "all"`, ticks in a row that are made up. */
+const MAX_MISSED = 1000;
+
+interface DueTimer {
+  readonly timer: TimerSlot;
+  readonly entry: CacheEntry;
+}
+
+/** Fires the timers and schedules of one shard. */
+export class JobClock {
+  readonly #on: GroupShard;
+  readonly #ledger: JobLedger;
+  readonly #onFailure: (error: unknown) => void;
+  /** No schedule is due before. */
+  #nextTickMs = 0;
+  /** By schedule, the missed ticks that it has made up so far. */
+  readonly #missed = new Map<string, number>();
+  /** The earliest due time in the running round. */
+  #firingMs = Infinity;
+  #hadBurst = false;
+  #cancel: (() => void) | null = null;
+
+  constructor(on: GroupShard, ledger: JobLedger, onFailure: (error: unknown) => void) {
+    this.#on = on;
+    this.#ledger = ledger;
+    this.#onFailure = onFailure;
+  }
+
+  /** The earliest due time of what has not fired. */
+  get nextMs(): number {
+    return Math.min(this.#firingMs, this.#on.journal.jobs.timers.nextMs, this.#nextTickMs);
+  }
+
+  /** Whether a round was full since the last call. */
+  takeBurst(): boolean {
+    const hadBurst = this.#hadBurst;
+    this.#hadBurst = false;
+    return hadBurst;
+  }
+
+  /** Call at the start, and when a schedule has changed. */
+  reschedule(): void {
+    this.#nextTickMs = Infinity;
+    for (const { nextMs } of this.#on.journal.jobs.schedules.values()) {
+      this.#nextTickMs = Math.min(this.#nextTickMs, nextMs);
+    }
+    this.wake();
+  }
+
+  /** Call when a timer was added, or the ledger was closed. */
+  wake(minWaitMs = 0): void {
+    this.#cancel?.();
+    this.#cancel = null;
+    const { nextMs } = this;
+    const isStopped = this.#ledger.appender.failure !== null;
+    if (isStopped || this.#firingMs !== Infinity || nextMs === Infinity) return;
+    const { after, wallMs } = this.#on.environment;
+    const waitMs = Math.min(Math.max(nextMs - wallMs(), minWaitMs), MAX_WAIT_MS);
+    this.#cancel = after(waitMs, () => void this.#round());
+  }
+
+  async #round(): Promise<void> {
+    const { environment: { wallMs, isClockTrusted }, journal: { jobs: { timers } } } = this.#on;
+    if (isClockTrusted?.() === false) return this.wake(MAX_WAIT_MS);
+    let pauseMs = 0;
+    try {
+      // A timer between the rounds of a backlog would take as long as a round.
+      for (let fired = Infinity; fired >= ROUND.timers && this.#ledger.appender.failure === null;) {
+        const [nowMs, before] = [wallMs(), timers.size];
+        this.#firingMs = Math.min(timers.nextMs, this.#nextTickMs);
+        await allEnded([this.#fireTimers(nowMs), this.#fireSchedules(nowMs)]);
+        fired = before - timers.size;
+      }
+    } catch (error) {
+      this.#onFailure(error);
+      pauseMs = MAX_WAIT_MS;
+    }
+    this.#firingMs = Infinity;
+    this.wake(pauseMs);
+  }
+
+  async #fireTimers(nowMs: number): Promise<void> {
+    const ledger = this.#ledger;
+    const { cache, jobs: { timers } } = this.#on.journal;
+    const due: DueTimer[] = [];
+    let bytes = 0;
+    while (timers.nextMs <= nowMs && due.length < ROUND.timers && bytes < ROUND.bytes) {
+      const timer = timers.pop();
+      const entry = ledger.entryOf(timer);
+      if (entry === undefined) continue;
+      due.push({ timer, entry });
+      bytes += entry.bytes;
+    }
+    if (due.length === 0) return;
+    this.#hadBurst ||= due.length === ROUND.timers;
+    await ledger.locks.run(due.map(({ entry }) => entry.key), async (hasWaited) => {
+      const current = !hasWaited ? due : due.flatMap(({ timer }) => {
+        const entry = ledger.entryOf(timer);
+        return entry === undefined ? [] : { timer, entry };
+      });
+      try {
+        const values = await cache.valuesAt(current.map(({ entry }) => entry));
+        await this.#append(current.map(({ entry }) => jobOf(entry, values.get(entry.key)!, nowMs)));
+      } catch (error) {
+        for (const { timer } of current) timers.push(timer);
+        throw error;
+      }
+    });
+  }
+
+  async #fireSchedules(nowMs: number): Promise<void> {
+    if (this.#nextTickMs > nowMs) return;
+    const { schedules } = this.#on.journal.jobs;
+    const keys = [...schedules].filter(([, { nextMs }]) => nextMs <= nowMs)
+      .sort(([, one], [, other]) => one.nextMs - other.nextMs)
+      .slice(0, ROUND.schedules).map(([key]) => key);
+    await this.#ledger.locks.run(keys, async () => {
+      const ticks: StampedJob[] = [];
+      const skipped: [string, Schedule][] = [];
+      for (const key of keys) {
+        const schedule = schedules.get(key);
+        if (schedule === undefined || schedule.nextMs > nowMs) continue;
+        const nextMs = this.#tickAfter(key, schedule, nowMs);
+        const isSkipped = schedule.rule.missed === "none" && nowMs - schedule.nextMs > GRACE_MS;
+        if (isSkipped) skipped.push([key, { ...schedule, nextMs }]);
+        else ticks.push(tickOf(key, schedule, nextMs));
+      }
+      await allEnded([this.#append(ticks), ...skipped.map((each) => this.#ledger.put(...each))]);
+    });
+    this.reschedule();
+  }
+
+  /** The tick that follows the one that is due. */
+  #tickAfter(key: string, { rule, nextMs }: Schedule, nowMs: number): number {
+    const missed = (this.#missed.get(key) ?? 0) + 1;
+    const makesUp = rule.missed === "all" && missed < MAX_MISSED;
+    const followingMs = this.#on.environment.jobs.nextTick(rule, makesUp ? nextMs : nowMs);
+    if (followingMs <= nowMs) this.#missed.set(key, missed);
+    else this.#missed.delete(key);
+    return followingMs;
+  }
+
+  /** Appends in order, one batch for each run of one publisher. */
+  async #append(jobs: readonly StampedJob[]): Promise<void> {
+    const appends: Promise<void>[] = [];
+    for (let from = 0, to = 1; to <= jobs.length; to++) {
+      if (jobs[to]?.body.publisher === jobs[from]!.body.publisher) continue;
+      appends.push(this.#ledger.appender.append(jobs.slice(from, to)));
+      from = to;
+    }
+    await allEnded(appends);
+    this.#on.environment.jobs.counters.fired += jobs.length;
+  }
+}
+
+function jobOf({ key, version }: CacheEntry, value: Uint8Array, nowMs: number): StampedJob {
+  const { request, dedupeMs, addedMs, body, body: { priority, attempts } } = decodeTimer(value);
+  const [kind, name, timeMs] = [StampKind.id, key.slice(PREFIX.id.length), nowMs + dedupeMs];
+  const stamp = { kind, name, priority, attempts, request, timeMs, link: version + 1, addedMs };
+  return { key, body, stamp };
+}
+
+function tickOf(key: string, { body, nextMs: timeMs }: Schedule, link: number): StampedJob {
+  const { priority, attempts } = body;
+  const [kind, name] = [StampKind.schedule, key.slice(PREFIX.schedule.length)];
+  return { key, body, stamp: { kind, name, priority, attempts, request: 0, timeMs, link } };
+}

@@ -1,0 +1,290 @@
+// The timers, ids, producers and schedules of one shard (spec/jobs.md §2). Rules: the stream
+// decides and the journal follows, so a committed stamp takes effect in memory at once and reaches
+// the journal with the next checkpoint; a key is changed only under its lock; applying a stamp
+// again changes nothing.
+
+import { type CacheEntry, keyHash, StorageError } from "@felix/storage";
+import { blockOf } from "../../stream/event_of.ts";
+import { GroupRefused } from "../shared/group_refused.ts";
+import type { GroupShard } from "../shared/group_types.ts";
+import { IdArchive } from "./id_archive.ts";
+import { JobAppender } from "./job_appender.ts";
+import {
+  bodyBytes,
+  CHECKPOINT_KEY,
+  encodeEntry,
+  encodeJson,
+  encodeTimer,
+} from "../journal/job_format.ts";
+import {
+  type Checkpoint,
+  type Entry,
+  type IdEntry,
+  PREFIX,
+  retentionMsOf,
+  type Timer,
+} from "../journal/job_format.ts";
+import { type Stamp, stampIn, StampKind } from "../journal/job_stamp.ts";
+import { allEnded, KeyLocks } from "./key_locks.ts";
+import type { StoredJobs } from "../journal/stored_jobs.ts";
+import type { TimerSlot } from "../journal/timer_heap.ts";
+
+/** What an entry is charged for its key, itself and its place in the journal's index. */
+const ENTRY_BYTES = 350;
+/** Entries that a checkpoint writes in one turn. */
+const WRITES_PER_TURN = 1024;
+/** By `StampKind`. */
+const STAMP_PREFIXES = [PREFIX.producer, PREFIX.id, PREFIX.schedule];
+
+/** The memory that an entry is charged; without one, a timer. */
+export function chargeOf(entry?: Entry): number {
+  return ENTRY_BYTES + (entry?.type === "schedule" ? bodyBytes(entry.body) : 0);
+}
+
+/** The job state of one shard. */
+export class JobLedger {
+  readonly locks: KeyLocks = new KeyLocks();
+  readonly appender: JobAppender;
+  readonly archive: IdArchive;
+  readonly #on: GroupShard;
+  readonly #stored: StoredJobs;
+  /** Entries that stamps changed since the last checkpoint began. */
+  #dirty = new Map<string, Entry>();
+  /** Entries that the running or failed checkpoint has yet to write. */
+  #flushing = new Map<string, Entry>();
+  #applied: number;
+  #timerCount = 0;
+  #bytes = 0;
+  #isClosed = false;
+
+  constructor(on: GroupShard) {
+    this.#on = on;
+    this.#stored = on.journal.jobs;
+    this.archive = new IdArchive(on.journal);
+    this.#applied = Math.min(this.#stored.checkpoint?.applied ?? Infinity, on.shard.tail);
+    this.appender = new JobAppender(on.shard, ({ key, stamp }, offset) => {
+      // The key is locked, so it has a timer only if that is what fired.
+      this.#apply(key, stamp, offset, stamp.kind === StampKind.id && stamp.link > 0);
+    });
+  }
+
+  /** Delayed jobs. */
+  get timerCount(): number {
+    return this.#timerCount;
+  }
+
+  /** Applies the stamps that the journal lacks. Nothing is appended meanwhile. */
+  async recover(): Promise<void> {
+    const { log, journal } = this.#on;
+    const { timers, entries, checkpoint } = this.#stored;
+    if (checkpoint === null) return;
+    const versions = journal.cache.versions!;
+    timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
+    this.#charge(timers.size * chargeOf());
+    this.#timerCount = timers.size;
+    for (const entry of entries.values()) this.#charge(chargeOf(entry));
+    for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
+      const { records, next } = await log.readSome(from, { until: log.tail });
+      for (const record of records) {
+        const stamp = stampIn(blockOf(record));
+        if (stamp === null) continue;
+        this.#replay(STAMP_PREFIXES[stamp.kind] + stamp.name, stamp, record.offset);
+      }
+      from = next;
+    }
+    if (checkpoint.applied <= log.tail) return;
+    // The stream was cut or restored: its offsets will be used again.
+    const lost = [...entries].filter(([, entry]) => endOf(entry) > log.tail);
+    await allEnded(lost.map(([key]) => this.put(key, null)));
+    await this.writeCheckpoint();
+    await journal.secure();
+  }
+
+  /** Whether the id at `key` has a delayed job. */
+  hasTimer(key: string): boolean {
+    return this.#timerAt(key) !== undefined;
+  }
+
+  /** The journal entry of a timer, unless it has fired or was replaced or cancelled. */
+  entryOf({ hash, version }: TimerSlot): CacheEntry | undefined {
+    const entry = this.#on.journal.cache.versions!.withVersion(hash, version);
+    return entry === undefined || this.#stored.entries.has(entry.key) ? undefined : entry;
+  }
+
+  /**
+   * Checks that the shard may grow by `bytes`, to `share` of what other shards leave of the budget.
+   * @throws {GroupRefused}
+   */
+  admit(bytes: number, share = 0.75): void {
+    const { budgetBytes, usedBytes, counters } = this.#on.environment.jobs;
+    const freeBytes = budgetBytes - usedBytes + this.#bytes;
+    if (bytes === 0 || this.#bytes + bytes <= share * freeBytes) return;
+    counters.refused++;
+    const message = "too many delayed jobs, ids and schedules; raise FELIX_JOB_MEMORY_BYTES";
+    throw new GroupRefused("limit_exceeded", "fatal", message);
+  }
+
+  /** Journals a timer, under the key's lock; `hadTimer`: it replaces one. @throws {StorageError} */
+  putTimer(key: string, timer: Timer, hadTimer: boolean): Promise<void> {
+    const { dueMs } = timer;
+    return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
+      this.#written(key, null, hadTimer);
+      this.#timerCount++;
+      this.#charge(chargeOf());
+      const { timers } = this.#stored;
+      timers.push({ dueMs, version: version!, hash: keyHash(key) });
+      if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
+    });
+  }
+
+  /** Archives the ids at `keys`, which timers are about to overwrite. @throws {StorageError} */
+  archiveIds(keys: Iterable<string>): Promise<void> | null {
+    let isAnyUsed = false;
+    for (const key of keys) {
+      const entry = this.#stored.entries.get(key);
+      if (entry === undefined || !("request" in entry)) continue;
+      this.archive.add({ ...entry, id: key.slice(PREFIX.id.length) });
+      isAnyUsed = true;
+    }
+    return isAnyUsed ? this.#flushArchive() : null;
+  }
+
+  /** Journals or deletes an entry, under the key's lock. @throws {StorageError} */
+  async put(key: string, entry: Entry | null): Promise<void> {
+    if (this.archive.hasPending) await this.#flushArchive();
+    const hadTimer = this.hasTimer(key);
+    await this.#on.journal.write(key, entry && encodeEntry(entry));
+    this.#written(key, entry, hadTimer);
+  }
+
+  /** Journals what stamps have changed, and then how far that goes. One call at a time. */
+  async checkpoint(): Promise<void> {
+    const applied = this.appender.reportedBelow;
+    if (this.#flushing.size === 0) this.#flushing = this.#dirty;
+    else for (const [key, entry] of this.#dirty) this.#flushing.set(key, entry);
+    this.#dirty = new Map();
+    // An id overwrites its timer. If the record could still be lost, so could the job.
+    if (applied > this.#applied || this.#flushing.size > 0) await this.#on.secureStream();
+    while (this.#flushing.size > 0) {
+      const keys = this.#flushing.keys().take(WRITES_PER_TURN).toArray();
+      await this.locks.run(keys, () => this.#flush(keys));
+    }
+    this.#applied = applied;
+    await this.writeCheckpoint();
+  }
+
+  /** Journals the checkpoint record, if it has changed. @throws {StorageError} */
+  writeCheckpoint(): Promise<void> {
+    return this.locks.run([CHECKPOINT_KEY], async () => {
+      const { checkpoint: before, expiredBelow: expired, hasPriorities: priorities } = this.#stored;
+      if (before === null) this.#applied = this.#on.shard.tail;
+      const applied = this.#applied;
+      const { journal, shard: { tail } } = this.#on;
+      const floor = Math.min(applied, journal.oldestKept);
+      const retentionMs = retentionMsOf(this.#stored.settings.values());
+      const checkpoint: Checkpoint = {
+        applied,
+        floor,
+        expired,
+        priorities,
+        ...journal.hasRecords && { recorded: Math.min(this.#stored.recordedFrom, tail) },
+        ...retentionMs !== Infinity && { retention_ms: retentionMs },
+      };
+      if (JSON.stringify(checkpoint) === JSON.stringify(before)) return;
+      await this.#on.journal.write(CHECKPOINT_KEY, encodeJson(checkpoint));
+    });
+  }
+
+  /** Fails pending appends and returns the shard's memory to the budget. */
+  close(): void {
+    this.appender.close(new StorageError("stale_generation", "the shard is no longer served"));
+    this.#charge(-this.#bytes);
+    this.#isClosed = true;
+  }
+
+  /** Until an id's previous job is archived, only its entry in the journal can restore it. */
+  #flushArchive(): Promise<void> {
+    return this.archive.flush(this.#on.environment.wallMs());
+  }
+
+  async #flush(keys: readonly string[]): Promise<void> {
+    if (this.archive.hasPending) await this.#flushArchive();
+    await allEnded(keys.map((key) => {
+      const entry = this.#flushing.get(key);
+      return entry && this.#on.journal.write(key, encodeEntry(entry));
+    }));
+    for (const key of keys) this.#flushing.delete(key);
+  }
+
+  #timerAt(key: string): CacheEntry | undefined {
+    return this.#stored.entries.has(key) ? undefined : this.#on.journal.cache.entryOf(key);
+  }
+
+  #replay(key: string, stamp: Stamp, offset: number): void {
+    if (stamp.priority > 0) this.#stored.hasPriorities = true;
+    const timer = stamp.kind === StampKind.id ? this.#timerAt(key) : undefined;
+    // A timer other than the one that fired is newer than the stamp.
+    if (timer !== undefined && timer.version !== stamp.link - 1) return;
+    this.#apply(key, stamp, offset, timer !== undefined);
+  }
+
+  #apply(key: string, stamp: Stamp, offset: number, hadTimer: boolean): void {
+    if (stamp.priority > 0) this.#stored.hasPriorities = true;
+    const entry = entryAfter(this.#stored.entries.get(key), stamp, offset);
+    if (entry === null) return;
+    this.#set(key, entry, hadTimer);
+    this.#dirty.set(key, entry);
+  }
+
+  #written(key: string, entry: Entry | null, hadTimer: boolean): void {
+    this.#dirty.delete(key);
+    this.#flushing.delete(key);
+    this.#set(key, entry, hadTimer);
+  }
+
+  #set(key: string, entry: Entry | null, hadTimer: boolean): void {
+    const before = this.#stored.entries.get(key);
+    if (hadTimer || before !== undefined) this.#charge(-chargeOf(before));
+    if (entry !== null) this.#charge(chargeOf(entry));
+    // The handle of the id's previous job must still find it.
+    if (before !== undefined && "request" in before && isReused(before, entry)) {
+      this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
+    }
+    this.#stored.setEntry(key, entry);
+    if (!hadTimer) return;
+    this.#timerCount--;
+    this.#on.watchers.notify(key);
+  }
+
+  #charge(bytes: number): void {
+    if (this.#isClosed) return;
+    this.#bytes += bytes;
+    this.#on.environment.jobs.usedBytes += bytes;
+  }
+}
+
+/** Whether another job takes the id of `before`. */
+function isReused(before: IdEntry, entry: Entry | null): boolean {
+  return entry !== null && "request" in entry && entry.request !== before.request;
+}
+
+/** The entry reflects no record from this offset on. */
+function endOf(entry: Entry): number {
+  if (entry.type === "schedule") return 0;
+  if (entry.type === "producer") return entry.runs.at(-1)![1];
+  return entry.type === "placed" ? entry.offset + 1 : entry.offset;
+}
+
+/** What a stamp at `offset` makes of an entry; `null`: the entry is newer. */
+function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): Entry | null {
+  const { kind, request, timeMs, link } = stamp;
+  if (kind === StampKind.schedule) {
+    const isNew = before?.type === "schedule" && timeMs >= before.nextMs;
+    return isNew ? { ...before, lastMs: timeMs, nextMs: link } : null;
+  }
+  if (before !== undefined && offset < endOf(before)) return null;
+  if (kind === StampKind.id) return { type: "placed", offset, request, takenUntilMs: timeMs };
+  const runs = before?.type === "producer" && before.sequence === request ? [...before.runs] : [];
+  runs.push([runs.at(-1)?.[1] === offset ? runs.pop()![0] : offset, offset + 1]);
+  return { type: "producer", sequence: request, runs };
+}

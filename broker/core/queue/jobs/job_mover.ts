@@ -1,0 +1,82 @@
+// Copies dead and stuck jobs into the journal, so that retention can remove the finished jobs
+// around them (spec/jobs.md §4). Rules: a backlog is never copied; a copy is deleted when no group
+// with `keep` needs it.
+
+import { TrimmedError } from "@felix/storage";
+import type { GroupShard } from "../shared/group_types.ts";
+import { blockAt } from "../shared/record_pages.ts";
+import { encodeMoved, PREFIX } from "../journal/job_format.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** Bounds of one `move`; the next one continues. */
+const STEP = { jobs: 16_384, bytes: 64 * 1024 * 1024 };
+/** Bytes that are written in one turn. */
+const TURN_BYTES = 1024 * 1024;
+/** Copies whose need one sweep checks. */
+const SWEEP_JOBS = 4096;
+/** Jobs are moved only if that frees this many records for each of them. */
+const MIN_GAIN = 2;
+
+/** Moves the jobs of one shard. */
+export class JobMover {
+  readonly #on: GroupShard;
+  #pass: MapIterator<number> | null = null;
+
+  constructor(on: GroupShard) {
+    this.#on = on;
+  }
+
+  /**
+   * Moves needed jobs below `until`, while all copies together have less than `maxBytes`.
+   * @throws {StorageError}
+   */
+  async move(until: number, maxBytes: number): Promise<void> {
+    const { journal, pages } = this.#on;
+    let leftBytes = maxBytes;
+    for (const bytes of journal.jobs.moved.values()) leftBytes -= bytes;
+    leftBytes = Math.min(leftBytes, STEP.bytes);
+    let turn: [key: string, value: Uint8Array][] = [];
+    let turnBytes = 0;
+    const write = (): Promise<void> => {
+      const writes = turn.map((entry) => journal.write(...entry));
+      [turn, turnBytes] = [[], 0];
+      return allEnded(writes);
+    };
+    try {
+      for (const offset of this.#worthMoving(until)) {
+        if (leftBytes <= 0) break;
+        const page = await pages.at(offset);
+        const payload = page.payloads[offset - page.first] ?? null;
+        const origin = await pages.originOf(offset);
+        const value = encodeMoved({ ...origin, payload, block: blockAt(page, offset) });
+        turn.push([PREFIX.moved + offset, value]);
+        leftBytes -= value.length;
+        if ((turnBytes += value.length) >= TURN_BYTES) await write();
+      }
+    } catch (error) {
+      // The job was finished and removed meanwhile.
+      if (!(error instanceof TrimmedError)) throw error;
+    }
+    await write();
+  }
+
+  /** Deletes some of the copies that are no longer needed. @throws {StorageError} */
+  async sweep(): Promise<void> {
+    const { journal } = this.#on;
+    const offsets = (this.#pass ??= journal.jobs.moved.keys()).take(SWEEP_JOBS).toArray();
+    if (offsets.length < SWEEP_JOBS) this.#pass = null;
+    const doomed = offsets.filter((offset) => !journal.isNeeded(offset));
+    await allEnded(doomed.map((offset) => journal.write(PREFIX.moved + offset, null)));
+  }
+
+  /** The longest prefix of the needed offsets that is sparse enough. */
+  #worthMoving(until: number): number[] {
+    const { journal, shard: { base, tail } } = this.#on;
+    const end = Math.min(until, tail);
+    const offsets = journal.needed(base, end).members(0).take(STEP.jobs + 1).toArray();
+    for (let count = Math.min(offsets.length, STEP.jobs); count > 0; count--) {
+      if ((offsets[count] ?? end) - base >= MIN_GAIN * count) return offsets.slice(0, count);
+    }
+    return [];
+  }
+}

@@ -1,0 +1,112 @@
+// Dead and stuck jobs hold back no retention, and lose nothing by that (spec/jobs.md §4).
+
+import { assert, assertEquals } from "@std/assert";
+import { GroupWorld } from "../testing/group_fixture.ts";
+import { add, addNumbered, claim, keyed, listed } from "../testing/job_fixture.ts";
+import { floorIn } from "./retention_floor.ts";
+
+/** What a pass of retention does that wants to remove everything. */
+async function retain(world: GroupWorld, maxBytes = Infinity): Promise<void> {
+  await world.time.pass(1000);
+  const until = await world.log.roll();
+  await world.groups.jobs.makeRoom(until, maxBytes);
+  await world.log.trimBefore((await floorIn(world.journalLog))!);
+}
+
+async function finishMany(world: GroupWorld): Promise<void> {
+  const added = await addNumbered(world, 20);
+  await claim(world, 20);
+  for (const { offset } of added) await world.group().ack(offset!);
+}
+
+for (const restarts of [false, true]) {
+  Deno.test(`moved jobs stay whole and in order${restarts ? " through crashes" : ""}`, async () => {
+    const world = await GroupWorld.open();
+    const step = () => restarts ? world.crash() : undefined;
+    await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
+    await add(world, keyed("dead", "a"), keyed("retrying", "b"), keyed("blocked", "b"));
+    await world.poll(3);
+    await world.group().deadLetter(0);
+    await world.group().nack(1, 1, 3_600_000);
+    await finishMany(world);
+    await retain(world);
+    assertEquals(world.log.base, world.log.tail);
+    await step();
+    assertEquals(await world.poll(3), "");
+    await step();
+    const { jobs } = world.group();
+    assertEquals(jobs.counts(), { waiting: 1, active: 0, retrying: 1, dead: 1 });
+    assertEquals([await listed(world, "waiting"), await listed(world, "dead")], [[2], [0]]);
+    const [letter] = await world.group().readDeadLetters(0);
+    assertEquals(new TextDecoder().decode(letter!.payload), "dead");
+
+    await add(world, keyed("later", "b"));
+    await world.group().redrive(0);
+    await world.group().promote(1);
+    await step();
+    assertEquals(await world.poll(9), "0=dead#1 1=retrying#2");
+    for (const offset of [0, 1]) await world.group().ack(offset);
+    await step();
+    assertEquals(await world.poll(9), "2=blocked#1");
+    await world.group().ack(2);
+    assertEquals(await world.poll(9), "23=later#1");
+    await world.time.pass(2000);
+    assertEquals([world.journal.jobs.moved.size, world.counters.trimmed], [0, 0]);
+  });
+}
+
+Deno.test("a moved job that is due for a retry joins its lane after a crash", async () => {
+  const world = await GroupWorld.open();
+  await world.groups.configure("workers", { keep: true, key_concurrency: 1 });
+  await add(world, keyed("due", "a"));
+  await world.poll(1);
+  await finishMany(world);
+  await world.group().nack(0, 1, 0);
+  await retain(world);
+  assertEquals(world.log.base, world.log.tail);
+  await world.crash();
+  assertEquals(await world.poll(1), "0=due#2");
+});
+
+Deno.test("a backlog is not copied, nor more than the size limit", async () => {
+  const world = await GroupWorld.open();
+  await addNumbered(world, 10);
+  await retain(world);
+  assertEquals([world.journal.jobs.moved.size, world.log.base], [0, 0]);
+  await world.poll(10);
+  for (let offset = 0; offset < 10; offset++) await world.group().deadLetter(offset);
+  await finishMany(world);
+  await retain(world, 150);
+  await retain(world, 150);
+  const { size } = world.journal.jobs.moved;
+  assert(size > 0 && size < 10, `${size} jobs were moved`);
+  assertEquals((await listed(world, "dead")).length, 10);
+});
+
+Deno.test("dead jobs are discarded after their retention, and by default never", async () => {
+  const world = await GroupWorld.open();
+  await addNumbered(world, 2);
+  await world.poll(2);
+  await world.group().deadLetter(0);
+  await world.time.pass(20_000);
+  await world.group().deadLetter(1);
+  await world.crash();
+  assertEquals(world.group().deadLetters(), [0, 1]);
+  await world.groups.configure("workers", { dead_retention_ms: 10_000 });
+  await world.time.pass(2000);
+  assertEquals(world.group().deadLetters(), [1]);
+  await world.time.pass(10_000);
+  assertEquals(await listed(world, "cancelled"), [0, 1]);
+});
+
+Deno.test("the stream follows the longest retention of the groups that keep jobs", async () => {
+  const world = await GroupWorld.open();
+  const retentionMs = () => world.journal.jobs.checkpoint!.retention_ms;
+  await world.groups.configure("workers", { retention_ms: 1000 });
+  assertEquals([retentionMs(), world.group().policy.settings.keep], [1000, true]);
+  await world.groups.configure("workers", { retention_ms: 5 }, true);
+  await world.groups.configure("audit", { keep: true });
+  assertEquals(retentionMs(), undefined);
+  await world.groups.configure("audit", { retention_ms: 900 });
+  assertEquals(retentionMs(), 1000);
+});

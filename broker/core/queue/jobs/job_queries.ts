@@ -1,0 +1,237 @@
+// Finds and lists the jobs of one shard, as a group sees them (spec/jobs.md §1). Writes nothing.
+
+import { TrimmedError } from "@felix/storage";
+import type { Group } from "../group/group.ts";
+import { invalid } from "../shared/group_refused.ts";
+import type { GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
+import { blockAt } from "../shared/record_pages.ts";
+import { Smallest } from "../../smallest.ts";
+import { decodeTimer, type IdEntry, PREFIX, type Schedule } from "../journal/job_format.ts";
+import type { JobLedger } from "./job_ledger.ts";
+import { stampIn, StampKind, withoutStamp } from "../journal/job_stamp.ts";
+import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
+
+/** A job; what is absent does not apply or is no longer stored. */
+export interface JobView extends JobStatus {
+  readonly id?: string;
+  /** The id names a newer job by now. */
+  readonly isSuperseded?: boolean;
+  /** Tells a job that is not in the stream from others with its id. */
+  readonly request?: number;
+  readonly offset?: number;
+  readonly payload?: Uint8Array;
+  readonly block?: Uint8Array;
+  readonly priority?: number;
+  /** Unix time at which it was added. */
+  readonly addedMs?: number | undefined;
+}
+
+/** An offset, or an id: its newest job, or the one that `request` added. */
+export type JobReference = number | { readonly id: string; readonly request?: number | undefined };
+
+/** An offset, or the state of a job that has none; `null`: it is unknown. */
+export type JobPlace = number | "delayed" | "cancelled" | null;
+
+/** Part of a list. */
+export interface ListPage<Item> {
+  readonly items: readonly Item[];
+  /** Where the list continues; `null`: it has ended. */
+  readonly next: string | null;
+}
+
+/** A page ends at either bound. */
+export const PAGE = { items: 100, bytes: 1024 * 1024 } as const;
+
+/** Offsets that one page looks at. */
+const MAX_LOOKS = 1024;
+const FINAL = ["dead", "finished"];
+
+/** Where a job is; one that is not in the stream has a request instead of an offset. */
+type Found = { readonly place: number } | {
+  readonly place: "delayed" | "cancelled";
+  readonly id: string;
+  readonly request: number;
+};
+
+/** Reads the jobs of one shard. */
+export class JobQueries {
+  readonly #on: GroupShard;
+  readonly #ledger: JobLedger;
+  #reading: Promise<unknown> = Promise.resolve();
+
+  constructor(on: GroupShard, ledger: JobLedger) {
+    this.#on = on;
+    this.#ledger = ledger;
+  }
+
+  /** Where a job is. @throws {StorageError} */
+  async locate(job: JobReference): Promise<JobPlace> {
+    return (await this.#find(job))?.place ?? null;
+  }
+
+  /** A job with its payload. @throws {StorageError} */
+  async get(group: Group, job: JobReference): Promise<JobView | null> {
+    for (;;) {
+      const found = await this.#find(job);
+      if (found === null || !("id" in found)) return found && this.#inStream(group, found.place);
+      const { place: state, id, request } = found;
+      if (state === "cancelled") return { state, id, request };
+      // Otherwise it has fired or was cancelled since.
+      if (this.#ledger.hasTimer(PREFIX.id + id)) return (await this.#delayed([PREFIX.id + id]))[0]!;
+    }
+  }
+
+  /** The status of a job once it has finished, `waitMs` have passed or `hurry` fires. */
+  async wait(
+    group: Group,
+    job: JobReference,
+    waitMs: number,
+    hurry: AbortSignal,
+  ): Promise<JobView | null> {
+    const { watchers, environment: { nowMs, settings } } = this.#on;
+    const endMs = nowMs() + Math.min(waitMs, settings.maxWaitMs);
+    for (let mayWait = true;;) {
+      const found = await this.#find(job);
+      if (found === null) return null;
+      if (!("id" in found)) {
+        const offset = job = found.place;
+        if (!mayWait || FINAL.includes(group.jobs.stateOf(offset))) {
+          return { ...await group.jobs.statusOf(offset), offset };
+        }
+        mayWait = await watchers.wait(offset, endMs - nowMs(), hurry);
+        continue;
+      }
+      const { place: state, id, request } = found;
+      if (!mayWait || state === "cancelled") return { state, request };
+      // It may have fired while it was read.
+      if (!this.#ledger.hasTimer(PREFIX.id + id)) continue;
+      mayWait = await watchers.wait(PREFIX.id + id, endMs - nowMs(), hurry);
+    }
+  }
+
+  /** Jobs in one state, by offset or due time. @throws {GroupRefused | StorageError} */
+  async list(
+    group: Group,
+    state: JobState,
+    after: string | undefined,
+    isDescending = false,
+  ): Promise<ListPage<JobView>> {
+    if (after !== undefined && !/^\d{1,15}(\.\d{1,15})?$/.test(after)) {
+      throw invalid("`after` is not a valid cursor");
+    }
+    const start = isDescending ? Infinity : 0;
+    const [from = start, version = -1] = after?.split(".").map(Number) ?? [];
+    if (state === "delayed") return await this.#listDelayed({ dueMs: from, version }, isDescending);
+    const items: JobView[] = [];
+    let bytes = 0;
+    const offsets = group.jobs.candidates(state, from, isDescending).take(MAX_LOOKS + 1).toArray();
+    for (const [index, offset] of offsets.entries()) {
+      const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
+      if (isFull || index === MAX_LOOKS) return { items, next: `${offset}` };
+      const job = await this.#inStream(group, offset, state);
+      if (job === null) continue;
+      items.push(job);
+      for (const part of [job.payload, job.block, job.result]) bytes += part?.length ?? 0;
+      for (const { text } of job.errors ?? []) bytes += text.length;
+    }
+    return { items, next: null };
+  }
+
+  /** Schedules by name. */
+  schedules(after = ""): ListPage<readonly [name: string, Schedule]> {
+    const { schedules } = this.#on.journal.jobs;
+    const names = [...schedules.keys()].map((key) => key.slice(PREFIX.schedule.length));
+    const items: [string, Schedule][] = [];
+    let bytes = 0;
+    for (const name of names.filter((name) => name > after).sort()) {
+      const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
+      if (isFull) return { items, next: items.at(-1)![0] };
+      items.push([name, schedules.get(PREFIX.schedule + name)!]);
+      bytes += items.at(-1)![1].body.payload.length;
+    }
+    return { items, next: null };
+  }
+
+  async #find(job: JobReference): Promise<Found | null> {
+    if (typeof job === "number") return job < this.#on.shard.tail ? { place: job } : null;
+    const { id, request } = job;
+    const key = PREFIX.id + id;
+    const isMeant = (other: number | undefined): boolean => (request ?? other) === other;
+    const timer = this.#ledger.hasTimer(key) ? await this.#requestOf(key) : undefined;
+    if (timer !== undefined && isMeant(timer)) return { place: "delayed", id, request: timer };
+    const live = this.#on.journal.jobs.entries.get(key) as IdEntry | undefined;
+    const entry = live && isMeant(live.request)
+      ? live
+      : await this.#ledger.archive.find(id, request);
+    if (entry === undefined) return null;
+    if (entry.type === "placed") return { place: entry.offset };
+    return { place: "cancelled", id, request: entry.request };
+  }
+
+  /** The request that added a timer. One read at a time, since each brings a whole job. */
+  #requestOf(key: string): Promise<number | undefined> {
+    const read = this.#reading.then(async () =>
+      this.#ledger.hasTimer(key) ? (await this.#delayed([key]))[0]!.request : undefined
+    );
+    this.#reading = read.catch(() => {});
+    return read;
+  }
+
+  async #listDelayed(
+    after: Omit<TimerSlot, "hash">,
+    isDescending: boolean,
+  ): Promise<ListPage<JobView>> {
+    const { timers } = this.#on.journal.jobs;
+    const compare: typeof compareTimers = isDescending
+      ? (one, other) => compareTimers(other, one)
+      : compareTimers;
+    const first = new Smallest<TimerSlot>(PAGE.items + 1, compare);
+    for (let at = 0; at < timers.size; at++) {
+      const timer = timers.at(at);
+      const isWanted = compare(timer, after) > 0 && first.wants(timer);
+      if (isWanted && this.#ledger.entryOf(timer) !== undefined) first.offer(timer);
+    }
+    const found = first.sorted();
+    const entries = found.map((timer) => this.#ledger.entryOf(timer)!);
+    let count = 0;
+    for (let bytes = 0; count < Math.min(found.length, PAGE.items) && bytes < PAGE.bytes;) {
+      bytes += entries[count++]!.bytes;
+    }
+    const last = count < found.length ? found[count - 1]! : null;
+    const items = await this.#delayed(entries.slice(0, count).map(({ key }) => key));
+    return { items, next: last && `${last.dueMs}.${last.version}` };
+  }
+
+  async #delayed(keys: readonly string[]): Promise<JobView[]> {
+    const values = await this.#on.journal.cache.valuesOf(keys);
+    return keys.map((key) => {
+      const { dueMs, addedMs, request, body } = decodeTimer(values.get(key)!);
+      const [id, { payload, block, priority }] = [key.slice(PREFIX.id.length), body];
+      return { state: "delayed", id, request, dueMs, addedMs, payload, block, priority };
+    });
+  }
+
+  /** `null` if the offset holds no job, or one that is not in the `wanted` state. */
+  async #inStream(group: Group, offset: number, wanted?: JobState): Promise<JobView | null> {
+    const job = { ...await group.jobs.statusOf(offset), offset };
+    if (job.state !== (wanted ?? job.state)) return null;
+    const { shard, pages } = this.#on;
+    if (!pages.has(offset) || offset >= shard.tail) return job;
+    try {
+      const page = await pages.at(offset);
+      const payload = page.payloads[offset - page.first];
+      if (!payload) return null;
+      const block = blockAt(page, offset);
+      const stamp = stampIn(block);
+      const addedMs = stamp?.addedMs ??
+        Math.floor((await pages.originOf(offset)).timestampMicros / 1000);
+      const view = { ...job, payload, block: withoutStamp(block), priority: stamp?.priority ?? 0 };
+      if (stamp?.kind !== StampKind.id) return { ...view, addedMs };
+      const isSuperseded = await this.locate({ id: stamp.name }) !== offset;
+      return { ...view, addedMs, id: stamp.name, isSuperseded };
+    } catch (error) {
+      if (error instanceof TrimmedError) return job;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// Tells retention which records jobs still need (spec/jobs.md §4). It reads the logs themselves, so
+// leaders and followers decide alike.
+
+import { decodeChange, type SegmentLog } from "@felix/storage";
+import { recordsAt } from "../../stream/record_batch.ts";
+import { type Checkpoint, CHECKPOINT_KEY, decodeJson } from "../journal/job_format.ts";
+import { stampIn } from "../journal/job_stamp.ts";
+
+/** The journal is searched backwards, this many records at a time. */
+const STEP_RECORDS = 4096;
+const SHAPE = { maxRecords: 1024, maxBytes: 1024 * 1024 };
+
+/** What a journal that cannot be read to its end is taken to say. */
+const KEEP_ALL: Checkpoint = { applied: 0, floor: 0, expired: 0, priorities: false };
+
+/** The floor in a journal's newest checkpoint; `null`: it has none. @throws {StorageError} */
+export async function floorIn(journal: SegmentLog): Promise<number | null> {
+  return (await checkpointIn(journal))?.floor ?? null;
+}
+
+/** A journal's newest checkpoint from offset `start` on, or `null`. @throws {StorageError} */
+export async function checkpointIn(journal: SegmentLog, start = 0): Promise<Checkpoint | null> {
+  // If compaction moves the checkpoint meanwhile, a read below this base fails.
+  const [base, readable] = [Math.max(journal.base, start), journal.readable];
+  for (let until = readable; until > base; until -= STEP_RECORDS) {
+    let newest: Uint8Array | null = null;
+    for (let from = Math.max(base, until - STEP_RECORDS); from < until;) {
+      const { records, next } = await journal.read(from, { until });
+      if (next <= from) return KEEP_ALL;
+      for (const record of records) {
+        const change = decodeChange(record, journal.label);
+        if (change?.op === "put" && change.key === CHECKPOINT_KEY) newest = change.value;
+      }
+      from = next;
+    }
+    if (newest !== null) return decodeJson<Checkpoint>(newest);
+  }
+  return null;
+}
+
+/** An offset, at most `until`, below which a stream holds no job. @throws {StorageError} */
+export async function firstJobIn(stream: SegmentLog, until: number): Promise<number> {
+  for (let from = stream.base; from < until;) {
+    const { bodies, next } = await stream.readBodies(from, { until }, SHAPE);
+    const hasJob = bodies.some(({ blocks, count }) =>
+      blocks && recordsAt(blocks, 0, count).some((block) => stampIn(block) !== null)
+    );
+    if (hasJob || next <= from) return from;
+    from = next;
+  }
+  return until;
+}

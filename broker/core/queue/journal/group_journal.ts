@@ -1,0 +1,406 @@
+// The durable state of the groups of one shard (spec/storage.md §13.3). Rules: writes reach the log
+// in call order and resolve when committed; reads see committed state only; one record decides each
+// operation, so every prefix of the log is valid; a conversion that has started is never undone.
+
+import { CacheLog, StorageError } from "@felix/storage";
+import type { CacheEnvironment, LogKeeper, SegmentLog, WriteResult } from "@felix/storage";
+import { parseOwner } from "./history_format.ts";
+import { StoredJobs } from "./stored_jobs.ts";
+import { transientBytes } from "../../slab.ts";
+import {
+  encodeClaims,
+  encodeLetter,
+  encodePage,
+  encodePosition,
+  encodeRetry,
+  entryKey,
+  LEGACY_EPOCHS,
+  Version,
+  VERSION_KEY,
+} from "./journal_format.ts";
+import type { ClaimBatch, Epochs, Letter, Position, Retry } from "./journal_format.ts";
+import { JournalState, type StoredGroup } from "./journal_state.ts";
+import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
+import { OffsetSet } from "./offset_set.ts";
+
+/** The logs of a journal; only the legacy format uses the second. */
+export type JournalLogName = "group_cursors" | "group_dead_letters";
+
+/** The leader of a replicated shard, as its journal uses it. */
+export interface JournalLeader {
+  /** Opens a log, creating it on every replica if necessary. @throws {StorageError} */
+  open(name: JournalLogName): Promise<SegmentLog>;
+  /** Commit writes at the shard's consistency. */
+  readonly keepers: Readonly<Record<JournalLogName, LogKeeper>>;
+  /** Resolves when the stream below `next` is fsynced and on a majority. */
+  secureStream(next: number): Promise<void>;
+}
+
+/** Where a journal is stored. */
+export interface JournalStorage {
+  readonly environment: CacheEnvironment;
+  /** Whether the legacy dead-letter log exists. */
+  readonly hasDeadLetterLog: boolean;
+  /** Opens or creates a log, which the caller closes. @throws {StorageError} */
+  open(name: JournalLogName): Promise<{ log: SegmentLog; keeper?: LogKeeper }>;
+  /** Called when a log has been read, with the function that holds back writes to it. */
+  opened?(name: JournalLogName, pause: () => () => void): void;
+  /** Whether every broker that may get this journal reads the unified format. */
+  mayConvert(): boolean;
+  /** Whether every such broker reads version 4; default: they do. */
+  mayRecord?(): boolean;
+}
+
+type Replay = (label: string, key: string, value: Uint8Array | null, version: number) => void;
+
+interface OpenLog {
+  readonly log: SegmentLog;
+  readonly cache: CacheLog;
+}
+
+interface LegacyLog extends OpenLog {
+  readonly letters: LegacyDeadLetters;
+}
+
+interface QueuedWrite {
+  run(): void;
+  reject(error: unknown): void;
+}
+
+/** Reasons stay in memory. */
+const MAX_REASON_LENGTH = 256;
+const NONE: ReadonlyMap<number, Letter> = new Map();
+
+/** The journal of one shard of a stream; made by `GroupJournal.open`. */
+export class GroupJournal {
+  readonly jobs: StoredJobs = new StoredJobs();
+  readonly #storage: JournalStorage;
+  readonly #state = new JournalState();
+  #main!: OpenLog;
+  #legacy: Promise<LegacyLog> | null = null;
+  readonly #legacyWrites = new Set<Promise<unknown>>();
+  #isUnified = false;
+  #isClosed = false;
+  /** Writes that wait for the conversion; `null`: none is running. */
+  #queued: QueuedWrite[] | null = null;
+  /** Versions of obsolete keys. They are deleted with the next write, whose fsync they share. */
+  readonly #obsolete = new Map<string, number>();
+
+  private constructor(storage: JournalStorage) {
+    this.#storage = storage;
+  }
+
+  /** Reads a journal and writes nothing. @throws {StorageError} `corruption`: unknown contents */
+  static async open(storage: JournalStorage): Promise<GroupJournal> {
+    const journal = new GroupJournal(storage);
+    const state = journal.#state;
+    const replay: Replay = (label, key, value, version) => {
+      if (journal.jobs.replay(key, value, version) || state.apply(key, value)) return;
+      const what = `${JSON.stringify(key)} is damaged or was written by a newer release`;
+      throw new StorageError("corruption", `${label}: ${what}`);
+    };
+    const { cache } = journal.#main = await journal.#openLog("group_cursors", replay);
+    cache.observe((key, value) => journal.jobs.apply(key, value) || state.apply(key, value));
+    state.endReplay((key) => journal.#obsolete.set(key, cache.entryOf(key)!.version));
+    // A new group must not inherit the history of a deleted one that is not swept yet.
+    for (const owner of journal.jobs.history.owners.keys()) {
+      state.lastEpoch = Math.max(state.lastEpoch, parseOwner(owner).created);
+    }
+    journal.#isUnified = state.version !== Version.legacy;
+    if (state.version >= Version.unified || !storage.hasDeadLetterLog) return journal;
+    await journal.#openLegacy().catch(async (error) => {
+      await cache.close();
+      throw error;
+    });
+    return journal;
+  }
+
+  /** Whether writes use the unified format, which alone has pages and retries. Never reverts. */
+  get isUnified(): boolean {
+    return this.#isUnified ||= this.#storage.mayConvert();
+  }
+
+  /** Whether it has version 4, and so a history of every job. */
+  get hasRecords(): boolean {
+    return this.#state.version >= Version.records;
+  }
+
+  /** Whether `enableJobs` would give it version 4, or has. */
+  get mayRecord(): boolean {
+    return this.hasRecords || (this.#storage.mayRecord?.() ?? true);
+  }
+
+  /** The groups that have any entry. Not to be changed. */
+  get groups(): ReadonlyMap<string, StoredGroup> {
+    return this.#state.groups;
+  }
+
+  /** For reading the values that are not held in memory. */
+  get cache(): CacheLog {
+    return this.#main.cache;
+  }
+
+  /** The lowest record that the stream has to hold for a group with `keep`, or `Infinity`. */
+  get oldestKept(): number {
+    if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
+    let oldest = Infinity;
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (!keep) continue;
+      oldest = Math.min(oldest, this.cursor(name) ?? 0);
+      for (const offset of this.deadLetters(name).keys()) oldest = Math.min(oldest, offset);
+    }
+    return oldest;
+  }
+
+  /** The unfinished and dead offsets in [from, to) of groups with `keep`, unless moved. */
+  needed(from: number, to: number): OffsetSet {
+    const needed = new OffsetSet();
+    const { settings, moved } = this.jobs;
+    const add = (start: number, end: number): void => {
+      [start, end] = [Math.max(start, from), Math.min(end, to)];
+      while (start < end && moved.has(start)) start++;
+      if (start < end) needed.add(start, end);
+    };
+    for (const [name, { keep }] of settings) {
+      if (!keep) continue;
+      let start = this.cursor(name) ?? 0;
+      for (const [gapEnd, next] of this.groups.get(name)?.finished().runs(start) ?? []) {
+        add(start, gapEnd);
+        start = next;
+      }
+      add(start, to);
+      for (const offset of this.deadLetters(name).keys()) add(offset, offset + 1);
+    }
+    return needed;
+  }
+
+  /** Whether the record at `offset` is unfinished or dead in a group with `keep`. */
+  isNeeded(offset: number): boolean {
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (keep && this.deadLetters(name).has(offset)) return true;
+    }
+    return this.isOpen(offset);
+  }
+
+  /** Whether a group with `keep` has yet to finish the record at `offset`. */
+  isOpen(offset: number): boolean {
+    for (const [name, { keep }] of this.jobs.settings) {
+      if (keep && !this.groups.get(name)?.isFinished(offset)) return true;
+    }
+    return false;
+  }
+
+  /** Raises the version to 4, or to 3 while the fleet lacks that. @throws {StorageError} */
+  async enableJobs(): Promise<void> {
+    this.#isUnified = true;
+    const version = this.mayRecord ? Version.records : Version.jobs;
+    if (this.#state.version < version) await this.write(VERSION_KEY, Uint8Array.of(version));
+  }
+
+  /** Writes an entry that expires. Needs `enableJobs`. @throws {StorageError} */
+  writeFor(ttlMs: number, key: string, value: Uint8Array): Promise<unknown> {
+    return this.#append(key, value, ttlMs);
+  }
+
+  /** Everything below is finished; `null`: the cursor never moved. */
+  cursor(group: string): number | null {
+    return this.groups.get(group)?.position?.cursor ?? null;
+  }
+
+  /** Dead and redriven records by offset, in no order. */
+  deadLetters(group: string): ReadonlyMap<number, Letter> {
+    return this.groups.get(group)?.letters ?? NONE;
+  }
+
+  /** The epochs of a group, or new ones if it does not exist. */
+  epochsOf(group: string): Epochs {
+    const stored = this.groups.get(group);
+    // Legacy dead letters need no position.
+    const isLegacy = stored !== undefined && this.#state.version < Version.unified;
+    return stored?.position ?? (isLegacy ? LEGACY_EPOCHS : this.nextEpochs(null));
+  }
+
+  /** The epochs after a seek from `previous`, or those of a new group. */
+  nextEpochs(previous: Epochs | null): Epochs {
+    if (!this.isUnified) return LEGACY_EPOCHS;
+    const epoch = ++this.#state.lastEpoch;
+    return { created: previous?.created ?? epoch, epoch };
+  }
+
+  /** Writes a position. @throws {StorageError} */
+  moveCursor(group: string, position: Position): Promise<unknown> {
+    return this.write(group, encodePosition(position));
+  }
+
+  /** Writes page `index` of `finished`, or deletes it. Needs `isUnified`. @throws {StorageError} */
+  setPage(
+    group: string,
+    epoch: number,
+    index: number,
+    finished: OffsetSet | null,
+  ): Promise<unknown> {
+    const value = finished && encodePage(epoch, index, finished);
+    return this.write(entryKey("page", group, index), value);
+  }
+
+  /** Writes or deletes a retry. Needs `isUnified`. @throws {StorageError} */
+  setRetry(group: string, offset: number, retry: Retry | null): Promise<unknown> {
+    return this.write(entryKey("retry", group, offset), retry && encodeRetry(retry));
+  }
+
+  /** Writes or deletes a batch of claims. Needs `hasRecords`. @throws {StorageError} */
+  setClaims(group: string, first: number, batch: ClaimBatch | null): Promise<unknown> {
+    return this.write(entryKey("claims", group, first), batch && encodeClaims(batch));
+  }
+
+  /** Writes or deletes a dead letter. @throws {StorageError} */
+  setLetter(group: string, offset: number, given: Letter | null): Promise<unknown> {
+    // Taken apart, since a slice would keep all of a long reason in memory.
+    const reason = [...given?.reason.slice(0, MAX_REASON_LENGTH).toWellFormed() ?? ""].join("");
+    const letter = given && { ...given, reason };
+    if (this.isUnified) {
+      return this.write(entryKey("letter", group, offset), letter && encodeLetter(letter));
+    }
+    const written = this.#openLegacy().then(async ({ cache, letters }) => {
+      await letters.write(cache, group, offset, letter);
+      this.#state.applyLegacy(group, offset, letter && { ...letter, finishes: false });
+    }).finally(() => this.#legacyWrites.delete(written));
+    this.#legacyWrites.add(written);
+    return written;
+  }
+
+  /** Deletes a group; returns whether it existed. @throws {StorageError} */
+  async forget(group: string): Promise<boolean> {
+    const existed = this.groups.has(group);
+    const letters = this.isUnified ? [] : [...this.deadLetters(group).keys()];
+    const removed = letters.map((offset) => this.setLetter(group, offset, null));
+    await Promise.all([...removed, this.write(group, null)]);
+    return existed;
+  }
+
+  /** Resolves when all committed writes are fsynced. @throws {StorageError} */
+  async sync(): Promise<void> {
+    for (const { log } of await this.#logs()) await log.flush();
+  }
+
+  /** Resolves when all committed writes are fsynced and on a majority. @throws {StorageError} */
+  async secure(): Promise<void> {
+    for (const { cache } of await this.#logs()) await cache.projection.writes.secure();
+  }
+
+  /** Makes up for `FELIX_GROUP_ACK_FSYNC=periodic`, which is meant for acks only. */
+  async syncLikeStream(): Promise<void> {
+    if (!this.#main.log.isSynced) await this.secure();
+  }
+
+  /** Stops background work; the logs stay open. */
+  async close(): Promise<void> {
+    const logs = await this.#logs();
+    this.#isClosed = true;
+    for (const { cache } of logs) await cache.close();
+  }
+
+  /** Dead letters first: a cursor may have passed them. */
+  async #logs(): Promise<OpenLog[]> {
+    const legacy = await this.#legacy?.catch(() => null);
+    return legacy ? [legacy, this.#main] : [this.#main];
+  }
+
+  async #openLog(
+    name: JournalLogName,
+    replay: Replay,
+  ): Promise<OpenLog> {
+    const { log, keeper } = await this.#storage.open(name);
+    // The state holds every value already.
+    const environment = {
+      ...this.#storage.environment,
+      packed: { allocate: transientBytes },
+    };
+    const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), keeper);
+    this.#storage.opened?.(name, () => cache.projection.pause());
+    return { log, cache };
+  }
+
+  #openLegacy(): Promise<LegacyLog> {
+    if (this.#legacy !== null) return this.#legacy;
+    const letters = new LegacyDeadLetters();
+    const opening = this.#openLog("group_dead_letters", letters.replay.bind(letters));
+    return this.#legacy = opening.then((open) => {
+      for (const entry of letters.takeReplayed()) this.#state.applyLegacy(...entry);
+      return { ...open, letters };
+    }, (error) => {
+      this.#legacy = null;
+      throw error;
+    });
+  }
+
+  /** Writes or deletes a key, after converting the journal if that is due. */
+  write(key: string, value: Uint8Array | null): Promise<WriteResult> {
+    if (this.#queued === null) {
+      if (this.#state.version >= Version.unified || !this.isUnified) {
+        return this.#append(key, value);
+      }
+      const queued: QueuedWrite[] = this.#queued = [];
+      this.#convert().then(() => {
+        this.#queued = null;
+        for (const { run } of queued) run();
+      }, (error) => {
+        this.#queued = null;
+        for (const { reject } of queued) reject(error);
+      });
+    }
+    return new Promise((resolve, reject) => {
+      this.#queued!.push({ run: () => resolve(this.#append(key, value)), reject });
+    });
+  }
+
+  #append(
+    key: string,
+    value: Uint8Array | null,
+    ttlMs: number | null = null,
+  ): Promise<WriteResult> {
+    // The log may belong to a follower by now.
+    if (this.#isClosed) {
+      return Promise.reject(new StorageError("stale_generation", "the group journal is closed"));
+    }
+    const { cache } = this.#main;
+    const cleaned = this.#obsolete.size === 0 ? null : this.#deleteObsolete();
+    const nowMs = ttlMs === null ? 0 : this.#storage.environment.nowMs();
+    const written = value === null ? cache.erase(key) : cache.putIf(key, value, ttlMs, null, nowMs);
+    return cleaned === null ? written : Promise.all([cleaned, written]).then(() => written);
+  }
+
+  #deleteObsolete(): Promise<unknown> {
+    const obsolete = [...this.#obsolete];
+    this.#obsolete.clear();
+    // By version: a later epoch may be writing the same key.
+    return Promise.all(
+      obsolete.map(([key, version]) =>
+        this.#main.cache.deleteIf(key, version, 0).catch((error) => {
+          if (!this.#obsolete.has(key)) this.#obsolete.set(key, version);
+          throw error;
+        })
+      ),
+    );
+  }
+
+  /** Copies the dead letters. Their log is frozen from the first marker on, so this can repeat. */
+  async #convert(): Promise<void> {
+    await Promise.allSettled([...this.#legacyWrites, this.#main.cache.projection.writes.settled()]);
+    const legacy = await this.#legacy;
+    if (legacy !== null) {
+      await legacy.cache.projection.writes.secure();
+      await this.#append(VERSION_KEY, Uint8Array.of(Version.converting));
+      const unmoved = encodePosition({ ...LEGACY_EPOCHS, cursor: null });
+      await Promise.all([...this.groups].flatMap(([name, { position, letters }]) => [
+        ...position === null ? [this.#append(name, unmoved)] : [],
+        ...[...letters].map(([offset, letter]) =>
+          this.#append(entryKey("letter", name, offset), encodeLetter(letter))
+        ),
+      ]));
+    }
+    await this.#append(VERSION_KEY, Uint8Array.of(Version.unified));
+    await legacy?.cache.close();
+    this.#legacy = null;
+  }
+}

@@ -1,0 +1,242 @@
+// What a group journal preserves across restarts, crashes and its conversion.
+
+import { assert, assertEquals, assertRejects } from "@std/assert";
+import { CacheLog, StorageError } from "@felix/storage";
+import fc from "fast-check";
+import {
+  GroupWorld,
+  type GroupWorldOptions,
+  journalEnvironment,
+  settled,
+} from "../testing/group_fixture.ts";
+import { VERSION_KEY } from "./journal_format.ts";
+
+function test(
+  name: string,
+  records: number,
+  body: (world: GroupWorld) => Promise<void>,
+  options: GroupWorldOptions = {},
+): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, options);
+    await body(world);
+    await world.close();
+  });
+}
+
+function range(from: number, to: number): number[] {
+  return Array.from({ length: to - from }, (_, at) => from + at);
+}
+
+async function ack(world: GroupWorld, from: number, to: number): Promise<void> {
+  await Promise.all(range(from, to).map((offset) => world.group().ack(offset)));
+}
+
+async function pollAll(world: GroupWorld): Promise<string[]> {
+  const all: string[] = [];
+  for (let some; (some = await world.poll(1000)) !== "";) all.push(...some.split(" "));
+  return all;
+}
+
+/** What a client can see of a group; claims all its jobs. */
+async function observe(world: GroupWorld, group = "workers"): Promise<string> {
+  const dead = await world.group(group).readDeadLetters(0);
+  const causes = dead.map(({ offset, attempts, reason }) => `${offset}#${attempts}:${reason}`);
+  return `${await world.poll(100, { group })} | ${causes}`;
+}
+
+/** Restarts from every prefix of what `operation` appends to the journal, shortest first. */
+async function everyPrefix(
+  prepare: () => Promise<GroupWorld>,
+  operation: (world: GroupWorld) => Promise<unknown>,
+  check: (world: GroupWorld) => Promise<void>,
+): Promise<void> {
+  for (let records = 0, isWhole = false; !isWhole; records++) {
+    const world = await prepare();
+    const cut = world.journalLog.tail + records;
+    await operation(world);
+    isWhole = cut === world.journalLog.tail;
+    await world.journalLog.truncate(cut);
+    await world.crash();
+    await check(world);
+    await world.close();
+  }
+}
+
+test("a delayed job keeps its due time and attempts, and repeats no other", 5001, async (world) => {
+  await world.poll(1);
+  await world.group().nack(0, 1, 600_000);
+  for (let from = 1; from < 5001; from += 500) await ack(world, from, from + 500);
+  assertEquals(world.journal.groups.get("workers")!.pages.size, 2, "a run stores only its ends");
+  world.wallOffsetMs += 100_000;
+  await world.crash();
+  const { finishedAhead, inFlight } = world.group().describe();
+  assertEquals([finishedAhead, inFlight], [5000, 1]);
+  await world.time.pass(499_999);
+  assertEquals(await world.poll(10), "");
+  await world.time.pass(1);
+  assertEquals(await world.poll(10), "0#2");
+  await world.group().ack(0);
+  const { pages, retries, position } = world.journal.groups.get("workers")!;
+  assertEquals([position?.cursor, [...pages.keys()], retries.size], [5001, [4], 0]);
+});
+
+test("a wrong clock delays a job by no more than the longest delay", 1, async (world) => {
+  await world.poll(1);
+  await world.group().nack(0, 1, 10);
+  world.wallOffsetMs = 0;
+  await world.restart();
+  assertEquals(await world.poll(1), "");
+  await world.time.pass(60_000);
+  assertEquals(await world.poll(1), "0#2");
+}, { maxVisibilityMs: 60_000 });
+
+test("a restart does not bury a job that waits under a raised limit", 1, async (world) => {
+  await world.poll(1, { maxAttempts: 3 });
+  await world.group().nack(0, 1, 1000);
+  await world.restart();
+  await world.poll(0);
+  await world.time.pass(1000);
+  assertEquals(await world.poll(1, { maxAttempts: 3 }), "0#2");
+}, { maxAttempts: 1 });
+
+test("acks above a gap survive eviction", 3, async (world) => {
+  await ack(world, 1, 3);
+  await world.time.pass(3_600_000);
+  world.group("other");
+  assertEquals([world.groups.size, await world.poll(3)], [1, "0#1"]);
+});
+
+test(
+  "the settles of one turn share an fsync, and a repeated ack waits for it",
+  9,
+  async (world) => {
+    await world.poll(9);
+    await ack(world, 0, 1);
+    const sync = Promise.withResolvers<void>();
+    let syncs = 0;
+    world.disk.beforeSync = () => (syncs++, sync.promise);
+    const settles = [ack(world, 1, 3), world.group().nack(3, 1, 5), ack(world, 4, 9)];
+    await settled();
+    settles.push(ack(world, 5, 6));
+    assertEquals(await Promise.race([...settles, settled().then(() => "waiting")]), "waiting");
+    sync.resolve();
+    await Promise.all(settles);
+    assertEquals(syncs, 1);
+  },
+);
+
+test("an ack in the turn of a seek does not outlive the seek", 3, async (world) => {
+  await Promise.all([ack(world, 1, 3), world.group().seek("earliest", false)]);
+  await world.crash();
+  assertEquals(await world.poll(3), "0#1 1#1 2#1");
+});
+
+for (const tail of [0, 2, 1024, 1500]) {
+  test(`all state past a stream that was cut at ${tail} is removed`, 4000, async (world) => {
+    await pollAll(world);
+    await ack(world, 1, 3000);
+    await world.group().nack(3000, 1, 60_000);
+    await world.group().deadLetter(3001);
+    await world.log.truncate(tail);
+    await world.crash();
+    await world.append(4000 - tail);
+    await world.crash();
+    const open = new Set([0, ...range(tail, 4000)]);
+    assertEquals(await pollAll(world), [...open].map((offset) => `${offset}#1`));
+    assertEquals(world.group().deadLetters(), []);
+  }, { ackFsync: "periodic" });
+}
+
+Deno.test("acks across pages survive compaction, seeks and crashes", async () => {
+  const offset = fc.oneof(fc.nat(4100), fc.constantFrom(0, 1023, 1024, 1025, 2048, 3072));
+  const kind = fc.constantFrom("ack", "ack", "ack", "ack", "crash", "seek", "delete");
+  await fc.assert(
+    fc.asyncProperty(fc.array(fc.tuple(kind, offset, offset)), async (steps) => {
+      const world = await GroupWorld.open(4100, { compactionFloorBytes: 1 });
+      let open = range(0, 4100);
+      for (const [kind, from, to] of steps) {
+        if (kind === "ack") {
+          const end = Math.min(from + (to >> 1), 4100);
+          await ack(world, from, end);
+          open = open.filter((offset) => offset < from || offset >= end);
+          continue;
+        }
+        if (kind === "seek") await world.group().seek({ offset: from }, false);
+        if (kind === "delete") await world.group().delete();
+        if (kind !== "crash") open = range(kind === "seek" ? from : 0, 4100);
+        await world.crash();
+      }
+      await world.crash();
+      assertEquals((await pollAll(world)).map((job) => parseInt(job)), open);
+      await world.close();
+    }),
+    { numRuns: 30 },
+  );
+});
+
+/** 0 and 1 are retried, 2 is acknowledged, 3 is dead, 4 is redriven. */
+async function busyWorld(options: GroupWorldOptions = {}): Promise<GroupWorld> {
+  const world = await GroupWorld.open(5, options);
+  const group = world.group();
+  await world.poll(5);
+  await Promise.all([group.nack(0, 1, 0), group.nack(1, 1, 0), group.ack(2)]);
+  for (const offset of [3, 4]) await group.deadLetter(offset, "bad");
+  await group.redrive(4);
+  return world;
+}
+
+Deno.test("every prefix of the journal holds an operation entirely or not at all", async () => {
+  const operations: [(world: GroupWorld) => Promise<unknown>, after: string][] = [
+    [(world) => world.group().ack(0), "1#2 4#1 | 3#1:bad"],
+    [(world) => world.group().ack(1), "0#2 4#1 | 3#1:bad"],
+    [(world) => world.group().ack(4), "0#2 1#2 | 3#1:bad"],
+    [(world) => world.group().nack(1, 0, 50), "0#2 4#1 | 3#1:bad"],
+    [(world) => world.group().deadLetter(1, "odd"), "0#2 4#1 | 1#1:odd,3#1:bad"],
+    [(world) => world.group().discard(3), "0#2 1#2 4#1 | "],
+    [(world) => world.group().redrive(3), "0#2 1#2 3#1 4#1 | "],
+    [(world) => world.group().seek({ offset: 1 }, false), "1#1 2#1 3#1 4#1 | 3#1:bad"],
+    [(world) => world.group().delete(), "0#1 1#1 2#1 3#1 4#1 | "],
+  ];
+  for (const [operation, after] of operations) {
+    const seen = new Set<string>();
+    await everyPrefix(busyWorld, operation, async (world) => {
+      seen.add(await observe(world));
+      assert(!world.hasDeadLetterLog);
+    });
+    assertEquals([...seen], ["0#2 1#2 4#1 | 3#1:bad", after]);
+  }
+});
+
+Deno.test("a conversion survives a crash after any record, whatever the next broker knows", () =>
+  everyPrefix(() => busyWorld({ mayConvert: false }), async (world) => {
+    world.mayConvert = true;
+    await world.group("other").seek("latest", false);
+    world.mayConvert = false;
+  }, async (world) => {
+    assertEquals(await observe(world), "0#1 1#1 2#1 3#1 4#1 | 3#1:bad");
+    await world.group().discard(3);
+    world.mayConvert = true;
+    await world.group().seek("latest", false);
+    world.mayConvert = false;
+    await world.crash();
+    assertEquals([await observe(world), world.openedLogs], ["4#1 | ", ["group_cursors"]]);
+  }));
+
+Deno.test("an open journal converts with what was in memory or in flight", async () => {
+  const world = await busyWorld({ mayConvert: false });
+  assertEquals(world.journalLog.tail, 0, "nothing that a released broker cannot read");
+  const inFlight = world.group().deadLetter(1, "late");
+  world.mayConvert = true;
+  await Promise.all([world.group().ack(2), inFlight]);
+  await world.crash();
+  assertEquals(await observe(world), "0#2 4#1 | 1#1:late,3#1:bad");
+  await world.close();
+});
+
+Deno.test("a journal of a later version is refused", async () => {
+  const world = await GroupWorld.open(1);
+  const newer = await CacheLog.open(world.journalLog, journalEnvironment());
+  await newer.put(VERSION_KEY, Uint8Array.of(5), null, 0);
+  await assertRejects(() => world.restart(), StorageError, "newer release");
+});

@@ -1,0 +1,113 @@
+// The journal entries that hold the history of jobs (spec/jobs.md §5). A *part* has events of one
+// group within one page of offsets. Pure.
+
+import { PAGE_OFFSETS, SEPARATOR } from "./journal_format.ts";
+import { FieldReader, FieldWriter } from "./fields.ts";
+import { PREFIX } from "./job_format.ts";
+
+/** What happened to a job, as bits. `withoutResult` is `completed`, and says why it has none. */
+export const EventKind = { completed: 1, cancelled: 2, failed: 4, withoutResult: 9 } as const;
+/** The kinds that finish a job. */
+export const OUTCOMES: number = EventKind.completed | EventKind.cancelled;
+
+/** The end of an attempt, or of a job. */
+export interface JobEvent {
+  readonly kind: number;
+  readonly offset: number;
+  readonly attempts: number;
+  /** Unix time of the delivery; 0: there was none, or it is not known. */
+  readonly startedMs: number;
+  readonly endedMs: number;
+  /** The result, or the error as UTF-8. */
+  readonly data: Uint8Array;
+}
+
+/** What is held in memory of a part. */
+export interface Part {
+  readonly key: string;
+  /** Of two events of one job, the one in the part with the higher number is newer. */
+  readonly sequence: number;
+  readonly kinds: number;
+  /** Its offsets lie in [from, to). */
+  readonly from: number;
+  readonly to: number;
+  readonly newestMs: number;
+  readonly bytes: number;
+  /** The jobs whose errors kept it from expiring when it was last read for that. */
+  pinnedBy: readonly number[] | null;
+}
+
+/** An event's `data` if it has none. */
+export const NO_DATA: Uint8Array = new Uint8Array(0);
+
+const HEADER_BYTES = 15;
+const RUN_BYTES = 23;
+
+/** Names the history of a group; `created` tells it from a deleted group of the same name. */
+export function ownerKey(group: string, created: number): string {
+  return PREFIX.history + group + SEPARATOR + created;
+}
+
+/** The group and epoch of an `ownerKey`. */
+export function parseOwner(owner: string): { group: string; created: number } {
+  const [group, created] = owner.slice(PREFIX.history.length).split(SEPARATOR);
+  return { group: group!, created: Number(created) };
+}
+
+/** Encodes events of one page, oldest first. Equal events of consecutive jobs share a run. */
+export function encodePart(events: readonly JobEvent[]): Uint8Array {
+  let [kinds, from, to, newestMs, bytes] = [0, Infinity, 0, 0, HEADER_BYTES];
+  const starts: number[] = [];
+  events.forEach((event, at) => {
+    kinds |= event.kind;
+    from = Math.min(from, event.offset);
+    to = Math.max(to, event.offset + 1);
+    newestMs = Math.max(newestMs, event.endedMs);
+    if (at > 0 && continues(events[at - 1]!, event)) return;
+    starts.push(at);
+    bytes += RUN_BYTES + event.data.length;
+  });
+  const out = new FieldWriter(bytes).uint(1, kinds).uint(6, from).uint(2, to - from);
+  out.uint(6, newestMs);
+  starts.forEach((start, run) => {
+    const { kind, offset, attempts, startedMs, endedMs, data } = events[start]!;
+    out.uint(1, kind).uint(2, offset - from).uint(2, (starts[run + 1] ?? events.length) - start);
+    out.uint(2, Math.min(attempts, 0xffff)).uint(6, startedMs).uint(6, endedMs);
+    out.uint(4, data.length).bytes(data);
+  });
+  return out.written;
+}
+
+/** Reads the header only. @throws {SyntaxError} */
+export function describePart(key: string, sequence: number, value: Uint8Array): Part {
+  const fields = new FieldReader(value);
+  const [kinds, from, count] = [fields.uint(1), fields.uint(6), fields.uint(2)];
+  const isValid = value.length >= HEADER_BYTES + RUN_BYTES && kinds < 16 && count <= PAGE_OFFSETS;
+  if (!isValid) throw new SyntaxError("not a part of a job history");
+  const [newestMs, bytes] = [fields.uint(6), value.length];
+  return { key, sequence, kinds, from, to: from + count, newestMs, bytes, pinnedBy: null };
+}
+
+/** The events of a part, oldest first; their `data` are views of `value`. */
+export function decodePart(value: Uint8Array): JobEvent[] {
+  const fields = new FieldReader(value, 1);
+  const from = fields.uint(6);
+  fields.skip(8);
+  const events: JobEvent[] = [];
+  for (let at = HEADER_BYTES; at < value.length;) {
+    const [kind, first, count] = [fields.uint(1), from + fields.uint(2), fields.uint(2)];
+    const [attempts, startedMs, endedMs] = [fields.uint(2), fields.uint(6), fields.uint(6)];
+    const data = fields.bytes(fields.uint(4));
+    for (let offset = first; offset < first + count; offset++) {
+      events.push({ kind, offset, attempts, startedMs, endedMs, data });
+    }
+    at += RUN_BYTES + data.length;
+  }
+  return events;
+}
+
+function continues(before: JobEvent, event: JobEvent): boolean {
+  return event.offset === before.offset + 1 && event.kind === before.kind &&
+    event.attempts === before.attempts && event.startedMs === before.startedMs &&
+    event.endedMs === before.endedMs && event.data.length + before.data.length === 0;
+}

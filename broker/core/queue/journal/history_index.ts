@@ -1,0 +1,46 @@
+// Which parts of job history a journal holds. Pure. Memory grows by one `Part` for each page of
+// 1,024 jobs or 256 KiB of results, since small parts are merged.
+
+import { pageOf, SEPARATOR } from "./journal_format.ts";
+import { describePart, type Part } from "./history_format.ts";
+
+const NONE: readonly Part[] = [];
+
+/** The parts of one journal. */
+export class HistoryIndex {
+  /** By `ownerKey` and page, in the order of their sequence numbers. */
+  readonly owners: Map<string, Map<number, Part[]>> = new Map();
+  /** No part, committed or submitted, has a higher number. */
+  lastSequence = 0;
+
+  /** The key of a new part. */
+  nextKey(owner: string, page: number): string {
+    return [owner, page, ++this.lastSequence].join(SEPARATOR);
+  }
+
+  /** The parts of the page that holds `offset`. */
+  partsAt(owner: string, offset: number): readonly Part[] {
+    return this.owners.get(owner)?.get(pageOf(offset)) ?? NONE;
+  }
+
+  /** Applies a put or a delete. @throws {SyntaxError} */
+  apply(key: string, value: Uint8Array | null): void {
+    const last = key.lastIndexOf(SEPARATOR);
+    const end = key.lastIndexOf(SEPARATOR, last - 1);
+    const owner = key.slice(0, end);
+    const [page, sequence] = [Number(key.slice(end + 1, last)), Number(key.slice(last + 1))];
+    if (!Number.isSafeInteger(page + sequence)) throw new SyntaxError("not a key of a job history");
+    this.lastSequence = Math.max(this.lastSequence, sequence);
+    const pages = this.owners.get(owner) ?? new Map<number, Part[]>();
+    const parts = pages.get(page) ?? [];
+    let at = parts.length;
+    while (at > 0 && parts[at - 1]!.sequence >= sequence) at--;
+    const replaced = parts[at]?.sequence === sequence ? 1 : 0;
+    if (value === null) parts.splice(at, replaced);
+    else parts.splice(at, replaced, describePart(key, sequence, value));
+    if (parts.length > 0) pages.set(page, parts);
+    else pages.delete(page);
+    if (pages.size > 0) this.owners.set(owner, pages);
+    else this.owners.delete(owner);
+  }
+}

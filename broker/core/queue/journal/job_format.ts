@@ -1,0 +1,273 @@
+// The journal entries of jobs (spec/jobs.md §5): binary where a shard has many, JSON otherwise.
+
+import { SEPARATOR } from "./journal_format.ts";
+import { FieldReader, FieldWriter } from "./fields.ts";
+
+/** Key prefixes, by the kind of entry. */
+export const PREFIX = {
+  id: `${SEPARATOR}id${SEPARATOR}`,
+  producer: `${SEPARATOR}producer${SEPARATOR}`,
+  schedule: `${SEPARATOR}schedule${SEPARATOR}`,
+  settings: `${SEPARATOR}settings${SEPARATOR}`,
+  rate: `${SEPARATOR}rate${SEPARATOR}`,
+  outcome: `${SEPARATOR}outcome${SEPARATOR}`,
+  history: `${SEPARATOR}history${SEPARATOR}`,
+  ids: `${SEPARATOR}ids${SEPARATOR}`,
+  moved: `${SEPARATOR}moved${SEPARATOR}`,
+} as const;
+/** Holds a `Checkpoint`. */
+export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
+/** The latest time that a field holds; as a due time it means never. */
+export const NEVER_MS = 2 ** 48 - 1;
+
+/** What a job's record is made from. */
+export interface JobBody {
+  readonly payload: Uint8Array;
+  /** Key and headers. */
+  readonly block: Uint8Array;
+  readonly publisher: string | null;
+  readonly priority: number;
+  /** Its own delivery limit; 0: none. */
+  readonly attempts: number;
+}
+
+/** A delayed job. */
+export interface Timer {
+  readonly dueMs: number;
+  /** Hash of the request that added it. */
+  readonly request: number;
+  readonly dedupeMs: number;
+  /** Unix time at which it was added. Needs version 4. */
+  readonly addedMs?: number | undefined;
+  readonly body: JobBody;
+}
+
+/** An id whose job is in the stream, or whose timer was cancelled. */
+export interface IdEntry {
+  readonly type: "placed" | "cancelled";
+  /** The job's record. If cancelled: the tail of the stream at that time. */
+  readonly offset: number;
+  readonly request: number;
+  readonly takenUntilMs: number;
+}
+
+/** The newest request of a producer that had jobs without an id. */
+export interface ProducerEntry {
+  readonly type: "producer";
+  readonly sequence: number;
+  /** Their offsets; more than one run if a crash tore the append and a retry completed it. */
+  readonly runs: readonly (readonly [from: number, to: number])[];
+}
+
+/** When a schedule ticks: by `cron` or by `every_ms`. */
+export interface TickRule {
+  readonly cron?: string;
+  readonly time_zone?: string;
+  readonly every_ms?: number;
+  readonly missed?: "one" | "none" | "all";
+}
+
+/** A recurring job. */
+export interface Schedule {
+  readonly type: "schedule";
+  readonly rule: TickRule;
+  readonly lastMs: number;
+  readonly nextMs: number;
+  readonly body: JobBody;
+}
+
+/** An entry that stamps change. Entries are replaced, never modified. */
+export type Entry = IdEntry | ProducerEntry | Schedule;
+
+/** The settings of a group, as stored and as on the wire; absent: the default. */
+export interface QueueSettings {
+  readonly paused?: boolean;
+  readonly keep?: boolean;
+  readonly claims?: "leader" | "durable";
+  readonly attempts?: number;
+  readonly concurrency?: number;
+  readonly key_concurrency?: number;
+  readonly rate_max?: number;
+  readonly rate_per_ms?: number;
+  readonly result_ttl_ms?: number;
+  readonly retention_ms?: number;
+  readonly dead_retention_ms?: number;
+}
+
+/** A record of the stream that was copied into the journal. */
+export interface MovedJob {
+  /** `null`: the record holds nothing for a group. */
+  readonly payload: Uint8Array | null;
+  readonly block: Uint8Array;
+  readonly publisher: string | null;
+  readonly timestampMicros: number;
+}
+
+/** How far the journal has followed the stream. */
+export interface Checkpoint {
+  /** The journal holds the effects of all stamps below. */
+  readonly applied: number;
+  /** Retention removes nothing from here on. */
+  readonly floor: number;
+  /** Outcomes below may have expired. */
+  readonly expired: number;
+  /** Whether any job has had a priority. */
+  readonly priorities: boolean;
+  /** A job from this offset on gets an outcome whenever it finishes. Needs version 4. */
+  readonly recorded?: number;
+  /** Records below the floor are removed at this age. Needs version 4. */
+  readonly retention_ms?: number;
+}
+
+/** What version 3 stores about a finished job: its result, or that it was cancelled. */
+export type Outcome = Uint8Array | "cancelled";
+
+const Tag = { timer: 0, placed: 1, cancelled: 2, datedTimer: 3 } as const;
+const HEAD_BYTES = 17;
+const DEFAULT_RESULT_TTL_MS = 3_600_000;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** Whether a group journals its claims. Limits imply it, or a failover would exceed them. */
+export function hasDurableClaims(settings: QueueSettings): boolean {
+  return settings.claims === "durable" || hasLimits(settings);
+}
+
+/** Whether a group limits its deliveries. */
+export function hasLimits({ concurrency, key_concurrency, rate_max }: QueueSettings): boolean {
+  return (concurrency ?? key_concurrency ?? rate_max) !== undefined;
+}
+
+/** How long a group's outcomes are stored. */
+export function resultTtlMsOf(settings: QueueSettings | undefined): number {
+  return settings?.result_ttl_ms ?? settings?.retention_ms ?? DEFAULT_RESULT_TTL_MS;
+}
+
+/** The age at which finished jobs go: the longest that any group with `keep` asks for. */
+export function retentionMsOf(groups: Iterable<QueueSettings>): number {
+  const asked = [...groups].filter(({ keep, retention_ms }) => keep || retention_ms !== undefined);
+  if (asked.length === 0) return Infinity;
+  return Math.max(...asked.map(({ retention_ms }) => retention_ms ?? Infinity));
+}
+
+/** The value of a `moved` key. */
+export function encodeMoved({ payload, block, publisher, timestampMicros }: MovedJob): Uint8Array {
+  const body = {
+    payload: payload ?? new Uint8Array(0),
+    block,
+    publisher,
+    priority: 0,
+    attempts: 0,
+  };
+  const out = new FieldWriter(9 + bodyBytes(body)).uint(1, payload === null ? 0 : 1);
+  out.uint(6, Math.floor(timestampMicros / 1000)).uint(2, timestampMicros % 1000);
+  return writeBody(out, body);
+}
+
+/** The job consists of views of `value`. */
+export function decodeMoved(value: Uint8Array): MovedJob {
+  const fields = new FieldReader(value, 1);
+  const timestampMicros = 1000 * fields.uint(6) + fields.uint(2);
+  const { payload, block, publisher } = readBody(fields);
+  return { payload: value[0] === 0 ? null : payload, block, publisher, timestampMicros };
+}
+
+/** The key of a job's outcome in version 3. It ends with the offset. */
+export function outcomeKey(group: string, epoch: number, offset: number): string {
+  return PREFIX.outcome + [group, epoch, offset].join(SEPARATOR);
+}
+
+/** The value of an outcome key. */
+export function encodeOutcome(outcome: Outcome): Uint8Array {
+  if (outcome === "cancelled") return Uint8Array.of(1);
+  return new FieldWriter(1 + outcome.length).uint(1, 0).bytes(outcome).written;
+}
+
+/** A result is a view of `value`. */
+export function decodeOutcome(value: Uint8Array): Outcome {
+  return value[0] === 1 ? "cancelled" : value.subarray(1);
+}
+
+/** The value of a JSON entry. */
+export function encodeJson(value: object): Uint8Array {
+  return encoder.encode(JSON.stringify(value));
+}
+
+/** @throws {SyntaxError} */
+export function decodeJson<Value>(value: Uint8Array): Value {
+  return JSON.parse(decoder.decode(value));
+}
+
+/** The value of an id key while its job is delayed. */
+export function encodeTimer({ dueMs, request, dedupeMs, addedMs, body }: Timer): Uint8Array {
+  const out = new FieldWriter(HEAD_BYTES + 6 + bodyBytes(body));
+  out.uint(1, addedMs === undefined ? Tag.timer : Tag.datedTimer);
+  out.uint(6, dueMs).uint(4, request).uint(6, dedupeMs);
+  return writeBody(addedMs === undefined ? out : out.uint(6, addedMs), body);
+}
+
+/** The due time in the value of an id key; `null`: it holds no timer. */
+export function dueIn(value: Uint8Array): number | null {
+  const isTimer = (value[0] === Tag.timer || value[0] === Tag.datedTimer) &&
+    value.length > HEAD_BYTES;
+  return isTimer ? new FieldReader(value, 1).uint(6) : null;
+}
+
+/** The body consists of views of `value`. */
+export function decodeTimer(value: Uint8Array): Timer {
+  const fields = new FieldReader(value, 1);
+  const [dueMs, request, dedupeMs] = [fields.uint(6), fields.uint(4), fields.uint(6)];
+  const addedMs = value[0] === Tag.datedTimer ? fields.uint(6) : undefined;
+  return { dueMs, request, dedupeMs, addedMs, body: readBody(fields) };
+}
+
+/** The value of an entry's key. */
+export function encodeEntry(entry: Entry): Uint8Array {
+  if (entry.type === "producer") return encodeJson({ sequence: entry.sequence, runs: entry.runs });
+  if (entry.type === "schedule") {
+    const rule = encodeJson(entry.rule);
+    const out = new FieldWriter(16 + rule.length + bodyBytes(entry.body));
+    out.uint(6, entry.lastMs).uint(6, entry.nextMs).uint(4, rule.length).bytes(rule);
+    return writeBody(out, entry.body);
+  }
+  const out = new FieldWriter(HEAD_BYTES).uint(1, Tag[entry.type]).uint(6, entry.offset);
+  return out.uint(4, entry.request).uint(6, entry.takenUntilMs).written;
+}
+
+/** Keeps no view of `value`. @throws {SyntaxError} */
+export function decodeEntry(key: string, value: Uint8Array): Entry {
+  if (key.startsWith(PREFIX.producer)) {
+    return { ...decodeJson<ProducerEntry>(value), type: "producer" };
+  }
+  if (key.startsWith(PREFIX.schedule)) {
+    const fields = new FieldReader(value.slice());
+    const [lastMs, nextMs] = [fields.uint(6), fields.uint(6)];
+    const rule = decodeJson<TickRule>(fields.bytes(fields.uint(4)));
+    return { type: "schedule", rule, lastMs, nextMs, body: readBody(fields) };
+  }
+  const fields = new FieldReader(value, 1);
+  const type = value[0] === Tag.placed ? "placed" : "cancelled";
+  if (value.length !== HEAD_BYTES || value[0] !== Tag[type]) throw new SyntaxError("no id entry");
+  return { type, offset: fields.uint(6), request: fields.uint(4), takenUntilMs: fields.uint(6) };
+}
+
+/** An upper bound for the stored size of a body. */
+export function bodyBytes({ publisher, block, payload }: JobBody): number {
+  return 11 + 3 * (publisher?.length ?? 0) + block.length + payload.length;
+}
+
+function writeBody(out: FieldWriter, body: JobBody): Uint8Array {
+  const publisher = out.uint(1, body.priority).uint(2, body.attempts).open();
+  out.text(body.publisher ?? "").close(publisher);
+  return out.uint(4, body.block.length).bytes(body.block).bytes(body.payload).written;
+}
+
+function readBody(fields: FieldReader): JobBody {
+  return {
+    priority: fields.uint(1),
+    attempts: fields.uint(2),
+    publisher: fields.text(fields.uint(4)) || null,
+    block: fields.bytes(fields.uint(4)),
+    payload: fields.rest(),
+  };
+}

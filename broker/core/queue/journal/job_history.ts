@@ -1,0 +1,135 @@
+// Writes and reads what has happened to the jobs of a shard: outcomes, times and errors
+// (spec/jobs.md §1). Each commit writes parts, and `HistorySweeper` merges and removes them.
+
+import type { GroupJournal } from "./group_journal.ts";
+import { pageOf } from "./journal_format.ts";
+import { decodePart, encodePart, EventKind } from "./history_format.ts";
+import type { JobEvent, Part } from "./history_format.ts";
+
+/** A part is closed at this size; one event may be larger. */
+export const PART_BYTES = 256 * 1024;
+/** Failed attempts that are kept of a job. */
+export const MAX_ERRORS = 5;
+/** Decoded parts that are cached, for the pages of a list. */
+const CACHED_PARTS = 4;
+
+/** A part of fewer events and bytes is written again with the next ones: that spares a merge. */
+const OPEN = { events: 16, bytes: 256 };
+
+/** The newest part of a group, while it is small. */
+interface OpenPart {
+  readonly page: number;
+  readonly key: string;
+  readonly events: JobEvent[];
+}
+
+/** What is stored about one job. */
+export interface JobRecord {
+  /** How it last finished. */
+  readonly outcome: JobEvent | undefined;
+  /** Oldest first. */
+  readonly failures: readonly JobEvent[];
+}
+
+/** The history of all groups of one shard. */
+export class JobHistory {
+  readonly #journal: GroupJournal;
+  readonly #cached = new Map<Part, readonly JobEvent[]>();
+  /** By owner; its last write is committed. */
+  readonly #open = new Map<string, OpenPart>();
+  /** Keys of the small parts that are being written. */
+  readonly #writing = new Set<string>();
+
+  constructor(journal: GroupJournal) {
+    this.#journal = journal;
+  }
+
+  /** Submits `events`, oldest first, in this turn. @throws {StorageError} */
+  append(owner: string, events: readonly JobEvent[]): Promise<unknown> {
+    const first = pageOf(events[0]!.offset);
+    if (isSmall(events) && events.every(({ offset }) => pageOf(offset) === first)) {
+      return this.#extend(owner, first, events);
+    }
+    this.#open.delete(owner);
+    const writes: Promise<unknown>[] = [];
+    const open = new Map<number, { events: JobEvent[]; bytes: number }>();
+    const write = (page: number): void => {
+      const key = this.#journal.jobs.history.nextKey(owner, page);
+      writes.push(this.#journal.write(key, encodePart(open.get(page)!.events)));
+      open.delete(page);
+    };
+    for (const event of events) {
+      const page = pageOf(event.offset);
+      let part = open.get(page);
+      if (part === undefined) open.set(page, part = { events: [], bytes: 0 });
+      part.events.push(event);
+      if ((part.bytes += event.data.length) >= PART_BYTES) write(page);
+    }
+    for (const page of open.keys()) write(page);
+    return writes.length === 1 ? writes[0]! : Promise.all(writes);
+  }
+
+  /** Makes sure that `append` leaves a part alone; false if it is writing it now. */
+  seal(owner: string, { key }: Part): boolean {
+    if (this.#open.get(owner)?.key === key) this.#open.delete(owner);
+    return !this.#writing.has(key);
+  }
+
+  /** The committed events of one job. @throws {StorageError} */
+  async recordOf(owner: string, offset: number): Promise<JobRecord> {
+    const parts = this.#journal.jobs.history.partsAt(owner, offset)
+      .filter(({ from, to }) => from <= offset && offset < to);
+    const events = (await this.read(parts)).flatMap((all) =>
+      all.filter((event) => event.offset === offset)
+    );
+    // A crash during a merge leaves some events in two parts.
+    const failures = new Map<string, JobEvent>();
+    for (const event of events) {
+      if (event.kind === EventKind.failed) {
+        failures.set(`${event.attempts} ${event.endedMs}`, event);
+      }
+    }
+    return {
+      outcome: events.findLast(({ kind }) => kind !== EventKind.failed),
+      failures: [...failures.values()].slice(-MAX_ERRORS),
+    };
+  }
+
+  /** The events of each of `parts`, which were looked up in this turn. @throws {StorageError} */
+  async read(parts: readonly Part[]): Promise<(readonly JobEvent[])[]> {
+    const known = parts.map((part) => this.#cached.get(part));
+    const missing = parts.filter((_, at) => known[at] === undefined).map(({ key }) => key);
+    const values = missing.length === 0 ? null : await this.#journal.cache.valuesOf(missing);
+    return parts.map((part, at) => {
+      if (known[at] !== undefined) return known[at];
+      const events = decodePart(values!.get(part.key)!);
+      this.#cached.set(part, events);
+      if (this.#cached.size > CACHED_PARTS) this.#cached.delete(this.#cached.keys().next().value!);
+      return events;
+    });
+  }
+
+  #extend(owner: string, page: number, events: readonly JobEvent[]): Promise<unknown> {
+    const last = this.#open.get(owner);
+    const part = last?.page === page
+      ? last
+      : { page, key: this.#journal.jobs.history.nextKey(owner, page), events: [] };
+    part.events.push(...events);
+    this.#open.delete(owner);
+    this.#writing.add(part.key);
+    const sequence = this.#journal.jobs.history.lastSequence;
+    const written = this.#journal.write(part.key, encodePart(part.events));
+    written.then(() => {
+      this.#writing.delete(part.key);
+      // Newer events belong in a part with a higher number than any other.
+      const isNewest = sequence === this.#journal.jobs.history.lastSequence;
+      if (isNewest && isSmall(part.events)) this.#open.set(owner, part);
+    }, () => this.#writing.delete(part.key));
+    return written;
+  }
+}
+
+function isSmall(events: readonly JobEvent[]): boolean {
+  return events.length < OPEN.events &&
+    events.reduce((bytes, { data }) => bytes + data.length, 0) < OPEN.bytes;
+}

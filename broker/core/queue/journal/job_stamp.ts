@@ -1,0 +1,116 @@
+// The stamp: the first header of a job's record, which tells a new leader what the record decided
+// (spec/jobs.md §2). Clients cannot forge it, because `felix.` header names are reserved.
+
+import { NO_BLOCK } from "../../stream/record_batch.ts";
+import { FieldReader, FieldWriter } from "./fields.ts";
+
+/** What `Stamp.name` names. */
+export const StampKind = { producer: 0, id: 1, schedule: 2 } as const;
+
+/** The contents of a stamp. */
+export interface Stamp {
+  readonly kind: number;
+  readonly name: string;
+  readonly priority: number;
+  /** The job's own delivery limit; 0: none. */
+  readonly attempts: number;
+  /** Producer: the request's sequence. Id: the hash of the request. */
+  readonly request: number;
+  /** Unix time. Id: until when it is taken. Schedule: the tick. */
+  readonly timeMs: number;
+  /** Id: one more than the journal version of its timer, or 0. Schedule: the next tick. */
+  readonly link: number;
+  /** Unix time at which a delayed job was added. Needs version 4 of the journal. */
+  readonly addedMs?: number | undefined;
+}
+
+/** The header's name, after its length. */
+const NAME = new TextEncoder().encode("\0\x0efelix.deno.job");
+/** Bytes of the header's value before the name. */
+const FIXED_BYTES = 20;
+/** Set in the kind if six bytes of `addedMs` precede the name. */
+const DATED = 0x80;
+
+/** The key in a well-formed block (spec/wire-next.md §4.2), as a view. */
+export function keyIn(block: Uint8Array): Uint8Array | null {
+  return block[0] === 1 ? block.subarray(5, countAt(block)) : null;
+}
+
+/** An upper bound for what `writeStamped` writes. */
+export function stampedBytes(block: Uint8Array, { name }: Stamp): number {
+  return 4 + Math.max(block.length, 5) + NAME.length + 4 + FIXED_BYTES + 6 + 3 * name.length;
+}
+
+/** Writes the length of a block with the stamp as its first header, and then that block. */
+export function writeStamped(out: FieldWriter, block: Uint8Array, stamp: Stamp): void {
+  const at = countAt(block);
+  const whole = out.open();
+  if (block.length === 0) out.uint(1, 0).uint(4, 1);
+  else out.bytes(block.subarray(0, at)).uint(4, new FieldReader(block, at).uint(4) + 1);
+  const value = out.bytes(NAME).open();
+  const { kind, addedMs } = stamp;
+  out.uint(1, addedMs === undefined ? kind : kind | DATED).uint(1, stamp.priority);
+  out.uint(2, stamp.attempts).uint(4, stamp.request).uint(6, stamp.timeMs).uint(6, stamp.link);
+  if (addedMs !== undefined) out.uint(6, addedMs);
+  out.text(stamp.name).close(value);
+  if (block.length > at + 4) out.bytes(block.subarray(at + 4));
+  out.close(whole);
+}
+
+/** The stamp in a block. */
+export function stampIn(block: Uint8Array): Stamp | null {
+  const fields = fieldsOf(block);
+  if (fields === null) return null;
+  const nameBytes = fields.uint(4) - FIXED_BYTES;
+  const kind = fields.uint(1);
+  return {
+    kind: kind & ~DATED,
+    priority: fields.uint(1),
+    attempts: fields.uint(2),
+    request: fields.uint(4),
+    timeMs: fields.uint(6),
+    link: fields.uint(6),
+    ...kind & DATED ? { addedMs: fields.uint(6) } : {},
+    name: fields.text(kind & DATED ? nameBytes - 6 : nameBytes),
+  };
+}
+
+/** `stampIn(block).kind` without decoding the rest; `producer` if there is no stamp. */
+export function kindIn(block: Uint8Array): number {
+  return (fieldsOf(block)?.skip(4).uint(1) ?? StampKind.producer) & ~DATED;
+}
+
+/** `stampIn(block).priority` without decoding the rest; 0 if there is no stamp. */
+export function priorityIn(block: Uint8Array): number {
+  return fieldsOf(block)?.skip(5).uint(1) ?? 0;
+}
+
+/** `stampIn(block).attempts` without decoding the rest; 0 if there is no stamp. */
+export function attemptsIn(block: Uint8Array): number {
+  return fieldsOf(block)?.skip(6).uint(2) ?? 0;
+}
+
+/** The block as the client sent it. */
+export function withoutStamp(block: Uint8Array): Uint8Array {
+  const fields = fieldsOf(block);
+  if (fields === null) return block;
+  const at = countAt(block);
+  const headers = new FieldReader(block, at).uint(4) - 1;
+  if (at === 1 && headers === 0) return NO_BLOCK;
+  const rest = fields.skip(fields.uint(4)).rest();
+  const out = new FieldWriter(at + 4 + rest.length);
+  return out.bytes(block.subarray(0, at)).uint(4, headers).bytes(rest).written;
+}
+
+/** Where the number of headers is. */
+function countAt(block: Uint8Array): number {
+  return block[0] === 1 ? 5 + new FieldReader(block, 1).uint(4) : 1;
+}
+
+/** A reader at the length of the stamp's value. */
+function fieldsOf(block: Uint8Array): FieldReader | null {
+  if (block.length < NAME.length + FIXED_BYTES) return null;
+  const start = countAt(block) + 4;
+  for (let at = 0; at < NAME.length; at++) if (block[start + at] !== NAME[at]) return null;
+  return new FieldReader(block, start + NAME.length);
+}

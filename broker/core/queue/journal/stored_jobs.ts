@@ -1,0 +1,118 @@
+// What a journal holds of jobs, in memory. Payloads of timers and outcomes stay on disk.
+
+import { keyHash } from "@felix/storage";
+import { SEPARATOR } from "./journal_format.ts";
+import type { StoredRate } from "./rate_window.ts";
+import { HistoryIndex } from "./history_index.ts";
+import { describeBlock, type IdBlock } from "./id_block.ts";
+import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
+import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
+import { TimerHeap } from "./timer_heap.ts";
+
+/** The job entries of one journal. */
+export class StoredJobs {
+  /** `null` until the shard is first used for jobs. */
+  checkpoint: Checkpoint | null = null;
+  hasPriorities = false;
+  /** Outcomes of lower offsets may have expired. */
+  expiredBelow = 0;
+  /** By group. */
+  readonly settings = new Map<string, QueueSettings>();
+  readonly rates = new Map<string, StoredRate>();
+  /** Keys of the outcomes that were stored before version 4. */
+  readonly outcomes = new Set<string>();
+  readonly history: HistoryIndex = new HistoryIndex();
+  /** By number. */
+  readonly idBlocks = new Map<number, IdBlock>();
+  lastIdBlock = 0;
+  /** Bytes of the jobs that were copied from the stream, by offset. */
+  readonly moved = new Map<number, number>();
+  /** Filled by the replay. Afterwards `JobLedger` maintains these three, ahead of the journal. */
+  readonly timers: TimerHeap = new TimerHeap();
+  readonly entries = new Map<string, Entry>();
+  readonly schedules = new Map<string, Schedule>();
+
+  /** A finished job from this offset on that has no outcome has expired. */
+  get recordedFrom(): number {
+    return this.checkpoint?.recorded ?? Infinity;
+  }
+
+  /** Finished jobs below `offset` that have no outcome no longer count as completed. */
+  expireBelow(offset: number): void {
+    this.expiredBelow = Math.max(this.expiredBelow, Math.min(offset, this.recordedFrom));
+  }
+
+  /** Applies a record that is read from the log. Returns false if it is not understood. */
+  replay(key: string, value: Uint8Array | null, version: number): boolean {
+    try {
+      if (!isLedgerKey(key)) return this.apply(key, value);
+      const dueMs = value !== null && key.startsWith(PREFIX.id) ? dueIn(value) : null;
+      if (dueMs !== null) this.timers.push({ dueMs, version, hash: keyHash(key) });
+      this.setEntry(key, value === null || dueMs !== null ? null : decodeEntry(key, value));
+      return true;
+    } catch (error) {
+      if (error instanceof SyntaxError) return false;
+      throw error;
+    }
+  }
+
+  /** Applies a committed write. Returns false if it is not about jobs. */
+  apply(key: string, value: Uint8Array | null): boolean {
+    if (!key.startsWith(SEPARATOR)) return false;
+    if (isLedgerKey(key)) return true;
+    if (key.startsWith(PREFIX.history)) this.history.apply(key, value);
+    else if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
+    else if (key.startsWith(PREFIX.moved)) {
+      setNumbered(this.moved, key, value?.length);
+    } else if (key.startsWith(PREFIX.ids)) {
+      const number = setNumbered(this.idBlocks, key, value ? describeBlock(value) : undefined);
+      this.lastIdBlock = Math.max(this.lastIdBlock, number);
+    } else if (key.startsWith(PREFIX.rate)) {
+      setJson(this.rates, key.slice(PREFIX.rate.length), value);
+    } else if (key.startsWith(PREFIX.settings)) {
+      setJson(this.settings, key.slice(PREFIX.settings.length), value);
+    } else if (key === CHECKPOINT_KEY && value !== null) {
+      const { priorities, expired } = this.checkpoint = decodeJson<Checkpoint>(value);
+      this.hasPriorities ||= priorities;
+      this.expiredBelow = Math.max(this.expiredBelow, expired);
+    } else return false;
+    return true;
+  }
+
+  /** Sets or deletes an entry; schedules are also listed by themselves. */
+  setEntry(key: string, entry: Entry | null): void {
+    if (entry !== null) this.entries.set(key, entry);
+    else if (this.entries.size > 0 && this.entries.delete(key)) this.schedules.delete(key);
+    if (entry?.type === "schedule") this.schedules.set(key, entry);
+  }
+
+  #applyOutcome(key: string, exists: boolean): void {
+    if (exists) return void this.outcomes.add(key);
+    this.outcomes.delete(key);
+    this.expireBelow(numberIn(key) + 1);
+  }
+}
+
+/** The number that a key ends with. @throws {SyntaxError} */
+export function numberIn(key: string): number {
+  const number = Number(key.slice(key.lastIndexOf(SEPARATOR) + 1));
+  if (!Number.isSafeInteger(number)) throw new SyntaxError("the key does not end with a number");
+  return number;
+}
+
+function setNumbered<Value>(map: Map<number, Value>, key: string, value?: Value): number {
+  const number = numberIn(key);
+  if (value === undefined) map.delete(number);
+  else map.set(number, value);
+  return number;
+}
+
+function setJson<Value>(map: Map<string, Value>, name: string, value: Uint8Array | null): void {
+  if (value === null) map.delete(name);
+  else map.set(name, decodeJson(value));
+}
+
+function isLedgerKey(key: string): boolean {
+  return key.startsWith(PREFIX.id) || key.startsWith(PREFIX.producer) ||
+    key.startsWith(PREFIX.schedule);
+}

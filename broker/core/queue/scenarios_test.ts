@@ -1,0 +1,326 @@
+// The queue scenarios of spec/semantics.md §12 that need no network, by number: claims, settling,
+// visibility, attempts and what a restart finds.
+
+import { assertEquals } from "@std/assert";
+import { GroupWorld, PLAIN_POLL, resultOf } from "./testing/group_fixture.ts";
+import type { GroupWorldOptions } from "./testing/group_fixture.ts";
+
+function test(
+  name: string,
+  records: number,
+  body: (world: GroupWorld) => Promise<void>,
+  options: GroupWorldOptions = {},
+): void {
+  Deno.test(name, async () => {
+    const world = await GroupWorld.open(records, options);
+    await body(world);
+    await world.close();
+  });
+}
+
+test("QU1 polls hand out every record once", 4, async (world) => {
+  assertEquals(await world.poll(2), "0#1 1#1");
+  assertEquals(await world.poll(2), "2#1 3#1");
+  assertEquals(await world.poll(2), "");
+});
+
+test("QU2 a claim that lapses is handed out again", 3, async (world) => {
+  assertEquals(await world.poll(3), "0#1 1#1 2#1");
+  await world.time.pass(29_000);
+  assertEquals(await world.poll(3), "");
+  await world.time.pass(2000);
+  assertEquals(await world.poll(3), "0#2 1#2 2#2");
+});
+
+test("QU3 the cursor is written when it moves", 4, async (world) => {
+  await world.poll(4);
+  const written = [];
+  for (const offset of [1, 3, 0, 2]) {
+    await world.group().ack(offset);
+    written.push(world.journal.cursor("workers"));
+  }
+  assertEquals(written, [null, null, 2, 4]);
+});
+
+test("QU4 what was acked ahead is not handed out again", 3, async (world) => {
+  await world.poll(3);
+  await world.group().ack(2);
+  await world.time.pass(30_000);
+  assertEquals(await world.poll(3), "0#2 1#2");
+});
+
+test("QU5 a restart preserves acks above a gap", 4, async (world) => {
+  await world.poll(4);
+  for (const offset of [1, 2, 3]) await world.group().ack(offset);
+  await world.restart();
+  assertEquals(await world.poll(4), "0#1");
+});
+
+test("QU6 a restart keeps the cursor", 4, async (world) => {
+  await world.poll(4);
+  for (const offset of [0, 1]) await world.group().ack(offset);
+  await world.crash();
+  assertEquals(await world.poll(4), "2#1 3#1");
+});
+
+test("QU7, QU8 what was given back comes before what is new", 2, async (world) => {
+  await world.poll(2);
+  await world.append(8);
+  world.group().nack(1, 0, 0);
+  assertEquals(await world.poll(1), "1#2");
+  world.group().nack(0, 0, 0);
+  world.group().nack(1, 0, 0);
+  assertEquals(await world.poll(3), "0#2 1#3 2#1");
+});
+
+test("QU9, QU10 the first word about a record counts", 2, async (world) => {
+  await world.poll(2);
+  const group = world.group();
+  assertEquals(await resultOf(() => group.ack(0)), "ok");
+  assertEquals(await resultOf(() => group.nack(0, 0, 0)), "ok");
+  group.nack(1, 0, 0);
+  assertEquals(await resultOf(() => group.ack(1)), "ok");
+  assertEquals(await world.poll(2), "");
+  assertEquals(group.describe().committed, 2);
+});
+
+test("QU11, QU12, QU13 a late settle and the new holder", 2, async (world) => {
+  await world.poll(2);
+  await world.time.pass(31_000);
+  assertEquals(await world.poll(2), "0#2 1#2");
+  const group = world.group();
+  assertEquals(await resultOf(() => group.ack(0)), "ok", "the late ack");
+  assertEquals(await resultOf(() => group.ack(0)), "ok", "the new holder's");
+  assertEquals(group.describe().committed, 1);
+  assertEquals(await resultOf(() => group.nack(1, 1, 0)), "stale_claim fatal");
+  assertEquals(await world.poll(2), "", "the new holder keeps it");
+  assertEquals(await resultOf(() => group.nack(1, 0, 0)), "ok");
+  assertEquals(await world.poll(2), "1#3");
+});
+
+test("QU14, QU16 a delayed return", 1, async (world) => {
+  await world.poll(1);
+  const group = world.group();
+  group.nack(0, 1, 60_000);
+  assertEquals(await resultOf(() => group.nack(0, 1, 0)), "stale_claim fatal");
+  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal");
+  for (const [ms, found] of [[31_000, ""], [28_000, ""], [1000, "0#2"]] as const) {
+    await world.time.pass(ms);
+    assertEquals(await world.poll(1), found);
+  }
+});
+
+for (const [maxAttempts, expected] of [[5, "0#2"], [1, ""]] as const) {
+  test(
+    `a repeated nack is stale only once the first is committed: ${maxAttempts} attempts`,
+    1,
+    async (world) => {
+      await world.poll(1);
+      const nack = () => resultOf(() => world.group().nack(0, 1, 1000));
+      world.disk.capacityBytes = 0;
+      assertEquals([await nack(), await nack()], ["storage full", "storage full"]);
+      world.disk.capacityBytes = Infinity;
+      assertEquals(await nack(), "stale_claim fatal");
+      await world.crash();
+      await world.time.pass(1000);
+      assertEquals(await world.poll(1), expected);
+    },
+    { maxAttempts },
+  );
+}
+
+test("a repeated nack waits for the dead letter of the first", 1, async (world) => {
+  await world.poll(1);
+  world.disk.capacityBytes = 0;
+  const nack = (attempts: number) => resultOf(() => world.group().nack(0, attempts, 0));
+  assertEquals(await Promise.all([nack(1), nack(1), nack(0)]), Array(3).fill("storage full"));
+}, { maxAttempts: 1 });
+
+test("QU15 what was returned for later takes nobody's place", 3, async (world) => {
+  for (const offset of [0, 1]) {
+    assertEquals(await world.poll(1), `${offset}#1`);
+    world.group().nack(offset, 1, 60_000);
+  }
+  assertEquals(await world.poll(3), "2#1");
+  assertEquals([world.counters.capped, world.groups.inFlight], [0, 3]);
+  await world.time.pass(60_000);
+  assertEquals(await world.poll(3), "0#2", "one at a time still");
+  assertEquals(world.counters.capped, 1);
+}, { maxInFlight: 1 });
+
+test("QU17, QU18, QU19 extending a claim", 1, async (world) => {
+  await world.poll(1);
+  const group = world.group();
+  await world.time.pass(25_000);
+  assertEquals(group.extend(0, 1, 120_000), 120_000);
+  assertEquals(await resultOf(() => group.extend(0, 1, 0)), "invalid_request fatal");
+  await world.time.pass(6000);
+  assertEquals(await world.poll(1), "");
+  await world.time.pass(114_000);
+  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "lapsed");
+  assertEquals(await world.poll(1), "0#2");
+  assertEquals(await resultOf(() => group.extend(0, 1, 1000)), "stale_claim fatal", "not his");
+  assertEquals(group.extend(0, 2, 13 * 3_600_000), 43_200_000);
+  await world.time.pass(43_199_999);
+  assertEquals(await world.poll(1), "", "the refused extensions changed nothing");
+  await group.ack(0);
+  assertEquals(await resultOf(() => group.extend(0, 2, 1000)), "stale_claim fatal", "acked");
+});
+
+test("QU20 a poll may ask for a longer claim", 1, async (world) => {
+  await world.poll(1, { visibilityMs: 300_000 });
+  await world.time.pass(299_999);
+  assertEquals(await world.poll(1), "");
+  await world.time.pass(1);
+  assertEquals(await world.poll(1), "0#2");
+});
+
+test("QU21, QU22 a record that runs out of attempts is set aside", 1, async (world) => {
+  for (let attempt = 1; attempt <= 3; attempt++) {
+    assertEquals(await world.poll(1), `0#${attempt}`);
+    assertEquals(world.group().deadLetters(), []);
+    if (attempt === 2) world.group().nack(0, 0, 0);
+    else await world.time.pass(30_000);
+  }
+  assertEquals(world.group().deadLetters(), [0], "nobody has to poll for it");
+  assertEquals(await world.poll(1), "");
+  assertEquals(world.group().describe(), {
+    committed: 1,
+    tail: 1,
+    inFlight: 0,
+    owed: 0,
+    deadLetters: 1,
+    oldestClaimMs: 0,
+    finishedAhead: 0,
+    highestAttempts: 0,
+    waiting: 0,
+  });
+}, { maxAttempts: 3 });
+
+test("QU24 a poison record does not hold up the others", 3, async (world) => {
+  assertEquals(await world.poll(2), "0#1 1#1");
+  await world.group().ack(1);
+  await world.time.pass(30_000);
+  assertEquals(await world.poll(2), "2#1");
+  assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0], 2]);
+}, { maxAttempts: 1 });
+
+test("QU22 a last delivery that is returned is set aside, whatever the delay", 2, async (world) => {
+  await world.poll(2);
+  for (const offset of [0, 1]) await world.group().nack(offset, 1, offset * 60_000);
+  assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0, 1], 2]);
+}, { maxAttempts: 1 });
+
+test("QU25 a dead letter that cannot be written changes nothing", 2, async (world) => {
+  await world.poll(1);
+  world.disk.fail({ operation: "write", code: "io" });
+  assertEquals(await resultOf(() => world.group().nack(0, 0, 0)), "storage io");
+  world.disk.fail({ operation: "write", code: "io" });
+  assertEquals(await resultOf(() => world.poll(2)), "storage io");
+  assertEquals([world.group().deadLetters(), world.groups.inFlight], [[], 0]);
+  assertEquals(await world.poll(2), "1#1", "no attempt was counted");
+  assertEquals(world.group().deadLetters(), [0]);
+}, { maxAttempts: 1 });
+
+test("QU36 a settle past the end of the log", 2, async (world) => {
+  const group = world.group();
+  for (const offset of [2, 102]) {
+    assertEquals(await resultOf(() => group.ack(offset)), "invalid_request fatal");
+    assertEquals(await resultOf(() => group.nack(offset, 0, 0)), "invalid_request fatal");
+    assertEquals(await resultOf(() => group.deadLetter(offset)), "invalid_request fatal");
+  }
+  assertEquals(group.describe().committed, null);
+});
+
+test("QU37, QU38 settles of what was handed out before a restart", 5, async (world) => {
+  await world.poll(5);
+  await world.restart();
+  const group = world.group();
+  assertEquals(await resultOf(() => group.ack(2)), "ok");
+  assertEquals(group.describe().committed, null);
+  await world.append(5);
+  assertEquals(await resultOf(() => group.ack(7)), "stale_claim retry");
+  assertEquals(await world.poll(10), "0#1 1#1 3#1 4#1 5#1 6#1 7#1 8#1 9#1");
+});
+
+test("QU46 a poll hands out 1000 records at most", 2100, async (world) => {
+  const counts = [];
+  for (let poll = 0; poll < 4; poll++) {
+    counts.push((await world.poll(5000)).split(" ").filter(Boolean).length);
+  }
+  assertEquals(counts, [1000, 1000, 100, 0]);
+});
+
+test("QU50 groups know nothing of each other", 2, async (world) => {
+  assertEquals(await world.poll(2), "0#1 1#1");
+  assertEquals(await world.poll(2, { group: "others" }), "0#1 1#1");
+  await world.group().ack(0);
+  assertEquals(world.group("others").describe().committed, null);
+});
+
+test("QU62 what describe counts", 4, async (world) => {
+  await world.poll(4);
+  const group = world.group();
+  await group.ack(0);
+  group.nack(1, 0, 0);
+  await world.time.pass(100);
+  await world.poll(1);
+  await world.time.pass(50);
+  assertEquals(group.describe(), {
+    committed: 1,
+    tail: 4,
+    inFlight: 3,
+    owed: 0,
+    deadLetters: 0,
+    oldestClaimMs: 150,
+    finishedAhead: 0,
+    highestAttempts: 2,
+    waiting: 0,
+  });
+});
+
+test("QU47, QU48 an answer ends after 4 MiB", 0, async (world) => {
+  const record = (mebibytes: number) => ({ payload: new Uint8Array(mebibytes * 1024 * 1024) });
+  await world.appendRaw([3, 3, 3, 8, 1].map(record));
+  await world.restart();
+  const sizes = [];
+  for (let poll = 0; poll < 4; poll++) {
+    const records = await world.group().poll({ ...PLAIN_POLL, maxRecords: 10 });
+    sizes.push(
+      records.map(({ offset, attempts, payload }) =>
+        `${offset}#${attempts} ${payload.length >> 20}`
+      ),
+    );
+  }
+  assertEquals(sizes, [["0#1 3", "1#1 3"], ["2#1 3"], ["3#1 8"], ["4#1 1"]]);
+});
+
+test("records between others that are held are found one by one", 200, async (world) => {
+  await world.poll(200);
+  const group = world.group();
+  const returned = [0, 1, 2, 30, 31, 90, 150, 199];
+  for (const offset of returned) group.nack(offset, 1, 0);
+  assertEquals(await world.poll(200), returned.map((offset) => `${offset}#2`).join(" "));
+});
+
+test("acks of one turn share one write of the cursor", 100, async (world) => {
+  await world.poll(100);
+  const group = world.group();
+  const { moveCursor } = world.journal;
+  let writes = 0;
+  world.journal.moveCursor = (...cursor) => {
+    writes++;
+    return moveCursor.apply(world.journal, cursor);
+  };
+  await Promise.all(Array.from({ length: 100 }, (_, offset) => group.ack(offset)));
+  assertEquals([world.journal.cursor("workers"), writes], [100, 1]);
+});
+
+test("a cursor that could not be written is written with the next ack", 3, async (world) => {
+  await world.poll(3);
+  world.disk.fail({ operation: "write", code: "full" });
+  assertEquals(await resultOf(() => world.group().ack(0)), "storage full");
+  assertEquals(world.journal.cursor("workers"), null);
+  assertEquals(await resultOf(() => world.group().ack(2)), "ok", "above a gap");
+  assertEquals(world.journal.cursor("workers"), 1);
+});

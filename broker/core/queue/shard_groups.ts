@@ -1,0 +1,347 @@
+// The consumer groups of one shard. Rules: what is held here for a group can be dropped when
+// nothing of it is in flight (spec/semantics.md §8.11), so a group that nobody uses costs what the
+// journal holds of it; state past the end of the log is removed before it is used.
+
+import { TrimmedError } from "@felix/storage";
+import type { SegmentLog } from "@felix/storage";
+import type { RecordOrigin } from "../stream/event_of.ts";
+import { JobActions } from "./jobs/job_actions.ts";
+import type { QueueSettings } from "./journal/job_format.ts";
+import { JobHistory } from "./journal/job_history.ts";
+import { JobQueries } from "./jobs/job_queries.ts";
+import { ShardJobs } from "./jobs/shard_jobs.ts";
+import type { StreamShard } from "../stream/stream_shard.ts";
+import type { GroupEnvironment } from "./shared/group_environment.ts";
+import { Group } from "./group/group.ts";
+import { GroupRefused } from "./shared/group_refused.ts";
+import type { GroupRecord, GroupShard } from "./shared/group_types.ts";
+import type { GroupJournal } from "./journal/group_journal.ts";
+import { pageOf } from "./journal/journal_format.ts";
+import { RecordPages } from "./shared/record_pages.ts";
+import { Watchers } from "./shared/watchers.ts";
+
+/** A group that was not asked for anything for this long is dropped. */
+const IDLE_MS = 10 * 60_000;
+/** Time between two looks for such groups. */
+const SWEEP_MS = 60_000;
+/** Groups beyond which the idle ones that were used least recently go at once. */
+const MAX_GROUPS = 4096;
+/** Groups that are looked at each time to find those: the others are in use. */
+const MAX_LOOKS = 16;
+/** Dead jobs of a group that expire in one second. */
+const MAX_EXPIRED = 1024;
+/** Queues of a shard that are measured; it has at most this many groups with settings. */
+const MAX_MEASURED = 256;
+
+/** One queue on one shard, for metrics. */
+export interface QueueReading {
+  readonly group: string;
+  readonly counts: Record<"waiting" | "active" | "retrying" | "delayed" | "dead", number>;
+  /** Age of its oldest waiting job, as of the last second; 0: none waits, or it is paused. */
+  readonly oldestWaitingMs: number;
+}
+
+interface Slot {
+  readonly group: Group;
+  touchedMs: number;
+}
+
+/** The groups of one shard; made by `ShardGroups.open`. */
+export class ShardGroups {
+  readonly jobs: ShardJobs;
+  readonly queries: JobQueries;
+  readonly actions: JobActions;
+  readonly #on: GroupShard;
+  /** Least recently used first. */
+  readonly #slots = new Map<string, Slot>();
+  #newest: Slot | null = null;
+  #sweptMs: number;
+  /** Dead letters from before version 4 have no time; their retention counts from this one. */
+  readonly #openedWallMs: number;
+  /** The oldest waiting job and its Unix time, by queue; paused queues have none. */
+  #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
+
+  private constructor(on: GroupShard) {
+    this.#on = on;
+    this.jobs = new ShardJobs(on, async () => {
+      await this.#expireDead();
+      await this.#findOldest();
+    });
+    this.queries = new JobQueries(on, this.jobs.ledger);
+    this.actions = new JobActions(on, this.jobs, this.queries);
+    this.#openedWallMs = on.environment.wallMs();
+    this.#sweptMs = on.environment.nowMs();
+    on.shard.onPublished = (): void => {
+      for (const group of on.waiting) group.appended();
+    };
+  }
+
+  /**
+   * Serves the groups in `journal` on `shard`, whose log is `log`. @throws {StorageError} what was
+   * lost of the log could not be taken out of the journal
+   */
+  static async open(
+    shard: StreamShard,
+    log: SegmentLog,
+    journal: GroupJournal,
+    environment: GroupEnvironment,
+    secureStream: () => Promise<unknown> = () => log.flush(),
+  ): Promise<ShardGroups> {
+    await clamp(log, journal, environment);
+    const pages = new RecordPages(shard, log, journal);
+    const watchers = new Watchers(environment.after);
+    const on = { shard, log, pages, journal, environment, watchers, secureStream };
+    const groups = new ShardGroups({ ...on, history: new JobHistory(journal), waiting: new Set() });
+    const { jobs } = groups;
+    await jobs.recover().catch((error) => {
+      jobs.close();
+      throw error;
+    });
+    if (shard.active) jobs.start();
+    else jobs.close();
+    return groups;
+  }
+
+  /** The log of the stream. */
+  get log(): SegmentLog {
+    return this.#on.log;
+  }
+
+  /** The lowest offset that retention and trims must spare, or `Infinity`. */
+  get oldestKept(): number {
+    return this.#on.journal.oldestKept;
+  }
+
+  /** Age of the oldest waiting job of the groups with settings, as of the last second, or 0. */
+  get oldestWaitingMs(): number {
+    const names = this.#on.journal.jobs.settings.keys();
+    return Math.max(0, ...names.map((name) => this.#waitedMs(name)));
+  }
+
+  /** Bytes of finished jobs that no `retention_ms` will remove, estimated from their number. */
+  get unlimitedBytes(): number {
+    const { journal, log: { base, tail, bytes } } = this.#on;
+    const keeping = [...journal.jobs.settings.values()].filter(({ keep }) => keep);
+    if (base === tail || keeping.every(({ retention_ms }) => retention_ms)) return 0;
+    return Math.round(bytes * (1 - journal.needed(base, tail).size / (tail - base)));
+  }
+
+  /** Bytes of the journal's current entries: group state, delayed jobs, schedules and results. */
+  get journalBytes(): number {
+    return this.#on.journal.cache.sizes.liveBytes;
+  }
+
+  /** Groups held in memory. */
+  get size(): number {
+    return this.#slots.size;
+  }
+
+  /** Records in flight, over all groups. */
+  get inFlight(): number {
+    let sum = 0;
+    for (const { group } of this.#slots.values()) sum += group.inFlight;
+    return sum;
+  }
+
+  /** Names of the groups that hold anything; those with settings come first. */
+  names(): Set<string> {
+    const { groups, jobs: { settings } } = this.#on.journal;
+    const names = new Set([...settings.keys(), ...groups.keys()]);
+    for (const [name, { group }] of this.#slots) if (group.inFlight > 0) names.add(name);
+    return names;
+  }
+
+  /** The groups that are job queues: all of them, once the shard is used for jobs. */
+  queueNames(): string[] {
+    return this.#on.journal.jobs.checkpoint === null ? [] : [...this.names()];
+  }
+
+  /** The counts of the shard's queues, as of now. */
+  readQueues(): QueueReading[] {
+    return this.#measured().map((group) => ({
+      group,
+      counts: { ...this.group(group).jobs.counts(), delayed: this.jobs.ledger.timerCount },
+      oldestWaitingMs: this.#waitedMs(group),
+    }));
+  }
+
+  /** The group of this name, which `isGroupName` accepts. */
+  group(name: string): Group {
+    const touchedMs = this.#on.environment.nowMs();
+    const known = this.#slots.get(name);
+    if (known !== undefined && known === this.#newest && touchedMs - this.#sweptMs < SWEEP_MS) {
+      known.touchedMs = touchedMs;
+      return known.group;
+    }
+    if (known !== undefined) this.#slots.delete(name);
+    const slot = known ?? { group: new Group(name, this.#on), touchedMs };
+    slot.touchedMs = touchedMs;
+    this.#slots.set(name, this.#newest = slot);
+    if (this.#slots.size > MAX_GROUPS) this.#makeRoom();
+    if (touchedMs - this.#sweptMs >= SWEEP_MS) this.#sweep(touchedMs);
+    return slot.group;
+  }
+
+  /** Changes a group's settings; see `ShardJobs.configure`. */
+  async configure(name: string, change: QueueSettings, areDefaults = false): Promise<void> {
+    await this.jobs.configure(name, change, areDefaults);
+    await this.group(name).reconfigured();
+    if (change.paused) await this.group(name).reservesEnded();
+  }
+
+  /** Deletes a group with its settings; resolves to whether it existed. */
+  async delete(name: string): Promise<boolean> {
+    // The group first: without its limits, it could hand out jobs that it should not.
+    const existed = await this.group(name).delete();
+    return await this.jobs.forget(name) || existed;
+  }
+
+  /**
+   * Where records that were handed out came from; `null` where retention has removed one since.
+   * @throws {StorageError}
+   */
+  async originsOf(records: readonly GroupRecord[]): Promise<(RecordOrigin | null)[]> {
+    const origins: (RecordOrigin | null)[] = [];
+    for (const { offset } of records) {
+      origins.push(await this.#on.pages.originOf(offset).catch(nullIfTrimmed));
+    }
+    return origins;
+  }
+
+  /** Answers every waiting poll with nothing. */
+  endWaits(): void {
+    for (const group of this.#on.waiting) group.endWaits();
+    this.#on.watchers.end();
+  }
+
+  /** Ends waiting polls and what runs in the background; the logs stay open. */
+  async close(): Promise<void> {
+    this.#on.shard.onPublished = null;
+    this.jobs.close();
+    this.#on.watchers.end();
+    for (const { group } of this.#slots.values()) group.close();
+    await this.#on.journal.close();
+  }
+
+  /** Discards the dead jobs that are older than their group's `dead_retention_ms`. */
+  async #expireDead(): Promise<void> {
+    const { journal, environment } = this.#on;
+    for (const [name, { dead_retention_ms: keptMs }] of journal.jobs.settings) {
+      if (keptMs === undefined) continue;
+      const horizonMs = environment.wallMs() - keptMs;
+      const old = journal.deadLetters(name).entries().filter(([, { state, sinceMs }]) =>
+        state === "dead" && (sinceMs ?? this.#openedWallMs) <= horizonMs
+      ).take(MAX_EXPIRED).toArray();
+      const group = this.group(name);
+      const discards = old.map(([offset]) => group.discard(offset));
+      for (const result of await Promise.allSettled(discards)) {
+        // A job that was retried meanwhile is refused.
+        if (result.status === "rejected" && !(result.reason instanceof GroupRefused)) {
+          throw result.reason;
+        }
+      }
+    }
+  }
+
+  #measured(): string[] {
+    return this.queueNames().slice(0, MAX_MEASURED);
+  }
+
+  #waitedMs(name: string): number {
+    const timeMs = this.#oldest.get(name)?.timeMs ?? Infinity;
+    return Math.max(0, this.#on.environment.wallMs() - timeMs);
+  }
+
+  async #findOldest(): Promise<void> {
+    const { journal, pages } = this.#on;
+    // All groups are read before the first await, after which the shard may have another leader.
+    const firsts = this.#measured().flatMap((name) => {
+      if (journal.jobs.settings.get(name)?.paused) return [];
+      const [offset] = this.group(name).jobs.candidates("waiting", 0);
+      return offset === undefined ? [] : [{ name, offset }];
+    });
+    const oldest = new Map<string, { offset: number; timeMs: number }>();
+    for (const { name, offset } of firsts) {
+      const known = this.#oldest.get(name);
+      if (known?.offset === offset) oldest.set(name, known);
+      else {
+        const origin = await pages.originOf(offset).catch(nullIfTrimmed);
+        if (origin !== null) oldest.set(name, { offset, timeMs: origin.timestampMicros / 1000 });
+      }
+    }
+    this.#oldest = oldest;
+  }
+
+  #makeRoom(): void {
+    let looks = 0;
+    for (const [name, { group }] of this.#slots) {
+      if (group.idle) this.#slots.delete(name);
+      if (++looks === MAX_LOOKS || this.#slots.size <= MAX_GROUPS) return;
+    }
+  }
+
+  #sweep(nowMs: number): void {
+    this.#sweptMs = nowMs;
+    const { visibilityMs } = this.#on.environment.settings;
+    const before = nowMs - Math.max(IDLE_MS, 2 * visibilityMs);
+    for (const [name, { group, touchedMs }] of this.#slots) {
+      if (touchedMs > before) return;
+      if (group.idle) this.#slots.delete(name);
+    }
+  }
+}
+
+function nullIfTrimmed(error: unknown): null {
+  if (error instanceof TrimmedError) return null;
+  throw error;
+}
+
+/** A power loss can cost a log its tail while the groups' logs keep theirs. */
+async function clamp(
+  { tail, label }: SegmentLog,
+  journal: GroupJournal,
+  { warn }: GroupEnvironment,
+): Promise<void> {
+  let isWrong = false;
+  for (const [name, group] of journal.groups) {
+    const report = (what: string): void => {
+      warn(`${label}: ${what}`);
+      isWrong = true;
+    };
+    const past = (entries: ReadonlyMap<number, unknown>, from = tail): number[] =>
+      [...entries.keys()].filter((index) => index >= from);
+    const { position } = group;
+    if (position !== null && (position.cursor ?? 0) > tail) {
+      report(`group ${name} was at offset ${position.cursor}, past the end of the log at ${tail}`);
+      await journal.moveCursor(name, { ...position, cursor: tail });
+    }
+    const finished = group.finished();
+    if (position !== null && finished.runs(tail).length > 0) {
+      report(`group ${name} had acknowledged records past the end of the log at ${tail}`);
+      finished.delete(tail, Infinity);
+      // The last page first: a later one may describe a run that starts below the tail.
+      const last = pageOf(tail - 1);
+      if (last >= 0) await journal.setPage(name, position.epoch, last, finished);
+      const pages = past(group.pages, last + 1);
+      await Promise.all(pages.map((index) => journal.setPage(name, position.epoch, index, null)));
+    }
+    const retries = past(group.retries);
+    if (retries.length > 0) report(`group ${name} had retries past the end of the log at ${tail}`);
+    await Promise.all(retries.map((offset) => journal.setRetry(name, offset, null)));
+    for (const [first, batch] of [...group.claims]) {
+      if (batch.runs.at(-1)![1] <= tail) continue;
+      report(`group ${name} had claims past the end of the log at ${tail}`);
+      const runs = batch.runs.filter(([from]) => from < tail)
+        .map(([from, to]) => [from, Math.min(to, tail)] as const);
+      await journal.setClaims(name, first, runs.length === 0 ? null : { ...batch, runs });
+    }
+    await Promise.all(
+      past(group.letters).map((offset) => {
+        report(`a dead letter of group ${name} is past the end of the log: ${offset}`);
+        return journal.setLetter(name, offset, null);
+      }),
+    );
+  }
+  // A cursor that came back after a power loss or failover would skip records that are new by then.
+  if (isWrong) await journal.secure();
+}

@@ -1,0 +1,54 @@
+// What the groups of one broker share: settings, counters, and time, which comes from outside so
+// that a test can let hours pass.
+
+import type { JobEnvironment } from "./job_environment.ts";
+
+/** Bounds of consumer groups (spec/semantics.md §8.12). */
+export interface GroupSettings {
+  /** Milliseconds that a claim holds unless the poll says otherwise. */
+  readonly visibilityMs: number;
+  /** Most milliseconds that a claim can hold, and that a return can be delayed. */
+  readonly maxVisibilityMs: number;
+  /** Most milliseconds that a poll waits. */
+  readonly maxWaitMs: number;
+  /** Deliveries after which a record is set aside; 1 or more. */
+  readonly maxAttempts: number;
+  /** Records of one group on one shard that may be in flight; 1 or more. */
+  readonly maxInFlight: number;
+}
+
+/** What groups have done. */
+export interface GroupCounters {
+  /** Polls that got less than they asked for because too much was in flight. */
+  capped: number;
+  /** Records handed out. */
+  claims: number;
+  /** Of those, records that had been handed out before. */
+  redeliveries: number;
+  /** Records set aside. */
+  deadLetters: number;
+  /** Records that retention removed before a group was done with them. */
+  trimmed: number;
+}
+
+/** What the groups of one broker share. */
+export interface GroupEnvironment {
+  readonly settings: GroupSettings;
+  readonly counters: GroupCounters;
+  readonly jobs: JobEnvironment;
+  /** Monotonic milliseconds: a step of the wall clock moves no claim. */
+  readonly nowMs: () => number;
+  /** Milliseconds since the Unix epoch, for the due times in the journal. */
+  readonly wallMs: () => number;
+  /** Whether timers may fire and results may expire; absent: always. */
+  readonly isClockTrusted?: () => boolean;
+  /** Calls `run` after `delayMs`; answers how to prevent that. */
+  readonly after: (delayMs: number, run: () => void) => () => void;
+  /** Told what was found wrong and put right. */
+  readonly warn: (what: string) => void;
+}
+
+/** Counters at zero. */
+export function groupCounters(): GroupCounters {
+  return { capped: 0, claims: 0, redeliveries: 0, deadLetters: 0, trimmed: 0 };
+}

@@ -1,0 +1,146 @@
+// What a consumer group is asked for and answers, and what the groups of one shard share.
+
+import type { SegmentLog } from "@felix/storage";
+import type { JobHistory } from "../journal/job_history.ts";
+import type { StreamShard } from "../../stream/stream_shard.ts";
+import type { GroupEnvironment } from "./group_environment.ts";
+import type { GroupJournal } from "../journal/group_journal.ts";
+import type { Holder } from "./claim.ts";
+import type { ClaimedRecord } from "./read_claims.ts";
+import type { RecordPages } from "./record_pages.ts";
+import type { Watchers } from "./watchers.ts";
+
+/** What a consumer asks for. */
+export interface PollRequest {
+  /** Most records. */
+  readonly maxRecords: number;
+  /** Milliseconds to wait while there is none; the broker's bound applies. */
+  readonly waitMs: number;
+  /** Milliseconds that a claim holds; 0 = the broker's default. */
+  readonly visibilityMs: number;
+  readonly holder: Holder;
+  /** Whether the holder takes back what its name holds on older connections. */
+  readonly reclaim: boolean;
+  /** Raises the group's delivery limit. */
+  readonly maxAttempts?: number | undefined;
+  /** Set if the consumer reports when its handlers start. */
+  readonly worker?: WorkerPoll | undefined;
+  /** Fires when the consumer waits no longer, at the latest with `gone`. */
+  readonly hurry: AbortSignal;
+  /** Fires when nobody is there any more to get the records. */
+  readonly gone: AbortSignal;
+}
+
+/** What the poll of a worker adds (spec/jobs.md §4). */
+export interface WorkerPoll {
+  /** Random; the same in all polls of one worker. */
+  readonly id: number;
+  /** From `Group.nextToken`; it names the claims of this poll. */
+  readonly token: number;
+  /** Records for which it has a free handler; it holds further ones in reserve. */
+  readonly free: number;
+  /** Whether its claims are journaled, as far as the journal has the format. */
+  readonly isDurable: boolean;
+}
+
+/** What a consumer says with a nack or a dead letter. */
+export interface Report {
+  /** Names a worker's claim. */
+  readonly token?: number | undefined;
+  /** The delay must not be shortened to the broker's maximum. */
+  readonly isExact?: boolean | undefined;
+  /** One line, for the dead letter. */
+  readonly reason?: string | undefined;
+  /** With stack and causes, for the job's history. */
+  readonly detail?: string | undefined;
+}
+
+/** A failed attempt. */
+export interface FailedAttempt {
+  readonly attempt: number;
+  /** Unix time. */
+  readonly atMs: number;
+  readonly text: string;
+}
+
+/** A record that a group hands out. */
+export interface GroupRecord extends ClaimedRecord {
+  /** Offsets directly below that hold nothing for this group. */
+  readonly skippedBefore: number;
+  /** Its last worker was lost, so this one reports the start before it calls the handler. */
+  readonly wasLost: boolean;
+}
+
+/** Where a group stands. */
+export interface GroupView {
+  /** Everything below is finished; `null`: nothing is, and it was never moved. */
+  readonly committed: number | null;
+  /** End of the records that there are. */
+  readonly tail: number;
+  /** Finished records above `committed`. */
+  readonly finishedAhead: number;
+  readonly inFlight: number;
+  readonly owed: number;
+  readonly deadLetters: number;
+  /** Milliseconds since the oldest claim that stands; 0: there is none. */
+  readonly oldestClaimMs: number;
+  /** Most deliveries of a record that is not finished. */
+  readonly highestAttempts: number;
+  /** Polls that wait for records. */
+  readonly waiting: number;
+}
+
+/** The state of a job (spec/jobs.md §1). */
+export type JobState =
+  | "delayed"
+  | "waiting"
+  | "active"
+  | "retrying"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "expired";
+
+/** What a group has done with a job. */
+export interface JobStatus {
+  readonly state: JobState;
+  readonly attempts?: number;
+  /** Unix time. */
+  readonly dueMs?: number;
+  readonly result?: Uint8Array;
+  /** Why a completed job has no result. */
+  readonly resultError?: string;
+  readonly reason?: string;
+  /** Unix times: of its latest delivery, and of its end. */
+  readonly startedMs?: number;
+  readonly finishedMs?: number;
+  /** The most recent ones, oldest first. */
+  readonly errors?: readonly FailedAttempt[];
+}
+
+/** Where to move a group. */
+export type GroupStart = "earliest" | "latest" | { readonly offset: number };
+
+/** What is told when records were appended. */
+export interface Appendable {
+  /** Records were appended. */
+  appended(): void;
+  /** Answers every waiting poll with nothing. */
+  endWaits(): void;
+}
+
+/** What all groups of a shard share. */
+export interface GroupShard {
+  readonly shard: StreamShard;
+  /** The log under `shard`. */
+  readonly log: SegmentLog;
+  readonly pages: RecordPages;
+  readonly journal: GroupJournal;
+  readonly history: JobHistory;
+  readonly environment: GroupEnvironment;
+  /** Groups with a poll that waits: an append is told to these. */
+  readonly waiting: Set<Appendable>;
+  readonly watchers: Watchers;
+  /** Resolves when all of `log` is fsynced and on a majority. @throws {StorageError} */
+  secureStream(): Promise<unknown>;
+}

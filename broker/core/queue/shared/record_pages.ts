@@ -1,0 +1,123 @@
+// The records of one shard for its groups. Rules: what was published lately comes from memory;
+// older records are read a page at a time, and a page serves the polls that follow; a job that
+// retention has passed comes from its copy in the journal.
+
+import { StorageError, TrimmedError } from "@felix/storage";
+import type { LogRecord, SegmentLog } from "@felix/storage";
+import { blockOf, eventOf, originOf } from "../../stream/event_of.ts";
+import type { RecordOrigin } from "../../stream/event_of.ts";
+import { decodeMoved, PREFIX } from "../journal/job_format.ts";
+import type { RecentRecords } from "../../stream/recent_envelopes.ts";
+import { NO_BLOCK } from "../../stream/record_batch.ts";
+import type { StreamShard } from "../../stream/stream_shard.ts";
+import type { GroupJournal } from "../journal/group_journal.ts";
+
+/** Payload bytes that one read brings, or one record. */
+const PAGE_BYTES = 64 * 1024;
+/** Pages that are kept, for groups that stand at different places. */
+const MAX_PAGES = 4;
+/** A read that runs is waited for by who wants a record this near behind its first. */
+const NEAR_RECORDS = 1024;
+/** A larger page is not kept. */
+const MAX_KEPT_BYTES = 512 * 1024;
+
+/** Consecutive records: of one append, or as the log has them. */
+export type RecordPage =
+  & (Omit<RecentRecords, "payloads"> | { readonly stored: readonly LogRecord[] })
+  & {
+    readonly first: number;
+    /** Not to be changed; `null`: the offset holds nothing for a group. */
+    readonly payloads: readonly (Uint8Array | null)[];
+  };
+
+/** The key and headers of a page's record at `offset`. */
+export function blockAt(page: RecordPage, offset: number): Uint8Array {
+  const at = offset - page.first;
+  return "stored" in page ? blockOf(page.stored[at]!) : page.blocks?.[at] ?? NO_BLOCK;
+}
+
+/** Finds records by their offsets. */
+export class RecordPages {
+  readonly #shard: StreamShard;
+  readonly #log: SegmentLog;
+  readonly #journal: GroupJournal;
+  /** The one that was used last comes first. */
+  #pages: RecordPage[] = [];
+  /** The read that began last, while it runs. */
+  #reading: { readonly first: number; readonly page: Promise<RecordPage> } | null = null;
+
+  /** `log` is the one under `shard`. */
+  constructor(shard: StreamShard, log: SegmentLog, journal: GroupJournal) {
+    this.#shard = shard;
+    this.#log = log;
+    this.#journal = journal;
+  }
+
+  /** Whether the record at `offset` is still stored, in the stream or as a copy. */
+  has(offset: number): boolean {
+    return offset >= this.#shard.base || this.#journal.jobs.moved.has(offset);
+  }
+
+  /** A page that holds `offset`, which readers may see. @throws {StorageError} */
+  at(offset: number): RecordPage | Promise<RecordPage> {
+    const known = this.#pages.findIndex((page) => holds(page, offset));
+    if (known === 0) return this.#pages[0]!;
+    if (known > 0) return this.#keep(this.#pages.splice(known, 1)[0]!);
+    if (this.#journal.jobs.moved.has(offset)) return this.#readMoved(offset);
+    const recent = this.#shard.recent(offset);
+    return recent === null ? this.#readOnce(offset) : this.#keep(recent);
+  }
+
+  /** Where the record at `offset`, which readers may see, came from. @throws {StorageError} */
+  async originOf(offset: number): Promise<RecordOrigin> {
+    const page = await this.at(offset);
+    return "stored" in page ? originOf(page.stored[offset - page.first]!) : page;
+  }
+
+  /** Polls of one turn come to the end of a page together: one read serves them all. */
+  async #readOnce(first: number): Promise<RecordPage> {
+    const running = this.#reading;
+    if (running !== null && running.first <= first && first < running.first + NEAR_RECORDS) {
+      // Its failure may be about records that are not asked for here.
+      const page = await running.page.catch(() => null);
+      return page !== null && holds(page, first) ? page : await this.at(first);
+    }
+    const page: Promise<RecordPage> = this.#read(first).finally(() => {
+      if (this.#reading?.page === page) this.#reading = null;
+    });
+    this.#reading = { first, page };
+    return await page;
+  }
+
+  async #read(first: number): Promise<RecordPage> {
+    const { records } = await this.#log.read(first, { maxBytes: PAGE_BYTES });
+    if (records.length === 0) {
+      throw new StorageError("io", `${this.#log.label}: no record can be read at offset ${first}`);
+    }
+    const payloads = records.map((record) => eventOf(record, this.#log.label));
+    const page = { first, payloads, stored: records };
+    const bytes = records.reduce(
+      (sum, { payload, extension }) => sum + payload.length + (extension?.length ?? 0),
+      0,
+    );
+    return bytes > MAX_KEPT_BYTES ? page : this.#keep(page);
+  }
+
+  async #readMoved(first: number): Promise<RecordPage> {
+    const key = PREFIX.moved + first;
+    const value = (await this.#journal.cache.valuesOf([key])).get(key);
+    if (value === undefined) throw new TrimmedError(this.#log.label, first, this.#shard.base);
+    const { payload, block, publisher, timestampMicros } = decodeMoved(value);
+    return { first, payloads: [payload], blocks: [block], publisher, timestampMicros };
+  }
+
+  #keep(page: RecordPage): RecordPage {
+    this.#pages.unshift(page);
+    if (this.#pages.length > MAX_PAGES) this.#pages.pop();
+    return page;
+  }
+}
+
+function holds({ first, payloads }: RecordPage, offset: number): boolean {
+  return offset >= first && offset < first + payloads.length;
+}

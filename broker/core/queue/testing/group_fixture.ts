@@ -1,0 +1,294 @@
+// A shard with groups on a simulated disk and in simulated time, that can be restarted and lose
+// power. Used by tests only.
+
+import { LogStore, Pace, RealDisk, SimulatedDisk, StorageError, ValueMemory } from "@felix/storage";
+import type { CacheEnvironment, LogSettings, NewRecord, SegmentLog } from "@felix/storage";
+import { StreamRegistry } from "../../stream/stream_registry.ts";
+import type { StreamShard } from "../../stream/stream_shard.ts";
+import { batchOf } from "../../testing/core_fixture.ts";
+import type { Group } from "../group/group.ts";
+import type { GroupRecord, PollRequest } from "../shared/group_types.ts";
+import { groupCounters } from "../shared/group_environment.ts";
+import type { GroupCounters, GroupSettings } from "../shared/group_environment.ts";
+import { GroupJournal } from "../journal/group_journal.ts";
+import { GroupRefused } from "../shared/group_refused.ts";
+import { ShardGroups } from "../shard_groups.ts";
+import { type JobEnvironment, jobEnvironment } from "../shared/job_environment.ts";
+
+const KEY = { tenant: "acme", namespace: "main", name: "jobs", shard: 0 };
+const decoder = new TextDecoder();
+
+interface Timer {
+  readonly atMs: number;
+  readonly run: () => void;
+}
+
+/** Time that passes when a test says so. */
+export class SimulatedTime {
+  nowMs = 0;
+  readonly #timers = new Set<Timer>();
+
+  /** Timers that are armed. */
+  get armed(): number {
+    return this.#timers.size;
+  }
+
+  readonly after = (delayMs: number, run: () => void): () => void => {
+    const timer = { atMs: this.nowMs + delayMs, run };
+    this.#timers.add(timer);
+    return () => this.#timers.delete(timer);
+  };
+
+  /** Lets `ms` pass; everything that is due runs at its time. */
+  async pass(ms: number): Promise<void> {
+    const end = this.nowMs + ms;
+    for (;;) {
+      await settled();
+      const due = [...this.#timers].filter(({ atMs }) => atMs <= end);
+      const next = due.reduce<Timer | null>(
+        (first, timer) => first === null || timer.atMs < first.atMs ? timer : first,
+        null,
+      );
+      if (next === null) break;
+      this.#timers.delete(next);
+      this.nowMs = Math.max(this.nowMs, next.atMs);
+      next.run();
+    }
+    this.nowMs = end;
+  }
+}
+
+/** Lets everything that can go on without time passing go on. */
+export async function settled(): Promise<void> {
+  for (let turn = 0; turn < 200; turn++) await null;
+}
+
+/** What a test may change of the surroundings. */
+export interface GroupWorldOptions extends Partial<GroupSettings> {
+  readonly log?: Partial<LogSettings>;
+  /** When acks are flushed, if not like all else. */
+  readonly ackFsync?: "periodic";
+  /** Keeps everything in this directory instead of on the simulated disk. */
+  readonly directory?: string;
+  /** False: the journal starts in the legacy format. */
+  readonly mayConvert?: boolean;
+  /** False: the journal gets no further than version 3. */
+  readonly mayRecord?: boolean;
+  readonly compactionFloorBytes?: number;
+}
+
+/** One shard with its groups. */
+export class GroupWorld {
+  disk = new SimulatedDisk();
+  readonly time = new SimulatedTime();
+  readonly warnings: string[] = [];
+  counters: GroupCounters = groupCounters();
+  jobEnvironment: JobEnvironment = jobEnvironment(({ every_ms }, afterMs) =>
+    (Math.floor(afterMs / every_ms!) + 1) * every_ms!
+  );
+  shard!: StreamShard;
+  log!: SegmentLog;
+  groups!: ShardGroups;
+  journal!: GroupJournal;
+  journalLog!: SegmentLog;
+  /** The logs that the journal has opened since the last start. */
+  openedLogs: string[] = [];
+  mayConvert: boolean;
+  mayRecord: boolean;
+  /** How far the wall clock is ahead of the monotonic clock. */
+  wallOffsetMs = 1_700_000_000_000;
+  readonly #options: GroupWorldOptions;
+  #store!: LogStore;
+
+  private constructor(options: GroupWorldOptions) {
+    this.#options = options;
+    this.mayConvert = options.mayConvert ?? true;
+    this.mayRecord = options.mayRecord ?? true;
+  }
+
+  get wallMs(): number {
+    return this.wallOffsetMs + this.time.nowMs;
+  }
+
+  get hasDeadLetterLog(): boolean {
+    return this.#store.has("dead-letters", KEY);
+  }
+
+  /** A shard that holds `records` records, whose payloads are their offsets. */
+  static async open(records = 0, options: GroupWorldOptions = {}): Promise<GroupWorld> {
+    const world = new GroupWorld(options);
+    await world.#open();
+    if (records > 0) await world.append(records);
+    return world;
+  }
+
+  /** The shard that `disk` holds, at the monotonic time `nowMs`. */
+  static async openOn(
+    disk: SimulatedDisk,
+    nowMs: number,
+    options: GroupWorldOptions,
+  ): Promise<GroupWorld> {
+    const world = new GroupWorld(options);
+    world.disk = disk;
+    world.time.nowMs = nowMs;
+    await world.#open();
+    return world;
+  }
+
+  /** The group `workers`, or another one. */
+  group(name = "workers"): Group {
+    return this.groups.group(name);
+  }
+
+  /** Appends records and lets readers see them. */
+  async append(records: number): Promise<void> {
+    const first = this.log.tail;
+    const texts = Array.from({ length: records }, (_, at) => `${first + at}`);
+    const done = Promise.withResolvers<void>();
+    this.shard.stage([batchOf(...texts)], (error) => error ? done.reject(error) : done.resolve());
+    await done.promise;
+  }
+
+  /** Writes records as they are; readers see them after the next restart. */
+  async appendRaw(records: readonly NewRecord[]): Promise<void> {
+    await this.log.append(records);
+  }
+
+  /** Polls; what comes back reads `offset#attempts`, with `+n` for what was skipped before. */
+  async poll(
+    max: number,
+    options: Partial<PollRequest> & { readonly group?: string } = {},
+  ): Promise<string> {
+    const { group, ...request } = options;
+    return textOf(await this.group(group).poll({ ...POLL, maxRecords: max, ...request }));
+  }
+
+  /** What a timer does every 250 ms. */
+  async flush(): Promise<void> {
+    await this.#store.flush();
+  }
+
+  /** Stops in order and starts again. */
+  async restart(): Promise<void> {
+    await this.groups.close();
+    await this.#store.close();
+    await this.#open();
+  }
+
+  /** Loses power: what was not synced is gone. */
+  async crash(): Promise<void> {
+    this.groups.close();
+    this.disk = this.disk.afterCrash({ names: "lost", data: "lost" });
+    await this.#open();
+  }
+
+  /** Ends without a last word, as a process that is killed: what was written is there. */
+  async kill(): Promise<void> {
+    this.groups.close();
+    this.disk = this.disk.afterCrash({ names: "kept", data: "kept" });
+    await this.#open();
+  }
+
+  /** Closes everything. */
+  async close(): Promise<void> {
+    await this.groups.close();
+    await this.#store.close();
+  }
+
+  async #open(): Promise<void> {
+    const { log: logSettings = {}, ackFsync, directory, compactionFloorBytes, ...settings } =
+      this.#options;
+    this.#store = await LogStore.open({
+      disk: directory === undefined ? this.disk : new RealDisk(),
+      root: directory ?? "/data",
+      settings: logSettings,
+      ...(ackFsync === undefined ? {} : { fsyncOf: { groups: ackFsync } }),
+      nowMicros: () => 1,
+      owner: "test",
+    });
+    this.log = await this.#store.openLog("streams", KEY);
+    const definition = { tenant: "acme", namespace: "main", stream: "jobs", shards: 1 };
+    const registry = new StreamRegistry();
+    const stream = registry.register({ ...definition, routing: "modulo", durable: true }, [
+      this.log,
+    ]);
+    this.shard = stream.shards[0]!;
+    this.journalLog = await this.#store.openLog("groups", KEY);
+    this.openedLogs = [];
+    this.journal = await GroupJournal.open({
+      environment: { ...journalEnvironment(compactionFloorBytes), nowMs: () => this.wallMs },
+      hasDeadLetterLog: this.hasDeadLetterLog,
+      open: async (name) => {
+        this.openedLogs.push(name);
+        if (name === "group_cursors") return { log: this.journalLog };
+        return { log: await this.#store.openLog("dead-letters", KEY) };
+      },
+      mayConvert: () => this.mayConvert,
+      mayRecord: () => this.mayRecord,
+    });
+    this.groups = await ShardGroups.open(this.shard, this.log, this.journal, {
+      settings: { ...SETTINGS, ...settings },
+      counters: this.counters,
+      jobs: this.jobEnvironment,
+      nowMs: () => this.time.nowMs,
+      wallMs: () => this.wallMs,
+      after: this.time.after,
+      warn: (what) => this.warnings.push(what),
+    });
+  }
+}
+
+const SETTINGS: GroupSettings = {
+  visibilityMs: 30_000,
+  maxVisibilityMs: 43_200_000,
+  maxWaitMs: 30_000,
+  maxAttempts: 5,
+  maxInFlight: 10_000,
+};
+
+const POLL: PollRequest = {
+  maxRecords: 1,
+  waitMs: 0,
+  visibilityMs: 0,
+  holder: { connection: 1, member: null },
+  reclaim: false,
+  hurry: new AbortController().signal,
+  gone: new AbortController().signal,
+};
+
+/** A poll for one record with nothing special about it. */
+export const PLAIN_POLL: PollRequest = POLL;
+
+/** How `GroupWorld.poll` writes records. */
+export function textOf(records: readonly GroupRecord[]): string {
+  return records.map(({ offset, attempts, skippedBefore, payload }) => {
+    const text = decoder.decode(payload);
+    const is = text === `${offset}` ? text : `${offset}=${text}`;
+    return `${is}#${attempts}${skippedBefore === 0 ? "" : `+${skippedBefore}`}`;
+  }).join(" ");
+}
+
+/** `ok`, or the code and retry class with which a request was refused. */
+export async function resultOf(request: () => unknown): Promise<string> {
+  try {
+    await request();
+    return "ok";
+  } catch (error) {
+    if (error instanceof GroupRefused) return `${error.code} ${error.retry}`;
+    if (error instanceof StorageError) return `storage ${error.code}`;
+    throw error;
+  }
+}
+
+/** For a journal that compacts without pauses. */
+export function journalEnvironment(compactionFloorBytes?: number): CacheEnvironment {
+  return {
+    ...compactionFloorBytes === undefined ? {} : { compactionFloorBytes },
+    values: new ValueMemory(0),
+    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    nowMs: () => 0,
+    onCompactionFailed: (label, error) => {
+      throw new StorageError("io", `${label}: ${error}`);
+    },
+  };
+}

@@ -1,0 +1,63 @@
+// What groups that nobody uses cost, and consumers that came and went: the broker's core alone.
+// deno run -A --v8-flags=--expose-gc broker/core/queue/testing/idle_groups.ts
+
+import { GroupWorld, PLAIN_POLL } from "./group_fixture.ts";
+import { temporaryFolder } from "../../../../tests/support/temporary_folder.ts";
+
+const GROUPS = 100_000;
+const CONSUMERS = 1_000_000;
+const AT_ONCE = 1000;
+
+const collect = (globalThis as { gc?: () => void }).gc;
+
+function print(line: string): void {
+  Deno.stdout.writeSync(new TextEncoder().encode(`${line}\n`));
+}
+
+/** Bytes of the heap that are in use, when the collector can be called. */
+function usedBytes(): number {
+  collect?.();
+  return Deno.memoryUsage().heapUsed;
+}
+
+/** Microseconds of one poll and ack of a group, over all records of the stream. */
+async function pollTime(world: GroupWorld, group: string, records: number): Promise<number> {
+  const began = performance.now();
+  for (let done = 0; done < records; done++) {
+    const [record] = await world.group(group).poll(PLAIN_POLL);
+    await world.group(group).ack(record!.offset);
+  }
+  return (performance.now() - began) * 1000 / records;
+}
+
+if (import.meta.main) {
+  const records = 2000;
+  await using folder = await temporaryFolder("felix-bench-");
+  const world = await GroupWorld.open(records, { directory: folder.path });
+  await pollTime(world, "warm-up", records);
+  const alone = await pollTime(world, "alone", records);
+  const before = usedBytes();
+  for (let first = 0; first < GROUPS; first += AT_ONCE) {
+    await Promise.all(Array.from({ length: AT_ONCE }, async (_, at) => {
+      const group = `group ${first + at}`;
+      await world.group(group).poll(PLAIN_POLL);
+      await world.group(group).ack(0);
+    }));
+  }
+  const perGroup = (usedBytes() - before) / GROUPS;
+  const beside = await pollTime(world, "beside", records);
+  print(`${GROUPS} idle groups: ${perGroup.toFixed(0)} bytes each`);
+  print(`poll and ack: ${alone.toFixed(0)} us alone, ${beside.toFixed(0)} us beside them`);
+
+  const empty = usedBytes();
+  for (let first = 0; first < CONSUMERS; first += AT_ONCE) {
+    await Promise.all(Array.from({ length: AT_ONCE }, (_, at) => {
+      const connection = first + at;
+      const holder = { connection, member: `consumer ${connection}` };
+      return world.group("busy").poll({ ...PLAIN_POLL, holder, reclaim: true });
+    }));
+    if (first % 100_000 === 0) await world.time.pass(30_001);
+  }
+  print(`${CONSUMERS} consumers that left: ${usedBytes() - empty} bytes in all`);
+  await world.close();
+}

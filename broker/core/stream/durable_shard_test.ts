@@ -1,0 +1,286 @@
+// Durable streams in the core, on a simulated disk: what is acknowledged when, what readers see,
+// how history joins the live tail, and what a failing disk does (spec/semantics.md §12 ST26,
+// ST29-ST32).
+
+import { assert, assertEquals } from "@std/assert";
+import { encodeCommitBody, encodeTrimBody, RecordKind, SimulatedDisk } from "@felix/storage";
+import { drain, subscribed } from "../testing/core_fixture.ts";
+import { durableWorld as world } from "../testing/durable_fixture.ts";
+import type { PublishOutcome } from "../publish/publish_job.ts";
+import type { Subscriber } from "./subscriber.ts";
+
+const written = (offset: number): PublishOutcome => ({ kind: "written", offset, durable: true });
+
+/** Everything a subscriber gets, history included, until it is live and its queue is empty. */
+async function everything(subscriber: Subscriber): Promise<string[]> {
+  const seen: string[] = [];
+  for (;;) {
+    seen.push(...drain(subscriber));
+    if (subscriber.historyFrom === null) return seen;
+    await subscriber.shard.replay(subscriber);
+  }
+}
+
+Deno.test("answers come after the flush, with offsets; readers see it then [ST26]", async () => {
+  const { disk, shard, publish } = await world();
+  const subscriber = subscribed(shard);
+  let release = () => {};
+  disk.beforeSync = () => new Promise((resolve) => release = resolve);
+  let answered = false;
+  const outcomes = Promise.all([publish("a"), publish("b", "c"), publish("d")]);
+  outcomes.then(() => answered = true);
+  for (let turn = 0; turn < 10; turn++) await null;
+  assertEquals([answered, drain(subscriber), shard.tail], [false, [], 0]);
+  disk.beforeSync = null;
+  release();
+  assertEquals(await outcomes, [written(0), written(1), written(3)]);
+  assertEquals(drain(subscriber), ["0:a", "1:b", "2:c", "3:d"]);
+});
+
+Deno.test("a failed flush: not acknowledged, not seen, nothing later either [ST29]", async () => {
+  const { disk, shard, publish } = await world();
+  const subscriber = subscribed(shard);
+  assertEquals(await publish("kept"), written(0));
+  disk.fail({ operation: "sync", code: "io" });
+  const [lost, behind] = await Promise.all([publish("lost"), publish("behind")]);
+  for (const outcome of [lost, behind, await publish("later")]) {
+    assert(outcome.kind === "failed" && outcome.code === "storage" && outcome.unsure);
+  }
+  assertEquals(drain(subscriber), ["0:kept"]);
+  assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept"]);
+  const again = await world(disk.afterCrash({ names: "kept", data: "kept" }));
+  assertEquals((await everything(subscribed(again.shard, "earliest")))[0], "0:kept");
+  assertEquals(await again.publish("after"), written(again.shard.tail - 1));
+});
+
+Deno.test("a full disk: refused, then success at the same offset [ST30]", async () => {
+  const { disk, publish } = await world();
+  assertEquals(await publish("kept"), written(0));
+  disk.capacityBytes = 0;
+  const outcome = await publish("no room");
+  assert(outcome.kind === "failed" && outcome.code === "storage" && !outcome.unsure);
+  disk.capacityBytes = Infinity;
+  assertEquals(await publish("room"), written(1));
+});
+
+Deno.test("one write that fails costs one publish [CD3]", async () => {
+  const { disk, shard, publish } = await world();
+  await publish("kept");
+  disk.fail({ operation: "write", code: "io", afterBytes: 9 });
+  assertEquals([(await publish("half")).kind, await publish("next")], ["failed", written(1)]);
+  assertEquals(await everything(subscribed(shard, "earliest")), ["0:kept", "1:next"]);
+});
+
+Deno.test("history ends before a trim at the end of the log, also after a restart", async () => {
+  const { disk, shard, publish } = await world();
+  await publish("a", "b");
+  const trim = encodeTrimBody({ before: 1, headers: null });
+  await new Promise((resolve) => shard.log!.stageTrim(trim, resolve));
+  const again = await world(disk.afterCrash({ names: "kept", data: "kept" }));
+  for (const each of [shard, again.shard]) {
+    const result = each.subscribe("earliest", { policy: "drop_new", capacityEnvelopes: 8 });
+    assertEquals(result.kind === "subscribed" && [result.start, result.live], [1, 2]);
+  }
+});
+
+Deno.test("appends that wait for a roll keep their order [ST32]", async () => {
+  const { log, shard, publish } = await world(new SimulatedDisk(), 200);
+  const subscriber = subscribed(shard);
+  const texts = Array.from({ length: 60 }, (_, at) => `record ${at}`);
+  const outcomes = await Promise.all(texts.map((text) => publish(text)));
+  assertEquals(outcomes, texts.map((_, at) => written(at)));
+  assertEquals(drain(subscriber), texts.map((text, at) => `${at}:${text}`));
+  assert(log.segments > 1);
+});
+
+Deno.test("history joins the live tail at any moment: every offset once [ST10, ST15]", async () => {
+  const { shard, publish } = await world(new SimulatedDisk(), 300);
+  const texts = Array.from({ length: 100 }, (_, at) => `record ${at}`);
+  const expected = texts.map((text, at) => `${at}:${text}`);
+  const seen: Promise<string[]>[] = [];
+  for (const [at, text] of texts.entries()) {
+    await publish(text);
+    if (at % 7 !== 0) continue;
+    const start = at % 2 === 0 ? "earliest" : { offset: at >> 1 };
+    seen.push(everything(subscribed(shard, start)));
+  }
+  for (const [index, records] of (await Promise.all(seen)).entries()) {
+    const at = index * 7;
+    const first = at % 2 === 0 ? 0 : at >> 1;
+    assert(records.length > at - first);
+    assertEquals(records, expected.slice(first, first + records.length));
+  }
+});
+
+Deno.test("history that nobody reads holds little memory, whatever its records are", async () => {
+  const { shard, publish } = await world(new SimulatedDisk(), 1 << 30);
+  const empty = Array.from({ length: 1000 }, () => "");
+  for (let at = 0; at < 200; at++) await publish(...empty);
+  const subscriber = subscribed(shard, "earliest");
+  while (subscriber.wantsHistory) await shard.replay(subscriber);
+  const buffers = new Set(
+    subscriber.take(Infinity, Infinity).map(({ envelope }) => envelope.storage.buffer),
+  );
+  const bytes = [...buffers].reduce((sum, buffer) => sum + buffer.byteLength, 0);
+  assert(bytes > 0 && bytes <= 2 * 1024 * 1024, `${bytes} bytes`);
+});
+
+Deno.test("ST7: what a full queue drops is a gap, and the subscription goes on", async () => {
+  const { shard, publish } = await world();
+  const subscriber = subscribed(shard, "latest", { capacityEnvelopes: 3 });
+  for (const text of ["a", "b", "c", "d", "e"]) await publish(text);
+  assertEquals(drain(subscriber), ["0:a", "1:b", "2:c"]);
+  await publish("f");
+  assertEquals([drain(subscriber), subscriber.dropped], [["5:f"], 2]);
+});
+
+Deno.test("ST16: what overflows while a backlog is read is filled from the log", async () => {
+  const { shard, publish } = await world(new SimulatedDisk(), 300);
+  const text = (at: number) => `record ${at}`;
+  let published = 0;
+  const more = async (count: number) => {
+    while (count-- > 0) await publish(text(published++));
+  };
+  await more(50);
+  const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 2 });
+  const seen: string[] = [];
+  let returns = 0;
+  // It reads one delivery at a time, and whenever it is live more is published than it can hold.
+  for (let pass = 0; subscriber.historyFrom !== null || subscriber.queuedEnvelopes > 0; pass++) {
+    assert(pass < 200);
+    const live = subscriber.historyFrom === null;
+    if (returns < 8) await more(live ? 6 : 1);
+    if (live && subscriber.historyFrom !== null) returns++;
+    const [delivery] = subscriber.take(1, 1);
+    if (delivery !== undefined) {
+      for (let at = 0; at < delivery.count; at++) seen.push(text(delivery.base + at));
+    }
+    if (subscriber.queuedEnvelopes === 0) await shard.replay(subscriber);
+  }
+  assertEquals(returns, 8);
+  assertEquals(subscriber.dropped, 0);
+  assertEquals(seen, Array.from({ length: published }, (_, at) => text(at)));
+});
+
+Deno.test("ST16: after eight returns to history the policy applies again", async () => {
+  const { shard, publish } = await world();
+  for (const text of ["a", "b"]) await publish(text);
+  const subscriber = subscribed(shard, "earliest", { capacityEnvelopes: 1 });
+  for (let at = 0; at < 8; at++) {
+    await publish("fits");
+    await publish("returns");
+    assert(subscriber.historyFrom !== null && subscriber.dropped === 0);
+    await shard.replay(subscriber);
+    assertEquals(subscriber.historyFrom, null);
+  }
+  await publish("fits");
+  await publish("is dropped");
+  assertEquals([subscriber.historyFrom, subscriber.dropped], [null, 1]);
+  assertEquals(drain(subscriber).length, 19);
+});
+
+Deno.test("ST31: a client that goes away between append and flush changes nothing", async () => {
+  const { disk, shard, publish, disconnect } = await world();
+  const subscriber = subscribed(shard);
+  let release = () => {};
+  disk.beforeSync = () => new Promise((resolve) => release = resolve);
+  const outcome = publish("on its way");
+  for (let turn = 0; turn < 10; turn++) await null;
+  assertEquals([shard.log!.tail, shard.tail], [1, 0], "appended and not flushed");
+  disconnect();
+  disk.beforeSync = null;
+  release();
+  await outcome;
+  assertEquals(drain(subscriber), ["0:on its way"]);
+  assertEquals(await everything(subscribed(shard, "earliest")), ["0:on its way"]);
+});
+
+Deno.test("one that ends at its first drop gets nothing behind it [ST8, ST9]", async () => {
+  const { shard, publish } = await world();
+  const options = { capacityEnvelopes: 2, endsAtDrop: true };
+  const subscriber = subscribed(shard, "latest", options);
+  for (const text of ["a", "b", "c"]) await publish(text);
+  assertEquals(drain(subscriber), ["0:a", "1:b"]);
+  await publish("d");
+  assertEquals([drain(subscriber), subscriber.firstDroppedAt], [[], 2]);
+  assertEquals(await everything(subscribed(shard, { offset: 2 })), ["2:c", "3:d"]);
+});
+
+Deno.test("a full `block` subscriber holds back what is kept already", async () => {
+  const { shard, publish } = await world();
+  const options = { policy: "block", capacityEnvelopes: 1 } as const;
+  const subscriber = subscribed(shard, "latest", options);
+  const outcomes = Promise.all(["a", "b", "c", "d"].map((text) => publish(text)));
+  const seen: string[] = [];
+  while (seen.length < 4) {
+    seen.push(...drain(subscriber));
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  assertEquals(seen, ["0:a", "1:b", "2:c", "3:d"]);
+  assertEquals(await outcomes, [0, 1, 2, 3].map(written));
+});
+
+Deno.test("who wants nothing new is no live subscriber", async () => {
+  const { shard, publish } = await world();
+  for (const text of ["a", "b", "c"]) await publish(text);
+  const past = subscribed(shard, "earliest", { end: 3 });
+  const future = subscribed(shard, "earliest", { end: 4 });
+  assertEquals([past.isComplete, future.isComplete, shard.subscribers], [true, false, 1]);
+  await publish("d");
+  assertEquals(await everything(past), ["0:a", "1:b", "2:c"]);
+  shard.unsubscribe(past);
+  const far = subscribed(shard, { offset: 0 }, { end: 1 });
+  for (let at = 0; at < 8; at++) await publish("later");
+  assertEquals([await everything(far), far.isComplete], [["0:a"], true]);
+});
+
+Deno.test("ST17: removed history is a typed error, never a silent skip", async () => {
+  const { log, shard, publish } = await world(new SimulatedDisk(), 200);
+  for (let at = 0; at < 40; at++) await publish(`record ${at}`);
+  const subscriber = subscribed(shard, "earliest");
+  await log.trimBefore(20);
+  const error = await shard.replay(subscriber).then(() => null, (error) => error);
+  assertEquals(error?.code, "trimmed");
+  const result = shard.subscribe({ offset: 0 }, { policy: "drop_new", capacityEnvelopes: 8 });
+  assertEquals(result, { kind: "too_old", requested: 0, available: log.base });
+});
+
+Deno.test("of what a cluster wrote readers see commits' events [ST18]", async () => {
+  const first = await world();
+  const bytes = (text: string) => new TextEncoder().encode(text);
+  await first.publish("before");
+  const { generationStart, commit } = RecordKind;
+  const body = encodeCommitBody({ event: bytes("event"), operations: [] });
+  await first.log.append([{ payload: new Uint8Array(8), kind: generationStart }]);
+  await first.log.append([{ payload: body, kind: commit }, { payload: bytes("after") }]);
+  const image = first.disk.afterCrash({ names: "lost", data: "lost" });
+  const { log, shard } = await world(image);
+  assertEquals(await everything(subscribed(shard, "earliest")), ["0:before", "2:event", "3:after"]);
+  await log.append([{ payload: bytes("cut"), kind: commit }]);
+  const { shard: again } = await world(image.afterCrash({ names: "lost", data: "lost" }));
+  const subscriber = subscribed(again, { offset: 4 });
+  const error = await again.replay(subscriber).then(() => null, (error) => error);
+  assertEquals(error?.code, "corruption");
+});
+
+Deno.test("a publish held by a stuck move is refused and never written", async () => {
+  const { shard, pipeline, publish, publishAt } = await world();
+  shard.log!.pause();
+  shard.log!.moveHoldMs = 300;
+  const held = Promise.all([publish("a"), publishAt(0, "b")]);
+  pipeline.expire(300);
+  const moving = { kind: "refused", code: "moving" } as const;
+  assertEquals(await held, [moving, moving]);
+  assertEquals([pipeline.queuedJobs, pipeline.queuedBytes], [0, 0]);
+  const later = publish("c");
+  shard.log!.proceed();
+  assertEquals(await later, written(0));
+});
+
+Deno.test("a publish is refused if another record takes its offset [B12]", async () => {
+  const { log, publish } = await world();
+  const starting = log.beginGeneration(1);
+  const outcome = await publish("a");
+  assertEquals([outcome.kind, await starting, log.tail], ["failed", 0, 1]);
+  assertEquals(await publish("a"), written(1));
+});

@@ -1,0 +1,184 @@
+// An envelope: the records of one append, in memory of its own with free room in front, shared by
+// the ring and by every subscriber's queue. It never changes once somebody else has it, and each of
+// its frames is encoded at most once, by whoever needs it first (spec/semantics.md §4.1).
+
+import { BODY_HEADROOM_BYTES } from "@felix/storage";
+import { invariant } from "../core_error.ts";
+import { blocksFrom, RECORD_PREFIX_BYTES, skipRecords } from "./record_batch.ts";
+import type { RecordBatch } from "./record_batch.ts";
+import type { Slab } from "../slab.ts";
+
+/**
+ * Free bytes in front of an envelope's body: an event frame's header is written there in place. As
+ * many as the log leaves in front of a body that it reads, so that history needs no copy.
+ */
+export const HEADROOM_BYTES: number = BODY_HEADROOM_BYTES;
+
+/** Which frame of an envelope: with or without the offset of its first record. */
+export type FrameShape = "plain" | "offsets";
+
+/**
+ * Encodes one frame of an envelope. It may write into the first `HEADROOM_BYTES` of `storage` and
+ * answer a view of it, for one shape only; the body is never written to.
+ */
+export type FrameEncoder = (envelope: Envelope, shape: FrameShape) => Uint8Array;
+
+/** Counts encoding (a test and a metric show that a batch is encoded once). */
+export interface EncodeStats {
+  /** Frames encoded. */
+  encodes: number;
+  /** Frames that were wanted again and shared (`felix_sub_shared_batch_handles_total`). */
+  shares: number;
+}
+
+/** The records that one subscriber is to get of one envelope: those from `from` to its end. */
+export interface Delivery {
+  /** The envelope they lie in. */
+  readonly envelope: Envelope;
+  /** Index of the first record in the envelope; 0 = the envelope as a whole. */
+  readonly from: number;
+  /** Where in `envelope.storage` that record's length begins. */
+  readonly bodyStart: number;
+  /** Sequence of that record. */
+  readonly base: number;
+  /** Records from there on. */
+  readonly count: number;
+  /** Bytes of those records without their lengths. */
+  readonly payloadBytes: number;
+  /** Their keys and headers, as in a `RecordBatch`. */
+  readonly blocks: Uint8Array | null;
+}
+
+/** One append's records. */
+export class Envelope implements Delivery {
+  /** The frame of each shape, once somebody wanted it. */
+  private plainFrame: Uint8Array | null = null;
+  private offsetsFrame: Uint8Array | null = null;
+  private extended: { readonly flags: number; readonly frame: Uint8Array } | null = null;
+
+  /** `storage`: `HEADROOM_BYTES` free bytes, then `count` records to its end. */
+  constructor(
+    readonly base: number,
+    readonly count: number,
+    readonly payloadBytes: number,
+    readonly storage: Uint8Array,
+    private readonly stats: EncodeStats,
+    /** When its records were appended to a log, microseconds since 1970; 0: nobody says. */
+    public timestampMicros = 0,
+    readonly blocks: Uint8Array | null = null,
+    /** Who published all its records; `null`: nobody says. */
+    readonly publisher: string | null = null,
+  ) {}
+
+  /** The envelope itself: a whole envelope is its own delivery. */
+  get envelope(): Envelope {
+    return this;
+  }
+
+  /** 0: a whole envelope begins at its first record. */
+  get from(): number {
+    return 0;
+  }
+
+  /** Where the body begins in `storage`. */
+  get bodyStart(): number {
+    return HEADROOM_BYTES;
+  }
+
+  /** `count` of its records, from the one at `bodyStart` on, whose offset is `base`. */
+  part(bodyStart: number, base: number, count: number): Envelope {
+    const end = skipRecords(this.storage, bodyStart, count);
+    const storage = this.storage.slice(bodyStart - HEADROOM_BYTES, end);
+    const payloadBytes = end - bodyStart - RECORD_PREFIX_BYTES * count;
+    const { stats, timestampMicros: micros, publisher } = this;
+    const blocks = blocksFrom(this.blocks, base - this.base, count);
+    return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
+  }
+
+  /** Its frame with keys and headers, shared by who wants the `flags` of the first; or `null`. */
+  extendedFrame(
+    flags: number,
+    encoder: (envelope: Envelope, flags: number) => Uint8Array,
+  ): Uint8Array | null {
+    if (this.extended === null) {
+      this.extended = { flags, frame: encoder(this, flags) };
+      this.stats.encodes++;
+    } else if (this.extended.flags === flags) this.stats.shares++;
+    else return null;
+    return this.extended.frame;
+  }
+
+  /** Whether somebody wanted the frame of `shape` before. */
+  hasFrame(shape: FrameShape): boolean {
+    return (shape === "plain" ? this.plainFrame : this.offsetsFrame) !== null;
+  }
+
+  /** The frame of `shape`, encoded at the first call for it and shared ever after. */
+  frame(shape: FrameShape, encoder: FrameEncoder): Uint8Array {
+    const known = shape === "plain" ? this.plainFrame : this.offsetsFrame;
+    if (known !== null) {
+      this.stats.shares++;
+      return known;
+    }
+    const frame = encoder(this, shape);
+    this.stats.encodes++;
+    if (shape === "plain") this.plainFrame = frame;
+    else this.offsetsFrame = frame;
+    return frame;
+  }
+}
+
+/** An envelope without its first records: where a backlog begins inside a batch. */
+export class EnvelopeTail implements Delivery {
+  readonly bodyStart: number;
+  readonly base: number;
+  readonly count: number;
+  readonly payloadBytes: number;
+  readonly blocks: Uint8Array | null;
+
+  /** The records of `envelope` from index `from` (1 or more) on. */
+  constructor(readonly envelope: Envelope, readonly from: number) {
+    const { storage } = envelope;
+    this.bodyStart = skipRecords(storage, HEADROOM_BYTES, from);
+    this.base = envelope.base + from;
+    this.count = envelope.count - from;
+    this.payloadBytes = storage.length - this.bodyStart - 4 * this.count;
+    this.blocks = blocksFrom(envelope.blocks, from, this.count);
+  }
+}
+
+/**
+ * Copies the first `length` of `batches` into one envelope. They are of one publisher, all or none
+ * have blocks, and they are not empty together.
+ */
+export function envelopeOf(
+  batches: readonly RecordBatch[],
+  length: number,
+  base: number,
+  slab: Slab,
+  stats: EncodeStats,
+): Envelope {
+  let count = 0;
+  let payloadBytes = 0;
+  let blockBytes = 0;
+  for (let at = 0; at < length; at++) {
+    const batch = batches[at]!;
+    count += batch.count;
+    payloadBytes += batch.payloadBytes;
+    blockBytes += batch.blocks?.length ?? 0;
+  }
+  invariant(count > 0, "B1: an append holds a record or more");
+  const storage = slab.allocate(HEADROOM_BYTES + payloadBytes + RECORD_PREFIX_BYTES * count);
+  const blocks = blockBytes === 0 ? null : slab.allocate(blockBytes);
+  let end = HEADROOM_BYTES;
+  for (let at = 0, blocksEnd = 0; at < length; at++) {
+    const batch = batches[at]!;
+    storage.set(batch.body, end);
+    end += batch.body.length;
+    if (blocks === null) continue;
+    blocks.set(batch.blocks!, blocksEnd);
+    blocksEnd += batch.blocks!.length;
+  }
+  invariant(end === storage.length, "B2: a body is its payloads and their lengths");
+  return new Envelope(base, count, payloadBytes, storage, stats, 0, blocks, batches[0]!.publisher);
+}

@@ -1,0 +1,113 @@
+// Pages of a durable shard for clients that ask for them one by one, and positions by time
+// (spec/semantics.md §4.8, §4.9). Rule: nothing is read that subscribers may not see yet, and a
+// read waits for nothing but the disk.
+
+import { TrimmedError } from "@felix/storage";
+import { invariant } from "../core_error.ts";
+import { eventOf, originOf } from "./event_of.ts";
+import type { RecordOrigin } from "./event_of.ts";
+import type { StreamShard } from "./stream_shard.ts";
+
+/** Payload bytes of one page; a single record may be larger. */
+export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
+
+/** What to read. */
+export interface PageRequest {
+  /** Offset of the first record wanted. */
+  readonly from: number;
+  /** First offset that is not; `Infinity`: all there is. */
+  readonly end: number;
+  /** Most records; `Infinity`: what the log gives at once. */
+  readonly maxRecords: number;
+  /** Most payload bytes, up to `MAX_PAGE_BYTES`; one record comes in any case. */
+  readonly maxBytes: number;
+}
+
+/** A record of a page. */
+export interface ReadRecord extends RecordOrigin {
+  readonly offset: number;
+  readonly payload: Uint8Array;
+}
+
+/** What became of a read. */
+export type PageResult =
+  | {
+    readonly kind: "page";
+    readonly records: readonly ReadRecord[];
+    /** Where the next page begins. */
+    readonly next: number;
+  }
+  | {
+    /** The page would begin before the oldest record or behind the end. */
+    readonly kind: "too_old" | "in_future";
+    readonly requested: number;
+    /** The oldest offset, or the end. */
+    readonly available: number;
+  };
+
+/** Reads one page of a durable shard. @throws {StorageError} */
+export async function readPage(shard: StreamShard, request: PageRequest): Promise<PageResult> {
+  const { from } = request;
+  const { end } = shard;
+  if (from > end) return { kind: "in_future", requested: from, available: end };
+  try {
+    if (from >= shard.base) return await read(shard, request, Math.min(request.end, end));
+  } catch (error) {
+    if (!(error instanceof TrimmedError)) throw error;
+  }
+  return { kind: "too_old", requested: from, available: shard.base };
+}
+
+async function read(
+  { log }: StreamShard,
+  { from, maxRecords, maxBytes }: PageRequest,
+  until: number,
+): Promise<PageResult & { kind: "page" }> {
+  invariant(log !== null, "B12: a durable stream has a log");
+  const records: ReadRecord[] = [];
+  let next = from;
+  // Offsets without an event are passed over: an empty page says that there is nothing more.
+  while (next < until && records.length === 0) {
+    const page = await log.readRecords(next, { until, maxRecords, maxBytes });
+    if (page.next === next) break;
+    let bytes = 0;
+    for (const record of page.records) {
+      const payload = eventOf(record, log.label);
+      if (payload === null) continue;
+      bytes += payload.length;
+      const { offset } = record;
+      if (bytes > maxBytes && records.length > 0) return { kind: "page", records, next: offset };
+      records.push({ offset, payload, ...originOf(record) });
+    }
+    next = page.next;
+  }
+  return { kind: "page", records, next };
+}
+
+/**
+ * The oldest offset of a durable shard whose record was appended at `micros` or later; `null`: none
+ * was. Near enough where the clock was set back. @throws {StorageError}
+ */
+export async function offsetForTime(shard: StreamShard, micros: number): Promise<number | null> {
+  const { log, tail } = shard;
+  invariant(log !== null, "B12: a durable stream has a log");
+  for (;;) {
+    let low = shard.base;
+    let high = tail;
+    try {
+      while (low < high) {
+        const middle = Math.floor((low + high) / 2);
+        const { records } = await log.readRecords(middle, { maxRecords: 1, maxBytes: 1 });
+        const isLater = records.length === 0 || records[0]!.timestampMicros >= micros;
+        if (isLater) high = middle;
+        else low = middle + 1;
+      }
+      // The search may have ended on a generation start or a trim.
+      const page = await read(shard, { from: low, end: tail, maxRecords: 1, maxBytes: 1 }, tail);
+      return page.records[0]?.offset ?? null;
+    } catch (error) {
+      // What retention removed meanwhile was the oldest there was.
+      if (!(error instanceof TrimmedError)) throw error;
+    }
+  }
+}

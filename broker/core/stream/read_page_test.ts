@@ -1,0 +1,101 @@
+// Pages and positions by time (spec/semantics.md §4.8, §4.9): bounds, what lies between events, and
+// that nothing is read that is not kept.
+
+import { assertEquals } from "@std/assert";
+import { SimulatedDisk } from "@felix/storage";
+import { subscribed } from "../testing/core_fixture.ts";
+import { durableWorld } from "../testing/durable_fixture.ts";
+import type { DurableWorld } from "../testing/durable_fixture.ts";
+import { offsetForTime, readPage } from "./read_page.ts";
+import type { PageRequest } from "./read_page.ts";
+
+const ALL = { from: 0, end: Infinity, maxRecords: Infinity, maxBytes: 1 << 20 };
+const decoder = new TextDecoder();
+
+/** `offset:text@time` of every record of a page and where the next begins, or what was refused. */
+async function read({ shard }: DurableWorld, request: Partial<PageRequest> = {}) {
+  const result = await readPage(shard, { ...ALL, ...request });
+  if (result.kind !== "page") return `${result.kind} ${result.available}`;
+  const texts = result.records.map(({ offset, payload, timestampMicros }) =>
+    `${offset}:${decoder.decode(payload)}@${timestampMicros}`
+  );
+  return [...texts, result.next].join(" ");
+}
+
+/** A shard whose clock stands where the test puts it, with a leadership that began at offset 3. */
+async function filled() {
+  const clock = { micros: 10 };
+  const world = await durableWorld(new SimulatedDisk(), 1 << 20, () => clock.micros);
+  await world.publish("a", "b");
+  clock.micros = 20;
+  await world.publish("cc");
+  await begin(world, 1);
+  clock.micros = 30;
+  await world.publish("d");
+  return { ...world, clock };
+}
+
+async function begin({ shard, log }: DurableWorld, generation: number): Promise<void> {
+  shard.log!.pause();
+  await log.beginGeneration(generation);
+  shard.log!.proceed();
+}
+
+Deno.test("a page ends at its bounds, and the next one begins where it ended", async () => {
+  const world = await filled();
+  assertEquals(await read(world), "0:a@10 1:b@10 2:cc@20 4:d@30 5");
+  assertEquals(await read(world, { maxRecords: 2 }), "0:a@10 1:b@10 2");
+  assertEquals(await read(world, { from: 1, maxBytes: 2 }), "1:b@10 2");
+  assertEquals(await read(world, { from: 2, maxBytes: 1 }), "2:cc@20 3", "one comes in any case");
+  assertEquals(await read(world, { from: 1, end: 3 }), "1:b@10 2:cc@20 3");
+  assertEquals(await read(world, { from: 3, end: 2 }), "3");
+  assertEquals(await read(world, { from: 5 }), "5");
+  assertEquals(await read(world, { from: 6 }), "in_future 5");
+});
+
+Deno.test("offsets without an event are passed over, at the end too [ST18]", async () => {
+  const world = await filled();
+  assertEquals(await read(world, { from: 3, maxRecords: 1 }), "4:d@30 5");
+  await begin(world, 2);
+  assertEquals(world.shard.tail, 5);
+  assertEquals(await read(world, { from: 4 }), "4:d@30 6");
+  assertEquals(await read(world, { from: 6 }), "6", "where a reader goes on is no future");
+  const live = subscribed(world.shard, { offset: 6 });
+  await world.publish("e");
+  assertEquals(live.take(64, 65_536).map(({ base }) => base), [6]);
+  assertEquals(await read(world, { from: 6 }), "6:e@30 7");
+});
+
+Deno.test("what retention removed is too old", async () => {
+  const world = await filled();
+  await world.log.roll();
+  await world.publish("e");
+  await world.log.trimBefore(5);
+  assertEquals(await read(world, { from: 4 }), "too_old 5");
+  assertEquals(await read(world, { from: 5 }), "5:e@30 6");
+  assertEquals(await offsetForTime(world.shard, 1), 5);
+});
+
+Deno.test("nothing is read before it is kept", async () => {
+  const world = await filled();
+  let release = () => {};
+  world.disk.beforeSync = () => new Promise((resolve) => release = resolve);
+  const publishing = world.publish("e");
+  assertEquals(await read(world, { from: 4 }), "4:d@30 5");
+  assertEquals(await read(world, { from: 6 }), "in_future 5");
+  assertEquals(await offsetForTime(world.shard, 30), 4);
+  world.disk.beforeSync = null;
+  release();
+  await publishing;
+  assertEquals(await read(world, { from: 5 }), "5:e@30 6");
+});
+
+Deno.test("a time finds the first record appended then or later", async () => {
+  const { shard, clock, publish } = await filled();
+  for (const [at, offset] of [[0, 0], [10, 0], [11, 2], [20, 2], [30, 4], [31, null]] as const) {
+    assertEquals(await offsetForTime(shard, at), offset, `at ${at}`);
+  }
+  for (clock.micros = 100; clock.micros < 400; clock.micros++) await publish("x".repeat(200));
+  for (const at of [100, 250, 399]) assertEquals(await offsetForTime(shard, at), at - 95);
+  assertEquals(await offsetForTime((await durableWorld()).shard, 0), null, "an empty shard");
+});

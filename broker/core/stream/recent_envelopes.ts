@@ -1,0 +1,98 @@
+// The newest envelopes of a shard, held in memory for those who begin a little back. Bounded in
+// records and in bytes; the newest envelope is held in any case, as long as it has a record in
+// the bound.
+
+import { EnvelopeTail, HEADROOM_BYTES } from "./envelope.ts";
+import type { Delivery, Envelope } from "./envelope.ts";
+import { recordsAt } from "./record_batch.ts";
+import { Ring } from "../ring.ts";
+
+/** How much is held. */
+export interface RecentBounds {
+  /** Most recent records; 1 or more. */
+  readonly ringRecords: number;
+  /** Most bytes of envelopes. */
+  readonly ringBytes: number;
+}
+
+/** The records of one envelope. */
+export interface RecentRecords {
+  /** Offset of the first one. */
+  readonly first: number;
+  readonly payloads: Uint8Array[];
+  /** Key and headers of each record; `null` if no record has them. */
+  readonly blocks: Uint8Array[] | null;
+  /** When they were appended, microseconds since 1970. */
+  readonly timestampMicros: number;
+  readonly publisher: string | null;
+}
+
+/** The newest envelopes, in order. */
+export class RecentEnvelopes {
+  /** Bytes held. */
+  bytes = 0;
+  readonly #bounds: RecentBounds;
+  readonly #ring = new Ring<Envelope>();
+
+  constructor(bounds: RecentBounds) {
+    this.#bounds = bounds;
+  }
+
+  /** Offset of the oldest record held; `tail`, where the shard ends, if there is none. */
+  oldest(tail: number): number {
+    const first = this.#ring.front;
+    return first === undefined ? tail : Math.max(first.base, tail - this.#bounds.ringRecords);
+  }
+
+  /** Takes in the newest envelope, behind which the shard ends at `tail`. */
+  keep(envelope: Envelope, tail: number): void {
+    const { ringRecords, ringBytes } = this.#bounds;
+    const ring = this.#ring;
+    ring.push(envelope);
+    this.bytes += bytesOf(envelope);
+    const oldest = tail - ringRecords;
+    for (let first = ring.front; first !== undefined; first = ring.front) {
+      if (first.base + first.count > oldest && this.bytes <= ringBytes) break;
+      ring.shift();
+      this.bytes -= bytesOf(first);
+    }
+  }
+
+  /** The records around `offset`, which is not older than the oldest; `null`: it holds none. */
+  at(offset: number): RecentRecords | null {
+    let low = 0;
+    for (let high = this.#ring.length - 1; low < high;) {
+      const middle = (low + high + 1) >> 1;
+      if (this.#ring.at(middle)!.base <= offset) low = middle;
+      else high = middle - 1;
+    }
+    const envelope = this.#ring.at(low)!;
+    const { base: first, count, storage, timestampMicros, publisher } = envelope;
+    // What is no record for readers is in the log alone.
+    if (offset >= first + count) return null;
+    const payloads = recordsAt(storage, HEADROOM_BYTES, count);
+    const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);
+    return { first, payloads, blocks, timestampMicros, publisher };
+  }
+
+  /** Gives `take` everything from offset `first` on, up to the envelope that holds `end`. */
+  replay(first: number, end: number, take: (delivery: Delivery) => void): void {
+    for (let at = 0; at < this.#ring.length; at++) {
+      const envelope = this.#ring.at(at)!;
+      const skip = first - envelope.base;
+      if (skip >= envelope.count) continue;
+      if (envelope.base >= end) break;
+      take(skip <= 0 ? envelope : new EnvelopeTail(envelope, skip));
+    }
+  }
+
+  /** Lets go of everything. */
+  clear(): void {
+    this.#ring.clear();
+    this.bytes = 0;
+  }
+}
+
+function bytesOf({ storage, blocks }: Envelope): number {
+  return storage.length + (blocks?.length ?? 0);
+}

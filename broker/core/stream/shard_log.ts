@@ -1,0 +1,383 @@
+// The log under a durable shard: appends on their way to the device, in order, and history read
+// back. Rules: an append is handed on only when the log's promise for it is kept and every append
+// before it has been handed on (B12); an append that the log refused or may have lost never is.
+
+import { CommitState, RecordKind, StorageError, TrimmedError } from "@felix/storage";
+import type {
+  BodyShape,
+  LogPage,
+  ProducerTable,
+  ReadLimits,
+  SegmentLog,
+  StagedAppend,
+  StateValue,
+  Trim,
+} from "@felix/storage";
+import { invariant } from "../core_error.ts";
+import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
+import type { EncodeStats } from "./envelope.ts";
+import { UnkeptError } from "../committer.ts";
+import type { Keeper, KeepFailure, SharedKeeper } from "../committer.ts";
+import { Ring } from "../ring.ts";
+import { storedRecords } from "./stored_records.ts";
+import type { StoredForm } from "./stored_records.ts";
+
+/** Appends of one shard that may wait for their flush (spec/semantics.md §3.3). */
+const MAX_FLUSHING = 32;
+/** Bytes of history read at once. */
+const PAGE_BYTES = 1024 * 1024;
+/** Bounds of an envelope of history: what one delivery frame holds. */
+const HISTORY_SHAPE: BodyShape = {
+  maxRecords: 64,
+  maxBytes: 65_536,
+};
+/** The same for readers of times. */
+const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
+
+/** What became of an append. */
+export type AppendDone = (failure: KeepFailure | null) => void;
+
+interface Append {
+  readonly content: Envelope | Trim;
+  /** `null`: it has been called, and readers still get the append if it is kept after all. */
+  done: AppendDone | null;
+  kept: boolean;
+}
+
+/** History of a shard. */
+export interface HistoryPage {
+  /** In order; a break in offsets lies between two, never inside one. */
+  readonly envelopes: readonly Envelope[];
+  /** Offset to go on from. */
+  readonly next: number;
+}
+
+/** What a shard's log calls. */
+export interface ShardLogOwner {
+  /** Whether an append may be handed on now. */
+  mayPublish(): boolean;
+  /** Makes an append visible to readers. */
+  publish(envelope: Envelope): void;
+  /** Readers go on at `next`, behind a record that is not for them. */
+  pass(next: number): void;
+  /** Appending has become possible again. */
+  onRoom(): void;
+}
+
+/** The log of one durable shard. */
+export class ShardLog {
+  /** While the shard is moving, how long a publish may wait; otherwise `null`. */
+  moveHoldMs: number | null = null;
+  readonly #log: SegmentLog;
+  #keeper: Keeper | SharedKeeper;
+  readonly #owner: ShardLogOwner;
+  readonly #encodeStats: EncodeStats;
+  /** Staged and not handed on, oldest first. */
+  readonly #appends = new Ring<Append>();
+  /** Calls of `pause` that still await their `proceed`. */
+  #pauses = 0;
+  /** An append is written once there is a new segment. */
+  #isRolling = false;
+  #trim: Trim | null;
+  #state: CommitState | null = null;
+
+  /**
+   * `log` is open; nobody else appends records for readers to it, and others only while it is
+   * paused. `keeper` says when they are kept.
+   */
+  constructor(log: SegmentLog, owner: ShardLogOwner, encodeStats: EncodeStats, keeper: Keeper) {
+    this.#log = log;
+    this.#trim = log.landmarks.trim;
+    this.#keeper = keeper;
+    this.#owner = owner;
+    this.#encodeStats = encodeStats;
+    this.keepBy(keeper);
+  }
+
+  /** From now on `keeper` says when records are kept. */
+  keepBy(keeper: Keeper | SharedKeeper): void {
+    this.#keeper = keeper;
+    if (isShared(keeper)) keeper.onStalled = () => this.#owner.onRoom();
+  }
+
+  /** Whether this is the log under it. */
+  isOn(log: SegmentLog): boolean {
+    return this.#log === log;
+  }
+
+  /** Whether too few replicas have disk space for a quorum. */
+  get areReplicasFull(): boolean {
+    return this.#log.areReplicasFull;
+  }
+
+  /** Whether an append would wait for copies that do not answer: none is to be staged. */
+  get isStalled(): boolean {
+    return isShared(this.#keeper) && this.#keeper.isStalled;
+  }
+
+  /** Whether nothing is acknowledged before a majority has it. */
+  get isQuorum(): boolean {
+    return isShared(this.#keeper) && this.#keeper.isQuorum;
+  }
+
+  /** Whether every append that was staged has its outcome in time. */
+  get isTimed(): boolean {
+    return isShared(this.#keeper);
+  }
+
+  /** Whether another broker may come to lead the shard, so that `confirm` has to ask. */
+  get isShared(): boolean {
+    return isShared(this.#keeper);
+  }
+
+  /**
+   * Resolves when no other broker led the shard at the time of the call; `null`: none can.
+   * @throws {UnkeptError} one may have
+   */
+  confirm(work?: Promise<unknown>): Promise<void> | null {
+    return isShared(this.#keeper) ? this.#keeper.confirm(work) : null;
+  }
+
+  /** The oldest offset that is held and not hidden. */
+  get base(): number {
+    return Math.max(this.#log.base, this.#trim?.before ?? 0);
+  }
+
+  /** Bytes of the records from `base` on. */
+  get storedBytes(): number {
+    return this.#log.bytesFrom(this.base);
+  }
+
+  /** What a reader who asks for less than that is told by the trim that hid it, if anything. */
+  get trimHeaders(): Uint8Array | null {
+    const trim = this.#trim;
+    return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
+  }
+
+  /** Which leader generation wrote which records. */
+  get generations(): SegmentLog["generations"] {
+    return this.#log.generations;
+  }
+
+  /** The newest trim and commit that are staged, kept or not. */
+  get landmarks(): SegmentLog["landmarks"] {
+    return this.#log.landmarks;
+  }
+
+  /** What the commits below `until` have made of `key`. @throws {StorageError} */
+  stateOf(key: string, until: number): Promise<StateValue> {
+    return (this.#state ??= new CommitState(this.#log)).get(key, until);
+  }
+
+  /** Whether unfinished jobs hold the log above its size limit. */
+  get isOverfull(): boolean {
+    return this.#log.isOverfull;
+  }
+
+  /** Why the log takes nothing any more; `null`: it does. */
+  get failure(): Error | null {
+    return this.#log.failure;
+  }
+
+  /** Offset of the next record that is appended. */
+  get tail(): number {
+    return this.#log.tail;
+  }
+
+  /** What the log is called in errors. */
+  get label(): string {
+    return this.#log.label;
+  }
+
+  /**
+   * Where readers who have seen everything below `tail` go on: the end of the log when all of it is
+   * kept and nothing behind `tail` is for them.
+   */
+  endBehind(tail: number): number {
+    const isSettled = this.#appends.length === 0 && !this.#isRolling &&
+      this.#keeper.durable >= this.#log.tail;
+    return isSettled ? this.#log.tail : tail;
+  }
+
+  /** What the log knows of idempotent producers. */
+  get producers(): ProducerTable {
+    const { producers } = this.#log;
+    invariant(producers !== null, "B13: the log of a stream keeps account of its producers");
+    return producers;
+  }
+
+  /** Whether another append may be staged. */
+  get hasRoom(): boolean {
+    return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
+  }
+
+  /** Nothing is staged until `proceed`: a record that is not for readers comes in between. */
+  pause(): void {
+    this.#pauses++;
+  }
+
+  /** Appending goes on behind what was put in between. */
+  proceed(): void {
+    this.#pauses--;
+    this.#owner.onRoom();
+  }
+
+  /**
+   * Writes an append, whose base is `tail`. `done` is called once: when it has been handed on, or
+   * with why it was not. `null`: the next append may be staged; else when the promise resolves,
+   * which does not reject.
+   */
+  stage(
+    envelope: Envelope,
+    done: AppendDone,
+    form: StoredForm | null = null,
+  ): Promise<void> | null {
+    invariant(envelope.base === this.#log.tail, "B12: an append begins where the log ends");
+    return this.#write(() => this.#stage(envelope, form), envelope, done);
+  }
+
+  /** The same for the payload of a trim record, which takes effect when it is handed on. */
+  stageTrim(payload: Uint8Array, done: AppendDone): Promise<void> | null {
+    const records = [{ payload, kind: RecordKind.trim }];
+    return this.#write(() => this.#log.stage(records, this.tail), null, done);
+  }
+
+  #write(
+    stage: () => StagedAppend | Promise<StagedAppend>,
+    envelope: Envelope | null,
+    done: AppendDone,
+  ): Promise<void> | null {
+    try {
+      const staged = stage();
+      if (!(staged instanceof Promise)) {
+        this.#commit(staged, envelope, done);
+        return null;
+      }
+      this.#isRolling = true;
+      return staged.then(
+        (written) => this.#commit(written, envelope, done),
+        (error) => done(storageError(error)),
+      ).finally(() => {
+        this.#isRolling = false;
+        this.#owner.onRoom();
+      });
+    } catch (error) {
+      done(storageError(error));
+      return null;
+    }
+  }
+
+  /** Calls `done` once the log's promise for everything below `next` is kept, or cannot be. */
+  whenKept(next: number, done: AppendDone): void {
+    if (next <= this.#keeper.durable) return done(null);
+    this.#keeper.commit({ next }).then(() => done(null), (error) => done(keepFailure(error)));
+  }
+
+  /** Hands on what waits for nothing but its readers' room. */
+  resume(): void {
+    const appends = this.#appends;
+    const full = !this.hasRoom;
+    for (let first = appends.front; first !== undefined && first.kept; first = appends.front) {
+      if (!this.#owner.mayPublish()) break;
+      appends.shift();
+      const { content } = first;
+      if (content instanceof Envelope) this.#owner.publish(content);
+      else {
+        this.#trim = content;
+        this.#owner.pass(content.offset + 1);
+      }
+      first.done?.(null);
+    }
+    if (full && this.hasRoom) this.#owner.onRoom();
+  }
+
+  /**
+   * Reads history from `from` on, at most to `until`; `TrimmedError` when it is gone. Its envelopes
+   * have their times when it `isTimed`.
+   */
+  async read(from: number, until: number, isTimed: boolean): Promise<HistoryPage> {
+    if (from < this.base) throw new TrimmedError(this.label, from, this.base);
+    const limits = { maxBytes: PAGE_BYTES, until };
+    const shape = isTimed ? TIMED_SHAPE : HISTORY_SHAPE;
+    const { bodies, next } = await this.#log.readBodies(from, limits, shape);
+    const stats = this.#encodeStats;
+    const envelopes = bodies.map((body) => {
+      const { first, count, payloadBytes, storage, timestampMicros: at, blocks, publisher } = body;
+      return new Envelope(first, count, payloadBytes, storage, stats, at, blocks, publisher);
+    });
+    return { envelopes, next };
+  }
+
+  /** Reads records as they are stored, from `from` on. @throws {StorageError} */
+  readRecords(from: number, limits: ReadLimits): Promise<LogPage> {
+    return this.#log.read(from, limits);
+  }
+
+  #stage(envelope: Envelope, form: StoredForm | null): StagedAppend | Promise<StagedAppend> {
+    this.#log.checkSpace(envelope.payloadBytes);
+    // The log refuses the append if another record takes `base`, the offset that is acknowledged.
+    const { base, storage, count, blocks, publisher } = envelope;
+    return form === null && blocks === null && publisher === null
+      ? this.#log.stageBody(storage.subarray(HEADROOM_BYTES), count, base)
+      : this.#log.stage(storedRecords(envelope, form), base);
+  }
+
+  /** Waits for what has just been written: an envelope, or else a trim. */
+  #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
+    if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
+    const append: Append = { content: envelope ?? this.landmarks.trim!, done, kept: false };
+    this.#appends.push(append);
+    this.#await(append, this.#keeper.commit(staged));
+  }
+
+  #await(append: Append, kept: Promise<void>): void {
+    kept.then(
+      () => {
+        append.kept = true;
+        this.resume();
+      },
+      (error) => {
+        const failure = keepFailure(error);
+        const verdict = failure instanceof UnkeptError ? failure.verdict : null;
+        if (verdict === null) return this.#lost(failure);
+        const { done } = append;
+        append.done = null;
+        this.#await(append, verdict);
+        done?.(failure);
+      },
+    );
+  }
+
+  /** Whether any of these is kept cannot be known here any more. */
+  #lost(failure: KeepFailure): void {
+    const unsure: Append[] = [];
+    for (let append = this.#appends.shift(); append !== undefined; append = this.#appends.shift()) {
+      unsure.push(append);
+    }
+    // What was kept before the failure is handed on all the same, in its order.
+    while (unsure.length > 0 && unsure[0]!.kept) this.#appends.push(unsure.shift()!);
+    for (const append of unsure) {
+      // Its own commit may still time out.
+      const { done } = append;
+      append.done = null;
+      done?.(failure);
+    }
+    this.resume();
+    this.#owner.onRoom();
+  }
+}
+
+function isShared(keeper: Keeper | SharedKeeper): keeper is SharedKeeper {
+  return "isStalled" in keeper;
+}
+
+function keepFailure(error: unknown): KeepFailure {
+  return error instanceof UnkeptError ? error : storageError(error);
+}
+
+function storageError(error: unknown): StorageError {
+  if (error instanceof StorageError) return error;
+  return new StorageError("io", error instanceof Error ? error.message : String(error), {
+    cause: error,
+  });
+}

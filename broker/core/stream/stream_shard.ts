@@ -1,0 +1,378 @@
+// One shard of a stream: the most recent records in a ring, who subscribes, and on a durable stream
+// the log under it. Offsets are taken in append order; ring and subscribers get one envelope for
+// each append in that order, in memory at once and on a durable stream when the log's promise is
+// kept (spec/semantics.md §3.4, §4.1).
+
+import { invariant } from "../core_error.ts";
+import { envelopeOf } from "./envelope.ts";
+import type { EncodeStats, Envelope } from "./envelope.ts";
+import type { StoredForm } from "./stored_records.ts";
+import type { Keeper } from "../committer.ts";
+import { RecentEnvelopes } from "./recent_envelopes.ts";
+import type { RecentRecords } from "./recent_envelopes.ts";
+import type { RecordBatch } from "./record_batch.ts";
+import { ProducerTable } from "@felix/storage";
+import type { SegmentLog } from "@felix/storage";
+import { ShardLog } from "./shard_log.ts";
+import type { AppendDone } from "./shard_log.ts";
+import { Slab } from "../slab.ts";
+import type { RegisteredStream } from "./stream_definition.ts";
+import { Subscriber } from "./subscriber.ts";
+import type { DeliveryCounters, SubscribedShard, SubscriberOptions } from "./subscriber.ts";
+
+/** Where a subscription begins; `offset` = first record the client has not seen. */
+export type SubscribeStart = "latest" | "earliest" | { readonly offset: number };
+
+/** What became of a subscribe. */
+export type SubscribeResult =
+  | {
+    readonly kind: "subscribed";
+    readonly subscriber: Subscriber;
+    /** Sequence of the first record it gets. */
+    readonly start: number;
+    /** Behind the newest event at registration: records from here on are live. */
+    readonly live: number;
+  }
+  | {
+    /** The start lies before the ring (`too_old`) or behind the tail (`in_future`). */
+    readonly kind: "too_old" | "in_future";
+    readonly requested: number;
+    /** The oldest sequence held, or the tail. */
+    readonly available: number;
+  };
+
+/** What the shards of one broker share. */
+export interface ShardOptions {
+  /** Most recent records that a shard keeps; 1 or more. */
+  readonly ringRecords: number;
+  /** Most bytes of envelopes that a shard keeps. */
+  readonly ringBytes: number;
+  /** Counts encoded frames. */
+  readonly encodeStats: EncodeStats;
+  /** Counts deliveries. */
+  readonly deliveryCounters: DeliveryCounters;
+}
+
+/** A shard of a stream; made by `StreamRegistry.register`. */
+export class StreamShard implements SubscribedShard {
+  /** Offset after the newest record that readers may see. */
+  tail = 0;
+  /** The log under it; `null` on an in-memory stream. */
+  readonly log: ShardLog | null;
+  /** Called when appending has become possible again; the publish pipeline's. */
+  onRoom: (() => void) | null = null;
+  /** Called before `onRoom`, so that publishes do not make timers late. */
+  onJobRoom: (() => void) | null = null;
+  /** Called when readers see more; the consumer groups'. */
+  onPublished: (() => void) | null = null;
+  /** Called once, in order of addition, when the shard is not served here any more. */
+  readonly onGone: Set<() => void> = new Set();
+  /** `false` while another broker serves it; the registry's to set. */
+  served = true;
+
+  readonly #options: ShardOptions;
+  readonly #slab = new Slab();
+  readonly #recent: RecentEnvelopes;
+  #subscribers: Subscriber[] = [];
+  /** `tail` without the records at its end that no reader gets, and so must not wait for. */
+  #eventsEnd = 0;
+  #nextSubscriberId = 0;
+  /** `block` subscribers that are full. */
+  #full = 0;
+  /** `block` subscribers that are behind, full ones included. */
+  #behind = 0;
+  /** None of them has read anything while a publish waited for as long as it could. */
+  #stalled = false;
+  #fanningOut = false;
+  #leftWhileFanningOut = false;
+  /** Producers of an in-memory stream, once there are any. */
+  #producers: ProducerTable | null = null;
+
+  /** `handle` is dense and unique among live shards; `generation` tells its users apart. */
+  constructor(
+    readonly stream: RegisteredStream,
+    readonly index: number,
+    readonly handle: number,
+    readonly generation: number,
+    options: ShardOptions,
+    log: SegmentLog | null = null,
+    /** Says when records are kept; the log itself where it is the only copy. */
+    keeper: Keeper | null = log,
+  ) {
+    this.#options = options;
+    this.#recent = new RecentEnvelopes(options);
+    if (log === null) {
+      this.log = null;
+      return;
+    }
+    this.tail = log.tail;
+    this.#eventsEnd = log.eventsEnd;
+    this.log = new ShardLog(
+      log,
+      {
+        mayPublish: () => this.#full === 0,
+        publish: (envelope) => this.#publish(envelope),
+        pass: (next) => this.#pass(next),
+        onRoom: () => this.#room(),
+      },
+      options.encodeStats,
+      keeper!,
+    );
+  }
+
+  /** Oldest record that can be read. */
+  get base(): number {
+    return this.log?.base ?? this.oldest;
+  }
+
+  /** Oldest sequence in the ring; the tail if the ring is empty. */
+  get oldest(): number {
+    return this.#recent.oldest(this.tail);
+  }
+
+  /** `tail`, or behind it the end of the log when nothing that readers will see lies between. */
+  get end(): number {
+    return this.log?.endBehind(this.tail) ?? this.tail;
+  }
+
+  /** Offset after the newest event: `tail` without trailing generation starts and trims. */
+  get eventsEnd(): number {
+    return this.#eventsEnd;
+  }
+
+  /** Subscriptions now. */
+  get subscribers(): number {
+    return this.#subscribers.length;
+  }
+
+  /** Bytes of the envelopes in the ring. */
+  get ringBytes(): number {
+    return this.#recent.bytes;
+  }
+
+  /** What is known of idempotent producers: what the log says, or in memory since the start. */
+  get producers(): ProducerTable {
+    return this.log?.producers ?? (this.#producers ??= new ProducerTable());
+  }
+
+  /** Whether the stream still exists and this broker serves the shard. */
+  get active(): boolean {
+    return this.served && this.stream.active;
+  }
+
+  /** Whether a `block` subscriber is behind: publishes that can wait do until it has read on. */
+  get heldUp(): boolean {
+    return this.#behind > 0 && !this.#stalled;
+  }
+
+  /** `false` while a `block` subscriber is full or too many appends wait for their flush. */
+  mayAppend(): boolean {
+    return this.#full === 0 && (this.log === null || this.log.hasRoom);
+  }
+
+  /** Consecutive records with `offset` among them, while memory holds it; `null`: read the log. */
+  recent(offset: number): RecentRecords | null {
+    return offset < this.oldest || offset >= this.tail ? null : this.#recent.at(offset);
+  }
+
+  /**
+   * Appends the first `length` of `batches` together, in order, and hands the envelope to every
+   * subscriber. Their bodies are copied once; not empty together. Only while `mayAppend()`.
+   */
+  append(batches: readonly RecordBatch[], length: number = batches.length): Envelope {
+    const envelope = this.#envelopeOf(batches, length, this.tail);
+    this.#publish(envelope);
+    return envelope;
+  }
+
+  /** The same on a durable stream, whose log keeps the append first: see `ShardLog.stage`. */
+  stage(
+    batches: readonly RecordBatch[],
+    done: AppendDone,
+    form: StoredForm | null = null,
+  ): Promise<void> | null {
+    invariant(this.log !== null, "B12: a durable stream has a log");
+    return this.log.stage(this.#envelopeOf(batches, batches.length, this.log.tail), done, form);
+  }
+
+  #envelopeOf(batches: readonly RecordBatch[], length: number, base: number): Envelope {
+    invariant(this.#full === 0, "B6: nothing is appended while a `block` subscriber is full");
+    invariant(!this.#fanningOut, "B1: an append ends before the next one begins");
+    return envelopeOf(batches, length, base, this.#slab, this.#options.encodeStats);
+  }
+
+  /** Lets readers see an append: the ring and every subscriber get it in one turn. */
+  #publish(envelope: Envelope): void {
+    // Between two appends there may be records that are for no reader.
+    invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
+    this.tail = this.#eventsEnd = envelope.base + envelope.count;
+    this.#recent.keep(envelope, this.tail);
+    this.#fanOut(envelope);
+    if (this.onPublished !== null) this.onPublished();
+  }
+
+  /** A trim is kept: readers begin at its floor, so they must not end before it. */
+  #pass(next: number): void {
+    this.tail = next;
+    this.onPublished?.();
+  }
+
+  /**
+   * Registers a subscriber in the steps of spec/semantics.md §4.5: it gets every record from its
+   * start on, each in its backlog or live, never both. Its queue holds the backlog on return.
+   */
+  subscribe(start: SubscribeStart, options: SubscriberOptions): SubscribeResult {
+    const { base: oldest, tail } = this;
+    let first = tail;
+    if (start === "earliest") first = oldest;
+    else if (start !== "latest") {
+      const requested = start.offset;
+      const { end } = this;
+      if (requested > end) return { kind: "in_future", requested, available: end };
+      if (requested < oldest) return { kind: "too_old", requested, available: oldest };
+      first = requested;
+    }
+    const id = this.#nextSubscriberId++;
+    const subscriber = new Subscriber(id, this, options, this.#options.deliveryCounters);
+    subscriber.historyFrom = first;
+    if (first >= this.oldest) this.#join(subscriber);
+    return { kind: "subscribed", subscriber, start: first, live: Math.max(this.#eventsEnd, first) };
+  }
+
+  /**
+   * Gives a subscriber that is still in history its next page from the log, or lets it join the
+   * live ones once the ring holds what it needs next: it joins in the turn in which its backlog is
+   * complete, so no record is missing or there twice. One call at a time.
+   *
+   * @throws {StorageError} `trimmed` when retention removed what it was to get next
+   */
+  async replay(subscriber: Subscriber): Promise<void> {
+    const from = subscriber.historyFrom;
+    if (from === null || !subscriber.open || this.log === null) return;
+    if (from >= Math.min(this.oldest, subscriber.end)) return this.#join(subscriber);
+    const until = Math.min(this.tail, subscriber.end);
+    const { envelopes, next } = await this.log.read(from, until, subscriber.isTimed);
+    if (!subscriber.open) return;
+    for (const envelope of envelopes) subscriber.addBacklog(envelope);
+    subscriber.historyFrom = next;
+  }
+
+  #join(subscriber: Subscriber): void {
+    const { historyFrom, end } = subscriber;
+    const first = historyFrom!;
+    if (first < this.tail) this.#recent.replay(first, end, (each) => subscriber.addBacklog(each));
+    subscriber.historyFrom = null;
+    if (end !== Infinity && end <= this.end) {
+      subscriber.isComplete = true;
+      return;
+    }
+    subscriber.slot = this.#subscribers.length;
+    this.#subscribers.push(subscriber);
+  }
+
+  /** Ends a subscription: what it has queued is discarded. Once is enough, twice does no harm. */
+  unsubscribe(subscriber: Subscriber): void {
+    if (!subscriber.open) return;
+    subscriber.close();
+    if (this.#fanningOut) this.#leftWhileFanningOut = true;
+    else this.#forget(subscriber);
+  }
+
+  /** It is gone from here: lets go of the ring and lets parked publishes go on to their refusal. */
+  drop(): void {
+    this.#recent.clear();
+    if (this.onRoom !== null) this.onRoom();
+    for (const listener of this.onGone) listener();
+    this.onGone.clear();
+  }
+
+  /**
+   * Puts a live subscriber back into history, from offset `from` on, during a fan-out; `false` when
+   * there is no log to read that from. For `Subscriber`.
+   */
+  returnToHistory(subscriber: Subscriber, from: number): boolean {
+    if (this.log === null) return false;
+    invariant(this.#fanningOut, "B5: a subscriber leaves for history when it is offered something");
+    subscriber.historyFrom = from;
+    this.#leftWhileFanningOut = true;
+    return true;
+  }
+
+  /** A `block` subscriber fell behind; for `Subscriber`. */
+  subscriberBehind(): void {
+    this.#behind++;
+  }
+
+  /** One that is behind reads; for `Subscriber`. */
+  subscriberReads(): void {
+    this.#stalled = false;
+  }
+
+  /** Nobody waits for its readers before one that is behind reads on; for `Patience`. */
+  giveUpOnReaders(): void {
+    this.#stalled = true;
+  }
+
+  /** One that was behind has caught up or closed; for `Subscriber`. */
+  subscriberCaughtUp(): void {
+    this.#behind--;
+    invariant(this.#behind >= 0, "B6: a subscriber holds its shard up once");
+    if (this.#behind === 0 && this.mayAppend()) this.#room();
+  }
+
+  /** A `block` subscriber became full; for `Subscriber`. */
+  subscriberFull(): void {
+    this.#full++;
+  }
+
+  /** A full `block` subscriber has room again or closed; for `Subscriber`. */
+  subscriberHasRoom(): void {
+    this.#full--;
+    invariant(this.#full >= 0, "B6: a subscriber blocks its shard once");
+    if (this.#full > 0) return;
+    this.log?.resume();
+    if (this.mayAppend()) this.#room();
+  }
+
+  #room(): void {
+    // A subscriber may leave during a fan-out, when nothing can be appended.
+    if (!this.#fanningOut) this.onJobRoom?.();
+    else void Promise.resolve().then(this.onJobRoom);
+    this.onRoom?.();
+  }
+
+  #fanOut(envelope: Envelope): void {
+    const subscribers = this.#subscribers;
+    const count = subscribers.length;
+    this.#fanningOut = true;
+    try {
+      for (let at = 0; at < count; at++) subscribers[at]!.offer(envelope);
+    } finally {
+      this.#fanningOut = false;
+      if (this.#leftWhileFanningOut) this.#forgetLeft();
+    }
+  }
+
+  #forget(subscriber: Subscriber): void {
+    // One that is still in history is not listed.
+    if (subscriber.slot < 0) return;
+    const last = this.#subscribers.pop()!;
+    if (last !== subscriber) {
+      invariant(
+        this.#subscribers[subscriber.slot] === subscriber,
+        "B5: a subscriber is listed once",
+      );
+      this.#subscribers[subscriber.slot] = last;
+      last.slot = subscriber.slot;
+    }
+    subscriber.slot = -1;
+  }
+
+  #forgetLeft(): void {
+    this.#leftWhileFanningOut = false;
+    const live = ({ open, historyFrom }: Subscriber) => open && historyFrom === null;
+    for (const subscriber of this.#subscribers) if (!live(subscriber)) subscriber.slot = -1;
+    this.#subscribers = this.#subscribers.filter(live);
+    this.#subscribers.forEach((subscriber, slot) => subscriber.slot = slot);
+  }
+}

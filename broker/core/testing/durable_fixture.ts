@@ -1,0 +1,81 @@
+// A durable shard on a simulated disk, with a pipeline before it. Used by tests only.
+
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import type { SegmentLog } from "@felix/storage";
+import { batchOf } from "./core_fixture.ts";
+import type { PublishCondition } from "../publish/publish_condition.ts";
+import { PublishCounters } from "../publish/publish_counters.ts";
+import type { PublishOutcome } from "../publish/publish_job.ts";
+import { PublishPipeline } from "../publish/publish_pipeline.ts";
+import { StreamRegistry } from "../stream/stream_registry.ts";
+import type { StreamShard } from "../stream/stream_shard.ts";
+
+/** A durable shard and a way to publish to it. */
+export interface DurableWorld {
+  readonly disk: SimulatedDisk;
+  readonly log: SegmentLog;
+  readonly shard: StreamShard;
+  readonly pipeline: PublishPipeline;
+  /** Publishes one batch; the outcome comes when it does. */
+  publish(...texts: string[]): Promise<PublishOutcome>;
+  /** The same, at this offset or not at all. */
+  publishAt(expected: number, ...texts: string[]): Promise<PublishOutcome>;
+  /** The publishing client goes away. */
+  disconnect(): void;
+}
+
+export const DEFINITION = {
+  tenant: "acme",
+  namespace: "main",
+  stream: "orders",
+  shards: 1,
+  routing: "modulo",
+  durable: true,
+} as const;
+
+/** Opens the shard on `disk`; `nowMicros` is the clock of its log. */
+export async function durableWorld(
+  disk: SimulatedDisk = new SimulatedDisk(),
+  segmentBytes: number = 1 << 20,
+  nowMicros: () => number = () => 1,
+): Promise<DurableWorld> {
+  const store = await LogStore.open({
+    disk,
+    root: "/data",
+    settings: { segmentBytes },
+    nowMicros,
+    owner: "test",
+  });
+  const key = { tenant: "acme", namespace: "main", name: "orders", shard: 0 };
+  const log = await store.openLog("streams", key);
+  const registry = new StreamRegistry({ ringRecords: 4 });
+  const shard = registry.register(DEFINITION, [log]).shards[0]!;
+  const pipeline = new PublishPipeline({
+    executors: 4,
+    queueDepth: 64,
+    inflightBytes: 1 << 20,
+    connectionInflightBytes: 1 << 20,
+    ingressWait: false,
+    queueWaitMs: 1000,
+    ackWaitMs: 1000,
+  }, new PublishCounters());
+  pipeline.onRunnable = () => pipeline.pump();
+  const budget = pipeline.createBudget();
+  const publish = (condition: PublishCondition | null, texts: string[]) => {
+    const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
+    const job = { tenant: "acme", shard, batch: batchOf(...texts), budget, acked: true, condition };
+    pipeline.submit({ ...job, settle: resolve }, 0);
+    pipeline.pump();
+    pipeline.ownPending();
+    return promise;
+  };
+  return {
+    disk,
+    log,
+    shard,
+    pipeline,
+    disconnect: () => pipeline.closeBudget(budget),
+    publish: (...texts) => publish(null, texts),
+    publishAt: (expected, ...texts) => publish({ kind: "batch", expected }, texts),
+  };
+}

@@ -1,0 +1,421 @@
+// A broker's link to its cluster: made before its catalog, started before it serves, ended before
+// it drains. Without `FELIX_NODE_ID` there is none.
+
+import { formatAddress, readFileOrNull, readText } from "@felix/service";
+import type { CertifiedListener, Logger } from "@felix/service";
+import { TransportError } from "@felix/transport";
+import { join } from "@std/path";
+import type { ListedCatalog } from "../../catalog/catalog.ts";
+import type { BrokerSettings } from "../../config/settings.ts";
+import type { ClusterMetrics } from "../../metrics/cluster_families.ts";
+import { awaitCatchUp } from "../../cluster/catch_up.ts";
+import type { ClusterClock } from "../../cluster/cluster_clock.ts";
+import { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
+import { ClusterMember } from "../../cluster/metadata/metadata_sync.ts";
+import { ClusterMemory } from "../../cluster/metadata/metadata_cache.ts";
+import type { MemoryFile } from "../../cluster/metadata/metadata_cache.ts";
+import { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
+import {
+  ExchangedCredential,
+  parseCredentialSecret,
+} from "../../cluster/control_plane/exchanged_credential.ts";
+import { keyFailover } from "../../cluster/control_plane/key_failover.ts";
+import { LogCollector } from "../../cluster/log_collector.ts";
+import { Membership } from "../../cluster/membership.ts";
+import { NodeCredential } from "../../cluster/control_plane/node_credential.ts";
+import type {
+  NodeCredentialOptions,
+  RefreshTokenFile,
+} from "../../cluster/control_plane/node_credential.ts";
+import { healthReport, type HealthSources, watchHealth } from "../../cluster/node_health.ts";
+import { RECORD_FORMS } from "../../server/record_forms.ts";
+import { applyCatalog } from "../catalog_reload.ts";
+import type { PeerIdentity } from "../certificates.ts";
+import { fileVersion, replaceSecret } from "../files.ts";
+import type { Forwarding } from "./forward_link.ts";
+import type { BrokerHost } from "../host.ts";
+import { PeerLink } from "./peer_service.ts";
+import { interruptibleSleep } from "../shutdown.ts";
+import { retentionOf } from "../storage.ts";
+import type { OpenStorage } from "../storage.ts";
+import { VERSION } from "../version.ts";
+
+/** Between two looks for logs that are no longer needed. */
+const COLLECT_MS = 2000;
+
+/** What the control plane calls a broker that keeps copies, and hands its shards on. */
+const COPIES = ["replicated_streams", "replicated_caches"];
+
+/** A fetch that knows the operator's roots. */
+export type Fetch = typeof fetch;
+
+/** The parts of a member that a broker process holds. */
+export class ClusterLink {
+  readonly map: ClusterMap;
+  /** Fetches the keys that verify tokens. */
+  readonly fetchKeys: Fetch;
+  readonly metrics: ClusterMetrics = {
+    heartbeats: 0,
+    heartbeatFailures: { rejected: 0, unavailable: 0 },
+    refreshes: { ok: 0, rejected: 0, unavailable: 0 },
+    rotations: { ok: 0, rejected: 0 },
+    credentialExpiresInSeconds: () => this.#credential.expiresInSeconds(),
+    isMember: () => this.#membership?.lease.isValid(instant()) ?? false,
+    heartbeatAgeMs: () => this.#membership?.heartbeatAgeMs ?? 0,
+    assignments: () => this.map.assignments.size,
+    refused: () => this.map.refused().length,
+    clockOffsetMs: () => this.#clock.check(),
+    isClockWrong: () => this.#clock.state === "wrong",
+    peers: () => this.#peers,
+  };
+  /** Whether readiness still waits for the replicas (`FELIX_READINESS_CATCH_UP_MS`). */
+  isCatchingUp: boolean;
+  readonly #settings: BrokerSettings;
+  readonly #host: BrokerHost;
+  readonly #log: Logger;
+  readonly #clock: ClusterClock;
+  readonly #memory: ClusterMemory;
+  readonly #credential: NodeCredential | ExchangedCredential;
+  readonly #controlPlane: ControlPlane;
+  readonly #storeId: string | null;
+  /** Ends the membership, and then everything else. */
+  readonly #leaving = new AbortController();
+  readonly #ending = new AbortController();
+  #membership: Membership | null = null;
+  /** `null`: the other brokers are not listened to. */
+  #peers: PeerLink | null = null;
+  /** `null`: everything is in memory. */
+  #collector: LogCollector | null = null;
+  #membering: Promise<unknown> = Promise.resolve();
+  #running: Promise<unknown> = Promise.resolve();
+
+  /** `settings` name a node. `storeId`: of its data directory; `null`: everything is in memory. */
+  constructor(
+    settings: BrokerSettings,
+    storeId: string | null,
+    host: BrokerHost,
+    log: Logger,
+    clock: ClusterClock,
+  ) {
+    const { fetch } = host;
+    const { nodeId, durableStorageDir, jwksStaleMaxSeconds } = settings;
+    this.#settings = settings;
+    this.isCatchingUp = settings.readinessCatchUpMs > 0;
+    this.#storeId = storeId;
+    this.#host = host;
+    this.#log = log;
+    this.#clock = clock;
+    const urls = settings.controlplaneUrl!.split(",");
+    const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
+    this.#memory = new ClusterMemory(file === null ? null : memoryFile(host, file, log));
+    const credential = this.#credential = credentialOf(settings, {
+      controlPlane: new ControlPlane({ urls, token: null, fetch }),
+      counters: this.metrics,
+      log,
+      nowMs: () => Date.now(),
+    });
+    this.#controlPlane = new ControlPlane({
+      urls,
+      token: (signal) => credential.token(signal),
+      refused: () => credential instanceof ExchangedCredential && credential.refused(),
+      fetch,
+    });
+    this.fetchKeys = keyFailover({
+      urls,
+      fetch,
+      memory: this.#memory,
+      keepMs: jwksStaleMaxSeconds * 1000,
+      wallMs: clock.nowMs,
+    });
+    this.map = new ClusterMap({
+      node_id: nodeId!,
+      addr: clientAddressOf(settings, settings.quicBind.port),
+    }, storeId);
+  }
+
+  /** The listener for the other brokers; `null`: there is none. */
+  get certified(): CertifiedListener | null {
+    return this.#peers?.certified ?? null;
+  }
+
+  /**
+   * Listens to the other brokers, if it has something to show them, and keeps copies in `store`.
+   * False: it cannot, and the log says why.
+   */
+  async openPeers(
+    identity: PeerIdentity | null,
+    open: OpenStorage | null,
+    catalog: ListedCatalog,
+  ): Promise<boolean> {
+    const log = this.#log;
+    this.#collector = open && new LogCollector({
+      store: open.store,
+      storeId: this.#storeId!,
+      map: this.map,
+      ask: (path) =>
+        this.#controlPlane.ask("GET", path, { timeoutMs: 30_000, signal: this.#ending.signal }),
+      log,
+    });
+    if (identity === null) {
+      // What is in memory has one copy anyhow.
+      const level = this.#storeId === null ? "debug" : "warn";
+      log[level]("durable streams are not replicated to or from this broker", {
+        hint: "set FELIX_INTERNAL_TLS_CERT, FELIX_INTERNAL_TLS_KEY and FELIX_INTERNAL_TLS_CA",
+      });
+      return true;
+    }
+    const { map } = this;
+    const settings = this.#settings;
+    const storeId = this.#storeId;
+    const controlPlane = this.#controlPlane;
+    const storage = open === null || storeId === null
+      ? null
+      : { store: open.store, storeId, retention: retentionOf(settings) };
+    try {
+      this.#peers = await PeerLink.open({
+        settings,
+        identity,
+        transport: this.#host.peerTransport,
+        tcpTransport: this.#host.tcpTransport,
+        storage,
+        map,
+        catalog,
+        controlPlane,
+        log,
+      });
+      return true;
+    } catch (error) {
+      if (!(error instanceof TransportError)) throw error;
+      log.error("internal listener cannot be started", {
+        addr: formatAddress(settings.internal.bind),
+        setting: "FELIX_INTERNAL_BIND",
+        code: error.code,
+        error,
+      });
+      return false;
+    }
+  }
+
+  /** The way of clients' requests to other brokers; `null`: this one has none. */
+  get forwarding(): Forwarding | null {
+    return this.#peers?.forwarding ?? null;
+  }
+
+  /**
+   * Fills `catalog` with what there is, and keeps it up to date from then on. `giveUp` ends the
+   * waiting for a control plane that a first start needs.
+   */
+  async start(catalog: ListedCatalog, giveUp: AbortSignal): Promise<void> {
+    const { controlplaneSyncIntervalMs: syncIntervalMs } = this.#settings;
+    const log = this.#log;
+    let isFirstShard = true;
+    const member = new ClusterMember({
+      map: this.map,
+      memory: this.#memory,
+      controlPlane: this.#controlPlane,
+      syncIntervalMs,
+      apply: async (file) => {
+        await this.#peers?.replicas?.dropGone();
+        const refused = await applyCatalog(catalog, file, null, log);
+        if (refused.length > 0 && file.deleted?.length) this.#collector?.rescan();
+        return refused;
+      },
+      place: async (shard) => {
+        // A new cluster enables its features with its first shard, and heartbeats tell of them.
+        if (isFirstShard) this.#membership?.hurry();
+        isFirstShard = false;
+        await this.#collector?.observe(shard);
+        await this.#peers?.replicas?.follow(shard);
+        await catalog.place(shard);
+      },
+      log,
+      nowMs: () => performance.now(),
+      sleep: interruptibleSleep,
+    });
+    const ending = this.#ending.signal;
+    if (this.#credential instanceof NodeCredential) {
+      // After a long rest the token may have to be renewed before anything else is answered.
+      await this.#credential.renewIfDue();
+      this.#running = this.#credential.run(ending);
+    }
+    await member.start(giveUp);
+    this.#running = Promise.all([this.#running, member.run(ending), this.#collect(ending)]);
+  }
+
+  async #collect(signal: AbortSignal): Promise<void> {
+    while (this.#collector !== null && !signal.aborted) {
+      await this.#collector.collect(performance.now());
+      await interruptibleSleep(COLLECT_MS, signal);
+    }
+  }
+
+  /**
+   * Becomes a member that clients reach at `port`; `refused` is called when the cluster does not
+   * want this process.
+   */
+  join(
+    port: number,
+    machine: Pick<HealthSources, "disk" | "certificateEndMs" | "caEndMs">,
+    refused: (error: unknown) => void,
+  ): void {
+    const { nodeZone, regionId } = this.#settings;
+    const { node_id } = this.map.self;
+    const addr = clientAddressOf(this.#settings, port);
+    this.map.self = { node_id, addr };
+    const storeId = this.#storeId;
+    const health = { ...machine, version: VERSION, clock: this.#clock };
+    const membership = this.#membership = new Membership({
+      controlPlane: this.#controlPlane,
+      registration: {
+        node_id,
+        advertise_addr: peerAddressOf(this.#settings, port, this.#peers?.port ?? null),
+        client_addr: addr,
+        region: regionId,
+        // Records are kept by the incarnation of their stream or cache.
+        features: [
+          "resource_incarnations",
+          "jump_hash_routing",
+          "group_journal",
+          ...RECORD_FORMS,
+          ...this.map.copies === null ? [] : COPIES,
+        ],
+        ...(nodeZone === null ? {} : { zone: nodeZone }),
+        ...(storeId === null ? {} : { store_id: storeId }),
+      },
+      counters: this.metrics,
+      log: this.#log,
+      onFeatures: (features) => this.#takeFeatures(features),
+      health: (sent) => healthReport(health, sent.wallMs),
+      onClock: (sent, offsetMs) => this.#clock.compare(sent, offsetMs),
+      now: instant,
+      random: Math.random,
+      sleep: interruptibleSleep,
+    });
+    this.map.leaseMs = () => membership.lease.remainingMs(instant());
+    const { signal } = this.#ending;
+    this.#membering = membership.run(this.#leaving.signal).catch(refused);
+    this.#running = Promise.all([
+      this.#running,
+      watchHealth(health, () => membership.hurry(), interruptibleSleep, signal),
+      this.#peers?.report(signal),
+      this.#peers?.holdLeads(signal, () => ({
+        isValid: membership.lease.isValid(instant()),
+        usableMs: membership.lease.usableMs,
+      })),
+      this.#peers?.watchLeaders(signal, (nodes) => membership.suspect(nodes)),
+      this.isCatchingUp && this.#catchUp(),
+    ]);
+  }
+
+  async #catchUp(): Promise<void> {
+    await awaitCatchUp({
+      node: this.map.self.node_id,
+      controlPlane: this.#controlPlane,
+      maxWaitMs: this.#settings.readinessCatchUpMs,
+      log: this.#log,
+      nowMs: () => performance.now(),
+      sleep: interruptibleSleep,
+    }, this.#leaving.signal);
+    this.isCatchingUp = false;
+  }
+
+  #takeFeatures(features: ReadonlySet<string>): void {
+    if (features.symmetricDifference(this.map.features).size === 0) return;
+    this.map.features = features;
+    this.#memory.keepMap(this.map.save());
+  }
+
+  /**
+   * Tells the others, and hands over what they can lead as well: writers wait for that, and are
+   * sent to who leads then. Never rejects.
+   */
+  async leave(): Promise<void> {
+    await this.#peers?.replicas?.quiesce();
+    this.#leaving.abort();
+    await this.#membering;
+    await this.#membership?.leave();
+    await this.#peers?.replicas?.handOver();
+    this.#ending.abort();
+    await this.#running;
+  }
+
+  /** Ends what is between this broker and the others, once nothing is written any more. */
+  async close(): Promise<void> {
+    await this.#peers?.close();
+  }
+}
+
+function memoryFile(host: BrokerHost, path: string, log: Logger): MemoryFile {
+  const unless = <Result>(what: string, run: () => Result): Result | null => {
+    try {
+      return run();
+    } catch (error) {
+      log.warn(`the cached cluster metadata cannot be ${what}`, { path, error, code: "bad_file" });
+      return null;
+    }
+  };
+  return {
+    read: () => unless("read", () => host.readText(path)),
+    write: (text) => void unless("written down", () => host.replaceText(path, text)),
+  };
+}
+
+function instant() {
+  return { monotonicMs: performance.now(), wallMs: Date.now() };
+}
+
+/** Where clients reach this broker, if nothing else is said: at the host that the cluster knows. */
+function clientAddressOf(settings: BrokerSettings, port: number): string {
+  const { clientAdvertiseAddr, nodeAdvertiseAddr } = settings;
+  return clientAdvertiseAddr ?? nodeAdvertiseAddr!.replace(/:\d+$/, `:${port}`);
+}
+
+/**
+ * Where other brokers reach this one: as is said, unless clients are listened to at that port, as
+ * earlier releases allowed, or the listener had to take another port than its own.
+ */
+export function peerAddressOf(
+  { nodeAdvertiseAddr, internal }: Pick<BrokerSettings, "nodeAdvertiseAddr" | "internal">,
+  clientPort: number,
+  peerPort: number | null,
+): string {
+  const said = nodeAdvertiseAddr!;
+  const isOther = peerPort !== internal.bind.port || said.endsWith(`:${clientPort}`);
+  return peerPort !== null && isOther ? said.replace(/:\d+$/, `:${peerPort}`) : said;
+}
+
+function credentialOf(
+  settings: BrokerSettings,
+  common: Pick<NodeCredentialOptions, "controlPlane" | "counters" | "log" | "nowMs">,
+): NodeCredential | ExchangedCredential {
+  const path = settings.nodeCredentialsFile;
+  if (path !== null) {
+    const read = () => parseCredentialSecret(path, readText(path));
+    return new ExchangedCredential({ ...common, read });
+  }
+  const [given, refreshFile] = [tokenOf(settings), refreshFileOf(settings)];
+  return new NodeCredential({ ...common, given, refreshFile, sleep: interruptibleSleep });
+}
+
+function refreshFileOf({ nodeRefreshTokenFile: path }: BrokerSettings): RefreshTokenFile | null {
+  if (path === null) return null;
+  return {
+    read: () => readText(path),
+    write: (text) => replaceSecret(path, text),
+  };
+}
+
+/** The token as it is now: its file may have been replaced. */
+function tokenOf({ nodeToken, nodeTokenFile }: BrokerSettings): () => string {
+  if (nodeTokenFile === null) return () => nodeToken!;
+  let version: string | null = null;
+  let token = "";
+  return () => {
+    const now = fileVersion(nodeTokenFile);
+    if (now !== version && now !== null) {
+      token = (readFileOrNull(nodeTokenFile) ?? token).trim();
+      version = now;
+    }
+    return token;
+  };
+}

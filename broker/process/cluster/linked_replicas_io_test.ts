@@ -1,0 +1,139 @@
+// What clients are told by three brokers with a copy each, while followers are slow and leaders
+// change. `a` leads at first.
+
+import { assertEquals } from "@std/assert";
+import { publish, readAck } from "../../../tests/conformance/frames.ts";
+import { poll, sleep, within } from "../../../tests/support/poll.ts";
+import { everything } from "../../core/publish/testing/idempotent_fixture.ts";
+import { clientOf, KV, LinkedBrokers, ORDERS } from "./testing/forwarding_fixture.ts";
+import type { LinkedBroker } from "./testing/forwarding_fixture.ts";
+
+const RECORD = { namespace: "ns", stream: "orders", requestId: 1 };
+const SCOPE = { tenant_id: "t1", namespace: "ns", request_id: 1 };
+const KEY = { ...SCOPE, cache: "kv", key: "k" };
+/** Time for what must not happen; a busy machine only makes a test see less. */
+const CHANCE_MS = 100;
+
+const copiesOf = ({ link }: LinkedBroker) => link.replicas!;
+const shardOf = ({ catalog }: LinkedBroker) =>
+  catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
+
+async function three(copies: "Leader" | "Quorum", env = {}) {
+  const { all, brokers: [a, b, c] } = await LinkedBrokers.start(["a", "b", "c"], { copies, env });
+  await lead(all, a!, 1);
+  return { all, a: a!, b: b!, c: c! };
+}
+
+async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation: number) {
+  const led = `${node} ${generation}`;
+  await all.tell({ a: led, b: led, c: led });
+  await poll(() => map.serves(ORDERS) && map.serves(KV), { what: `${node} as the leader` });
+}
+
+/** Lets what `a` asks of a follower wait, from offset `from` on, until the answer is called. */
+function holdUp(follower: LinkedBroker, from = 0): () => void {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const copies = copiesOf(follower);
+  const answer = copies.answer.bind(copies);
+  copies.answer = async (sender, shard, request, log) => {
+    const isHeld = sender.node === "a" && request.kind === "records" && request.batch.first >= from;
+    if (isHeld) await promise;
+    return await answer(sender, shard, request, log);
+  };
+  return resolve;
+}
+
+/** Sends a batch of one producer; the offset that it is told, or the code of the refusal. */
+async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[]) {
+  await using client = await clientOf(broker);
+  const stream = await client.stream();
+  await stream.send(publish({ ...RECORD, payloads, producer: { id: 7n, sequence } }));
+  const answer = await stream.message();
+  return answer["offset"] ?? answer["code"];
+}
+
+for (const isOnCommit of [true, false]) {
+  Deno.test("a forward waits for a majority [FO12 RO1], ack on commit " + isOnCommit, async () => {
+    const { all, a, b, c } = await three("Quorum", { FELIX_ACK_ON_COMMIT: `${isOnCommit}` });
+    await using _ = all;
+    holdUp(b);
+    const release = holdUp(c);
+    await using client = await clientOf(b);
+    const stream = await client.stream();
+    await stream.send(publish({ ...RECORD, payloads: ["x"] }));
+    const answer = stream.frame();
+    await poll(() => copiesOf(a).logOf(ORDERS)!.durable === 1, { what: "the leader's copy" });
+    assertEquals(await Promise.race([answer, sleep(CHANCE_MS)]), undefined);
+    release();
+    const { ok, offset } = readAck(await answer);
+    assertEquals([ok, offset, b.link.counters.forwards.ok], [true, 0, 1]);
+  });
+}
+
+const WRITES = {
+  stream: { type: "publish", ...SCOPE, stream: "orders", payload: "eA==", ack: "per_message" },
+  cache: { type: "cache_put", ...KEY, value: "eA==", ttl_ms: null },
+  counters: { type: "counter_add", ...KEY, delta: 1 },
+};
+
+for (const log of ["stream", "cache", "counters"] as const) {
+  Deno.test(`a leader that stops ships what it acknowledged alone: ${log} [SD4]`, async () => {
+    const { all, a, b, c } = await three("Leader");
+    await using _ = all;
+    const releases = [holdUp(b), holdUp(c)];
+    await using client = await clientOf(a);
+    await (await client.stream()).ask(WRITES[log]);
+    const tails = a.link.replicas!.quiesce(60_000).then(() =>
+      [a, b, c].map((broker) => copiesOf(broker).logOf(log === "stream" ? ORDERS : KV, log)!.tail)
+    );
+    for (const release of releases) await sleep(CHANCE_MS).then(release);
+    assertEquals(await tails, [1, 1, 1], "either follower may lead next");
+  });
+}
+
+Deno.test("a leader that stops waits for a majority, where one acknowledges [SD4]", async () => {
+  const { all, a, b, c } = await three("Quorum");
+  await using _ = all;
+  holdUp(b);
+  const release = holdUp(c);
+  const offset = produce(a, 0n, ["x"]);
+  await poll(() => copiesOf(a).logOf(ORDERS)!.tail === 1, { what: "the leader's copy" });
+  const tail = a.link.replicas!.quiesce(3_600_000).then(() => copiesOf(c).logOf(ORDERS)!.tail);
+  await sleep(CHANCE_MS).then(release);
+  assertEquals([await within(tail, "the rest"), await offset], [1, 0]);
+});
+
+Deno.test("a leader that stops does not wait for its followers for ever", async () => {
+  const { all, a, b } = await three("Leader");
+  await using _ = all;
+  holdUp(b);
+  await produce(a, 0n, ["x"]);
+  await within(a.link.replicas!.quiesce(1), "the rest");
+});
+
+Deno.test("a batch that is sent again after a failover is stored once [IP1]", async () => {
+  const { all, a, b } = await three("Quorum");
+  await using _ = all;
+  // The next leader has to fetch what it knows of the producer.
+  holdUp(b);
+  assertEquals([await produce(a, 0n, ["p"]), await produce(a, 1n, ["q", "r"])], [0, 1]);
+  copiesOf(a).stop();
+  await lead(all, b, 2);
+  assertEquals([await produce(b, 1n, ["q", "r"]), await produce(b, 2n, ["s"])], [1, 4]);
+  assertEquals(await everything(shardOf(b)), ["0:p", "1:q", "2:r", "4:s"]);
+});
+
+Deno.test("a leader dies while it ships a large batch: each record once [IP2]", async () => {
+  const { all, a, b, c } = await three("Quorum");
+  await using _ = all;
+  for (const follower of [b, c]) holdUp(follower, 1);
+  const payloads = [..."pqrs"].map((letter) => letter.repeat(400_000));
+  const first = produce(a, 0n, payloads);
+  await poll(() => copiesOf(b).logOf(ORDERS)!.durable > 0, { what: "a first shipment" });
+  copiesOf(a).stop();
+  await lead(all, b, 2);
+  await first;
+  const offset = await produce(b, 0n, payloads);
+  const seen = (await everything(shardOf(b))).map((text) => text.slice(0, 3));
+  assertEquals([offset, seen], [0, ["0:p", "1:q", "2:r", "3:s"]]);
+});

@@ -1,0 +1,234 @@
+// This broker among the others that keep copies of its shards: the listener for them, the copies
+// themselves, and what the control plane is told of those (spec/replication.md §4, §8, §17).
+
+import type { CertifiedListener, Logger } from "@felix/service";
+import { nativeTransport, TransportError } from "@felix/transport";
+import type { Transport } from "@felix/transport";
+import type { ListedCatalog } from "../../catalog/catalog.ts";
+import type { BrokerSettings } from "../../config/settings.ts";
+import type { CopyReadings } from "../../metrics/peer_families.ts";
+import { LeaderWatch, partitionFile, Peers } from "../../peers/mod.ts";
+import type { AnswerReplica, PeerCounters } from "../../peers/mod.ts";
+import { refusal } from "../../replication/mod.ts";
+import type { KnownLease, ReplicationDriver } from "../../replication/mod.ts";
+import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
+import type { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
+import { ReplicaReporter } from "../../cluster/replica_reporter.ts";
+import { readPeerFiles } from "../certificates.ts";
+import type { PeerIdentity } from "../certificates.ts";
+import { damagedShards } from "./damaged_shards.ts";
+import { Forwarding } from "./forward_link.ts";
+import { startReplication } from "./start_replication.ts";
+import type { ReplicaStorage, Replication } from "./start_replication.ts";
+import { interruptibleSleep } from "../shutdown.ts";
+
+/** Port of the listener where nothing is said; then the next free one will do as well. */
+const DEFAULT_PORT = 5001;
+const PORTS_TRIED = 100;
+/** Between two looks whether this broker may still lead. */
+const HOLD_MS = 250;
+/** How often a leader is listened for until it is suspected. */
+const LOOKS = 4;
+/** Pings also open the connections whose reset shows that a broker has died. */
+const MAX_LOOK_MS = 1000;
+
+/** What a link needs. */
+export interface PeerLinkOptions {
+  readonly settings: BrokerSettings;
+  readonly identity: PeerIdentity;
+  /** Default: the engine built into Deno. */
+  readonly transport?: Transport;
+  /** Engine for `FELIX_INTERNAL_TRANSPORT=tcp`; absent: QUIC only. */
+  readonly tcpTransport?: Transport | undefined;
+  /** `null`: everything is in memory, and nothing is copied. */
+  readonly storage: ReplicaStorage | null;
+  readonly map: ClusterMap;
+  readonly catalog: ListedCatalog;
+  readonly controlPlane: ControlPlane;
+  readonly log: Logger;
+}
+
+/** The link of one broker to the others. */
+export class PeerLink {
+  readonly #options: PeerLinkOptions;
+  /** This broker's replicas; `null`: it has no storage. */
+  readonly replicas: ReplicationDriver | null;
+  /** Metrics of those replicas. */
+  readonly copies: CopyReadings | null;
+  readonly #reporter: ReplicaReporter | null;
+  /** Requests of clients that go to other brokers, or come from them. */
+  readonly forwarding: Forwarding;
+  /** `null` before it listens. */
+  #peers: Peers | null = null;
+  /** Set while the leaders are watched. */
+  #onGone: ((node: string) => void) | null = null;
+
+  private constructor(options: PeerLinkOptions) {
+    const { settings, storage, map, controlPlane, log } = options;
+    this.#options = options;
+    const replication = storage && this.#startReplication(storage);
+    this.replicas = map.copies = replication?.driver ?? null;
+    this.copies = replication?.readings ?? null;
+    this.forwarding = new Forwarding({
+      map,
+      peers: () => this.#peers!,
+      nowMs: () => performance.now(),
+      sleep: (delayMs) => new Promise((resolve) => setTimeout(resolve, delayMs)),
+      routeWaitMs: settings.internal.moveHoldMs,
+    });
+    this.#reporter = replication && new ReplicaReporter({
+      node: map.self.node_id,
+      controlPlane,
+      reported: {
+        reports: () => [...damagedShards(map, storage.store), ...replication.driver.reports()],
+        takeReports: () => replication.driver.takeReports(),
+      },
+      tickMs: settings.controlplaneSyncIntervalMs,
+      log,
+      nowMs: () => performance.now(),
+      sleep: interruptibleSleep,
+    });
+  }
+
+  /** Listens to the others. @throws {TransportError} `bind_failed`, `bad_certificate` */
+  static async open(options: PeerLinkOptions): Promise<PeerLink> {
+    const link = new PeerLink(options);
+    link.#peers = await link.#listen();
+    const transport = options.settings.internalTransport;
+    options.log.info("internal listener started", { addr: link.#peers.address, transport });
+    return link;
+  }
+
+  /** What the others are shown. */
+  get certified(): CertifiedListener<PeerIdentity> {
+    const { settings: { internal: { tls } }, identity, map } = this.#options;
+    return {
+      name: "brokers",
+      shown: identity,
+      read: () => readPeerFiles(map.self.node_id, tls!),
+      show: ({ cert, key, ca }) => this.#peers!.renewCertificate(cert, key, ca),
+    };
+  }
+
+  /** Port at which others reach this broker. */
+  get port(): number {
+    return Number(/\d+$/.exec(this.#peers!.address));
+  }
+
+  /** What happened between this broker and the others. */
+  get counters(): PeerCounters {
+    return this.#peers!.counters;
+  }
+
+  /** Says which peers cannot be reached, at every look, until `signal` is aborted. */
+  async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
+    const { suspectAfterMs } = this.#options.settings.internal;
+    if (this.replicas === null || suspectAfterMs === 0) return;
+    const watch = new LeaderWatch(suspectAfterMs);
+    const lookMs = Math.min(suspectAfterMs / LOOKS, MAX_LOOK_MS);
+    this.#onGone = (node) => {
+      watch.gone(node);
+      tell(watch.suspects(performance.now()));
+    };
+    while (!signal.aborted) {
+      const nodes = this.replicas.peers();
+      watch.watch(nodes, performance.now());
+      for (const node of nodes) {
+        // A busy broker may answer late, and is there all the same.
+        void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
+          if (isThere) watch.heard(node, performance.now());
+        });
+      }
+      await interruptibleSleep(lookMs, signal);
+      tell(watch.suspects(performance.now()));
+    }
+    this.#onGone = null;
+  }
+
+  /** Serves no shard that may be another broker's by now, until `signal` is aborted. */
+  async holdLeads(signal: AbortSignal, lease: () => KnownLease): Promise<void> {
+    const { isLeaseStrict } = this.#options.settings.internal;
+    while (this.replicas !== null && !signal.aborted) {
+      this.replicas.checkLease(lease(), performance.now(), isLeaseStrict);
+      await interruptibleSleep(HOLD_MS, signal);
+    }
+  }
+
+  /** Tells the control plane of the copies until `signal` is aborted. */
+  async report(signal: AbortSignal): Promise<void> {
+    await this.#reporter?.run(signal);
+  }
+
+  /** Ends everything between this broker and the others. The logs stay open. */
+  async close(): Promise<void> {
+    await this.forwarding.rest();
+    this.replicas?.stop();
+    await this.#peers!.close();
+  }
+
+  #startReplication(storage: ReplicaStorage): Replication {
+    const { map, settings, catalog, log } = this.#options;
+    return startReplication({
+      settings,
+      storage,
+      map,
+      catalog,
+      log,
+      askAbout: (shard, leader, log) => async (node, request) =>
+        await this.#peers?.ask(node, shard, log, leader, request) ?? null,
+      later,
+      onChange: () => this.#reporter?.wake(),
+    });
+  }
+
+  async #listen(): Promise<Peers> {
+    const { settings, identity, map, tcpTransport, log } = this.#options;
+    const onFallback = (node: string, reason: string): void => {
+      const hint = "set FELIX_INTERNAL_TRANSPORT=tcp on that broker and open its TCP port";
+      log.info("broker reached over QUIC instead of TCP", { node, reason, hint });
+    };
+    const tcp = settings.internalTransport === "tcp" && tcpTransport !== undefined
+      ? { transport: tcpTransport, onFallback, onGone: (node: string) => this.#onGone?.(node) }
+      : undefined;
+    const { internal: { bind, peers, partitionFile: cutOff, dialBind } } = settings;
+    const open = (port: number) =>
+      Peers.open({
+        ...identity,
+        node: map.self.node_id,
+        hostname: bind.hostname,
+        port,
+        addressOf: (node) => map.peerAddressOf(node),
+        isCutOff: partitionFile(cutOff),
+        ...(dialBind === null ? {} : { localHostname: dialBind }),
+        transport: this.#options.transport ?? nativeTransport,
+        tcp,
+        nowMs: () => performance.now(),
+        later,
+        random: Math.random,
+        answer: this.#answer,
+        answerForward: this.forwarding.answer,
+        settings: peers,
+      });
+    if (bind.port !== DEFAULT_PORT) return await open(bind.port);
+    const forClients = [settings.quicBind.port, settings.quicAlpnBind?.port];
+    for (let port = DEFAULT_PORT;; port++) {
+      if (forClients.includes(port)) continue;
+      try {
+        return await open(port);
+      } catch (error) {
+        const isTaken = error instanceof TransportError && error.code === "bind_failed";
+        if (!isTaken || port >= DEFAULT_PORT + PORTS_TRIED) throw error;
+      }
+    }
+  }
+
+  readonly #answer: AnswerReplica = async (from, shard, log, request) => {
+    if (this.replicas !== null) return await this.replicas.answer(from, shard, request, log);
+    return refusal("unavailable", "this broker holds no replicas");
+  };
+}
+
+function later(delayMs: number, run: () => void): () => void {
+  const timer = setTimeout(run, delayMs);
+  return () => clearTimeout(timer);
+}

@@ -1,0 +1,154 @@
+// Three brokers on loopback that keep copies of a shard, as a control plane that is played here
+// tells them; and where a broker says that others reach it.
+
+import { silentLog } from "@felix/service";
+import { assertEquals, assertRejects } from "@std/assert";
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import { nativeTransport, TransportError } from "@felix/transport";
+import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { poll } from "../../../tests/support/poll.ts";
+import { load } from "../../config/testing/config_fixture.ts";
+import { ALPN } from "../../peers/setup.ts";
+import { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
+import { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
+import { assignmentOf, QUORUM_STREAM } from "../../cluster/testing/cluster_fixture.ts";
+import { makeParts } from "../assemble.ts";
+import { peerAddressOf } from "./cluster_node.ts";
+import { PeerLink } from "./peer_service.ts";
+
+const NODES = ["a", "b", "c"];
+const SHARD = { tenant: "t1", namespace: "ns", name: "orders", shard: 0, incarnation: 4 };
+const authority = await createCertificateAuthority("test");
+const directory = Deno.makeTempDirSync();
+Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
+
+/** A broker whose control plane is at `url`. */
+async function start(node: string, url: string, env: Readonly<Record<string, string>> = {}) {
+  const { cert, key } = await issueCertificate(authority, { names: [node] });
+  const identity = { cert, key, ca: authority.cert };
+  const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
+  Deno.writeTextFileSync(files.cert, cert);
+  Deno.writeTextFileSync(files.key, key);
+  const { settings } = load({
+    env: {
+      FELIX_INTERNAL_BIND: "127.0.0.1:0",
+      FELIX_INTERNAL_TLS_CERT: files.cert,
+      FELIX_INTERNAL_TLS_KEY: files.key,
+      FELIX_INTERNAL_TLS_CA: "ca.pem",
+      FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "10000",
+      FELIX_CONTROLPLANE_SYNC_INTERVAL_MS: "50",
+      ...env,
+    },
+  });
+  const store = await LogStore.open({
+    disk: new SimulatedDisk(),
+    root: "/data",
+    nowMicros: () => 1,
+    owner: null,
+  });
+  const map = new ClusterMap({ node_id: node, addr: "127.0.0.1:1" }, `disk of ${node}`);
+  const { catalog } = makeParts(settings, store, map, silentLog);
+  const link = await PeerLink.open({
+    settings,
+    identity,
+    storage: { store, storeId: `disk of ${node}`, retention: {} },
+    map,
+    catalog,
+    controlPlane: new ControlPlane({ urls: [url], token: () => "t", fetch }),
+    log: silentLog,
+  });
+  return { node, store, map, link, catalog };
+}
+
+Deno.test("peer link: what a leader holds is copied, and that is reported", async () => {
+  let caughtUp: readonly string[] = [];
+  const controlPlane = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (asked) => {
+      caughtUp = (await asked.json()).shards[0].caught_up;
+      return Response.json({ shards: [] });
+    },
+  );
+  const url = `http://127.0.0.1:${controlPlane.addr.port}`;
+  const brokers = await Promise.all(NODES.map((node) => start(node, url)));
+  const known = brokers.map(({ node, link: { port } }) => {
+    const addr = `127.0.0.1:${port}`;
+    return { node_id: node, addr, peer_addr: addr, isRoutable: true };
+  });
+  const stores = Object.fromEntries(NODES.map((node) => [node, `disk of ${node}`]));
+  const items = [assignmentOf("orders", { replicas: ["b", "c"], stores })];
+  await (await brokers[0]!.store.openLog("streams", SHARD)).append([{
+    payload: new Uint8Array(3),
+  }]);
+  for (const { map, link } of brokers) {
+    map.setBrokers(known);
+    map.streams.restore([QUORUM_STREAM]);
+    map.assignments.restore(items);
+    link.replicas?.follow({ ...SHARD, kind: "stream" });
+  }
+  const stopping = new AbortController();
+  const reporting = brokers[0]!.link.report(stopping.signal);
+  await poll(() => caughtUp.length === 2, { what: "a report of two copies that are level" });
+  const tails = brokers.map(({ store }) => store.logs[0]?.tail);
+  assertEquals(tails, [2, 2, 2], "the record and the one that begins the generation");
+  assertEquals(brokers[0]!.link.copies?.followers, { lagRecords: 0, halted: 0 });
+  stopping.abort();
+  await reporting;
+  const alone = [assignmentOf("orders", { generation: 2, stores })];
+  for (const { map, link } of brokers) {
+    map.assignments.restore(alone);
+    link.replicas?.follow({ ...SHARD, kind: "stream" });
+  }
+  const open = () => brokers.map(({ store }) => store.logs.length);
+  await poll(() => open()[2] === 0, { what: "a copy that is closed" });
+  assertEquals(open(), [1, 0, 0], "the only copy is served on, from the same log");
+  for (const { link, store } of brokers) {
+    await link.close();
+    await store.close();
+  }
+  await controlPlane.shutdown();
+});
+
+Deno.test("peer link: other brokers are shown what the files hold now", async () => {
+  const { link, store } = await start("a", "http://127.0.0.1", {
+    FELIX_INTERNAL_TLS_CA: `${directory}/ca.pem`,
+  });
+  const next = await createCertificateAuthority("next");
+  const { cert, key } = await issueCertificate(next, { names: ["a"] });
+  Deno.writeTextFileSync(`${directory}/a.pem`, cert);
+  Deno.writeTextFileSync(`${directory}/a.key`, key);
+  Deno.writeTextFileSync(`${directory}/ca.pem`, next.cert);
+  const { certified } = link;
+  certified.show(await certified.read());
+  const dial = ({ cert }: { readonly cert: string }) => {
+    const { port } = link;
+    const options = { hostname: "127.0.0.1", port, serverName: "a", caCerts: [cert], alpn: ALPN };
+    return nativeTransport.connect(options);
+  };
+  await assertRejects(() => dial(authority), TransportError);
+  const connection = await dial(next);
+  connection.close();
+  await connection.closed;
+  await link.close();
+  await store.close();
+});
+
+Deno.test("peer link: the default port gives way to others, and to clients", async () => {
+  const env = { FELIX_INTERNAL_BIND: "127.0.0.1:5001", FELIX_QUIC_BIND: "127.0.0.1:5002" };
+  const brokers = [await start("a", "http://127.0.0.1", env)];
+  brokers.push(await start("b", "http://127.0.0.1", env));
+  const ports = brokers.map(({ link }) => link.port);
+  for (const { link, store } of brokers) {
+    await link.close();
+    await store.close();
+  }
+  assertEquals(new Set([...ports, 5002]).size, 3);
+});
+
+Deno.test("peer link: others reach a broker where it says, or where it really listens", () => {
+  const { settings } = load({ env: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.1:7000" } });
+  assertEquals(peerAddressOf(settings, 5000, null), "10.0.0.1:7000", "nobody is listened to");
+  assertEquals(peerAddressOf(settings, 5000, 5001), "10.0.0.1:7000", "a port is mapped");
+  assertEquals(peerAddressOf(settings, 5000, 5002), "10.0.0.1:5002", "5001 was in use");
+  assertEquals(peerAddressOf(settings, 7000, 5001), "10.0.0.1:5001", "clients are served there");
+});

@@ -1,0 +1,160 @@
+// Caches and counters whose shards are served by copies, from one leader to the next. Brokers ask
+// each other in memory here.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { poll } from "../../../tests/support/poll.ts";
+import { NotReadyError, UnkeptError } from "../../core/mod.ts";
+import type { CacheOnLogs } from "../../core/mod.ts";
+import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE } from "./testing/replicas_fixture.ts";
+import type { Broker } from "./testing/replicas_fixture.ts";
+
+const bytes = (text: string) => new TextEncoder().encode(text);
+
+const shardOf = ({ catalog }: Broker): CacheOnLogs =>
+  catalog.caches.find("t1", "ns", "prices")!.logs![0]!;
+
+async function three(consistency: "Leader" | "Quorum" = "Quorum") {
+  const brokers = new Brokers();
+  brokers.caches = [{ ...QUORUM_CACHE, consistency }];
+  const [a, b, c] = await Promise.all(NODES.map((node) => brokers.start(node)));
+  return { brokers, a: a!, b: b!, c: c! };
+}
+
+async function leads(broker: Broker): Promise<void> {
+  await poll(() => shardOf(broker).served !== null, { what: "a leader" });
+}
+
+async function read({ served }: CacheOnLogs, key: string): Promise<string | null> {
+  const found = await served!.get(key, 0);
+  return found === null ? null : new TextDecoder().decode(found.value);
+}
+
+Deno.test("caches: the next leader has every value and sum that was acknowledged", async () => {
+  const { brokers, a, b } = await three();
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  const before = shardOf(a);
+  const version = await before.served!.put("oil", bytes("71"), null, 0);
+  await before.served!.put("tin", bytes("3"), null, 0);
+  assertEquals(await before.served!.delete("tin", 0), bytes("3"));
+  assertEquals(await (await before.counters()).add("visits", 5n), 5n);
+  assertEquals(await read(before, "oil"), "71");
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await leads(b);
+  assertEquals([before.served, a.map.ownerOf(CACHE_SHARD).node_id], [null, "b"]);
+  const after = shardOf(b);
+  assertEquals([await read(after, "oil"), await read(after, "tin")], ["71", null]);
+  const changed = await after.served!.putIf("oil", bytes("72"), null, { version }, 0);
+  assertEquals(changed.applied, true, "versions are the same everywhere");
+  assertEquals(await (await after.counters()).add("visits", 2n), 7n);
+  await brokers.tell({ generation: 3, leader: "a", replicas: ["b", "c"] });
+  await leads(a);
+  assertEquals([await read(before, "oil"), await (await before.counters()).getInOrder("visits")], [
+    "72",
+    7n,
+  ]);
+  await brokers.close();
+});
+
+Deno.test("caches: who is cut off tells no value, which may be an old one", async () => {
+  const { brokers, a, b } = await three();
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  await shardOf(a).served!.put("oil", bytes("71"), null, 0);
+  brokers.isSilent = true;
+  const cutOff = assertRejects(() => shardOf(a).served!.get("oil", 0), NotReadyError);
+  await new Promise((resolve) => setTimeout(resolve, 5));
+  brokers.isSilent = false;
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await cutOff;
+  await leads(b);
+  await brokers.close();
+});
+
+Deno.test("CA32 caches: a put that no majority has times out, and nobody reads it", async () => {
+  const { brokers, a } = await three();
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  brokers.isSilent = true;
+  const cache = shardOf(a).served!;
+  const put = assertRejects(() => cache.put("oil", bytes("71"), null, 0), UnkeptError);
+  await assertRejects(() => cache.get("oil", 0), NotReadyError);
+  assertEquals((await put).code, "quorum_timeout");
+  await brokers.close();
+});
+
+Deno.test("caches: one gets copies while it is written to, and nothing is refused", async () => {
+  const { brokers, a, b } = await three();
+  await brokers.tell({});
+  let written = 0;
+  const errors: unknown[] = [];
+  let isOver = false;
+  const writing = (async () => {
+    while (!isOver) {
+      const { served } = shardOf(a);
+      await served!.put("count", bytes(`${written}`), null, 0).then(
+        () => written++,
+        (error) => errors.push(error),
+      );
+      await (await shardOf(a).counters()).add("count", 1n);
+      await new Promise((resolve) => setTimeout(resolve));
+    }
+  })();
+  await poll(() => written > 5, { what: "values of one copy" });
+  const joining = { joining: "b", joining_is_learner: true };
+  await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
+  await poll(() => a.copies.replicaOf(CACHE_SHARD)?.leader?.isServing, {
+    what: "a leader of copies",
+  });
+  await brokers.tell({ generation: 3, replicas: ["b"] });
+  const behind = written + 20;
+  await poll(() => written > behind, { what: "values behind the last change" });
+  isOver = true;
+  await writing;
+  assertEquals(errors, []);
+  await brokers.tell({ generation: 4, leader: "b", replicas: ["a"] });
+  await leads(b);
+  assertEquals(await read(shardOf(b), "count"), `${written - 1}`);
+  assertEquals(await (await shardOf(b).counters()).getInOrder("count"), BigInt(written));
+  await brokers.close();
+});
+
+Deno.test("caches: what the leader has compacted goes everywhere, and no value", async () => {
+  const { brokers, a, b, c } = await three("Leader");
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  const value = new Uint8Array(16 * 1024);
+  const put = (key: string) => shardOf(a).served!.put(key, value, null, 0);
+  await put("kept");
+  const baseOf = (broker: Broker) => broker.copies.logOf(CACHE_SHARD)!.base;
+  // A copy has files of its own: it lets go of one when the leader has gone past its end.
+  await poll(async () => {
+    await Promise.all(Array.from({ length: 8 }, (_, at) => put(`${at}`)));
+    return baseOf(a) > 0 && baseOf(b) > 0 && baseOf(c) > 0;
+  }, { what: "shorter logs everywhere" });
+  await put("last");
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await leads(b);
+  for (const key of ["kept", "0", "7", "last"]) {
+    assertEquals((await shardOf(b).served!.get(key, 0))?.value, value, key);
+  }
+  await brokers.close();
+});
+
+Deno.test("caches: a new leader needs both logs, and takes the furthest [FE10]", async () => {
+  const { brokers, a, b } = await three();
+  brokers.isLost = (node, log) => node === (log === "counters" ? "b" : "c");
+  await brokers.tell({ replicas: ["b", "c"] });
+  await leads(a);
+  await shardOf(a).served!.put("oil", bytes("71"), null, 0);
+  await (await shardOf(a).counters()).add("visits", 5n);
+  brokers.isLost = (node, log) => node === "a" || log === "counters";
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  await poll(() => b.copies.logOf(CACHE_SHARD)!.tail === 2, { what: "a leader of values" });
+  assertEquals([shardOf(b).served, b.copies.logOf(CACHE_SHARD, "counters")!.tail], [null, 0]);
+  brokers.isLost = (node) => node === "a";
+  await leads(b);
+  assertEquals(await read(shardOf(b), "oil"), "71");
+  assertEquals(await (await shardOf(b).counters()).getInOrder("visits"), 5n);
+  await brokers.close();
+});

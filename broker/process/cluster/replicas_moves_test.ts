@@ -1,0 +1,25 @@
+// What goes with the shard of a stream that moves, beside its records.
+
+import { assertEquals } from "@std/assert";
+import { poll } from "../../../tests/support/poll.ts";
+import { Brokers, SHARD } from "./testing/replicas_fixture.ts";
+
+Deno.test("copies: a shard is drained only when its groups have arrived [MO13]", async () => {
+  const brokers = new Brokers();
+  const [a, b] = [await brokers.start("a"), await brokers.start("b")];
+  const move = { replicas: ["b"], successor: "b", successor_is_learner: true };
+  brokers.isSilent = true;
+  await brokers.tell(move);
+  await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader" });
+  const key = a.map.copiesOf(SHARD)!.shard;
+  await (await a.store.openLog("groups", key)).append([{ payload: new Uint8Array(8) }]);
+  await brokers.tell({ ...move, generation: 2, state: "draining" });
+  const report = () => a.copies.reports()[0]!.report;
+  await poll(() => report().generation === 2, { what: "a leader that has stopped" });
+  // The stream itself is empty: nobody lacks anything of it.
+  assertEquals([report().isDrained, report().caughtUp], [false, []]);
+  brokers.isSilent = false;
+  await poll(() => a.copies.takeReports()[0]?.report.isDrained, { what: "a drained shard" });
+  assertEquals((await b.store.openLog("groups", key)).tail, 3, "with two generation starts");
+  await brokers.close();
+});

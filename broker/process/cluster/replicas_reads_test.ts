@@ -1,0 +1,72 @@
+// Pages and conditional publishes of a stream with several copies: what a majority has, of whoever
+// leads. Brokers ask each other in memory here.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { poll } from "../../../tests/support/poll.ts";
+import { readPage, UnkeptError } from "../../core/mod.ts";
+import type { PublishOutcome } from "../../core/mod.ts";
+import { batchOf, newPipeline } from "../../core/testing/core_fixture.ts";
+import { confirmed } from "../../server/confirmed.ts";
+import { Brokers, clockOf, NODES, SHARD } from "./testing/replicas_fixture.ts";
+import type { Broker } from "./testing/replicas_fixture.ts";
+
+const ALL = { from: 0, end: Infinity, maxRecords: Infinity, maxBytes: 1 << 20 };
+const shardOf = ({ catalog }: Broker) => catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
+
+/** Publishes one record if the shard ends at `expected`. */
+function publisher() {
+  const { pipeline, budget } = newPipeline();
+  pipeline.onRunnable = () => queueMicrotask(() => pipeline.pump());
+  return (broker: Broker, expected: number) => {
+    const { promise, resolve } = Promise.withResolvers<PublishOutcome>();
+    const job = { tenant: "t1", shard: shardOf(broker), batch: batchOf("x"), budget, acked: true };
+    pipeline.submit({ ...job, condition: { kind: "batch", expected }, settle: resolve }, 0);
+    pipeline.pump();
+    pipeline.ownPending();
+    return promise;
+  };
+}
+
+/** Offsets and times of everything that a broker shows, and where it ends. */
+async function read(broker: Broker) {
+  const shard = shardOf(broker);
+  const page = await confirmed(shard, readPage(shard, ALL));
+  if (page.kind !== "page") throw new TypeError(page.kind);
+  const records = page.records.map(({ offset, timestampMicros }) => [offset, timestampMicros]);
+  return [...records, page.next];
+}
+
+Deno.test("copies: an offset is given once and records keep their time", async () => {
+  const brokers = new Brokers();
+  const [a, b] = await Promise.all(NODES.map((node) => brokers.start(node)));
+  await brokers.tell({ replicas: ["b", "c"] });
+  await poll(() => shardOf(a!).active, { what: "a leader" });
+  const publish = publisher();
+  const written = (offset: number) => ({ kind: "written", offset, durable: true }) as const;
+  const answers = await Promise.all([publish(a!, 0), publish(a!, 0)]);
+  assertEquals(answers, [written(0), { kind: "offset_refused", tail: 1 }]);
+  assertEquals(await read(a!), [[0, clockOf("a")], 1]);
+
+  brokers.isSilent = true;
+  const lost = publish(a!, 1);
+  await poll(() => a!.copies.logOf(SHARD)!.durable === 2, { what: "a record of one copy" });
+  // Another broker may lead, and does so here: what is shown must not be what was.
+  const cutOff = assertRejects(() => read(a!), UnkeptError);
+  assertEquals((await readPage(shardOf(a!), { ...ALL, from: 2 })).kind, "in_future");
+  brokers.isSilent = false;
+  await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
+  assertEquals(((await cutOff) as UnkeptError).code, "leadership_lost");
+  assertEquals(await lost, { kind: "unknown", code: "leadership_lost" });
+
+  await poll(() => shardOf(b!).active, { what: "the next leader" });
+  const { tail } = b!.copies.logOf(SHARD)!;
+  assertEquals(await publish(b!, tail - 1), { kind: "offset_refused", tail });
+  assertEquals(await publish(b!, tail), written(tail));
+  const seen = await read(b!);
+  assertEquals([seen[0], seen.at(-2), seen.at(-1)], [
+    [0, clockOf("a")],
+    [tail, clockOf("b")],
+    tail + 1,
+  ]);
+  await brokers.close();
+});

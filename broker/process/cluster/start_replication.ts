@@ -1,0 +1,111 @@
+// Connects replication to the catalog, which serves the shards that this broker leads.
+
+import type { Logger } from "@felix/service";
+import type { LogStore, RetentionPolicy } from "@felix/storage";
+import type { ListedCatalog } from "../../catalog/catalog.ts";
+import type { BrokerSettings } from "../../config/settings.ts";
+import type { LedLog } from "../../core/mod.ts";
+import type { CopyReadings } from "../../metrics/peer_families.ts";
+import {
+  CommitTracker,
+  CopyPace,
+  journalLeader,
+  labelOf,
+  logKeeper,
+  ReplicationDriver,
+} from "../../replication/mod.ts";
+import type { DriverSetup, OwnLogName, ShardServer } from "../../replication/mod.ts";
+import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
+
+/** Where replicas are stored. */
+export interface ReplicaStorage {
+  readonly store: LogStore;
+  /** Id of its directory. */
+  readonly storeId: string;
+  /** Retention of streams that set none. */
+  readonly retention: RetentionPolicy;
+}
+
+/** What replication needs of a broker. */
+export interface ReplicationOptions extends Pick<DriverSetup, "askAbout" | "later" | "onChange"> {
+  readonly settings: BrokerSettings;
+  readonly storage: ReplicaStorage;
+  readonly map: ClusterMap;
+  readonly catalog: ListedCatalog;
+  readonly log: Logger;
+}
+
+/** The replicas of a broker, and their metrics. */
+export interface Replication {
+  readonly driver: ReplicationDriver;
+  readonly readings: CopyReadings;
+}
+
+/** Starts replication, without replicas until the driver is told of assignments. */
+export function startReplication(options: ReplicationOptions): Replication {
+  const { settings: { internal }, storage, map, catalog, ...rest } = options;
+  const { later, log } = rest;
+  const pace = new CopyPace(internal.copies);
+  const failed = { timed_out: 0, not_leading: 0 };
+  let opened = 0;
+  const server: ShardServer = {
+    serve(shard, leader) {
+      opened++;
+      log.debug("serving a shard as its leader", { shard: labelOf(shard) });
+      const tracker = (name: OwnLogName): CommitTracker =>
+        new CommitTracker(leader, name, later, internal.quorumTimeoutMs, failed);
+      if (shard.kind === "stream") {
+        return catalog.lead(
+          shard,
+          leader.logOf("stream"),
+          tracker("stream"),
+          journalLeader(leader),
+        );
+      }
+      const led = (name: OwnLogName): LedLog => ({
+        log: leader.logOf(name),
+        keeper: logKeeper(leader, name),
+        lead: tracker(name),
+      });
+      const logs = { cache: led("cache"), counters: led("counters") };
+      catalog.leadCache(shard, { ...logs, isLed: () => leader.isServing }).catch((error) =>
+        log.error("a cache's shard cannot be served", { shard: labelOf(shard), error })
+      );
+    },
+    leave: (shard) => catalog.leave(shard),
+    hold: (shard) => catalog.hold(shard, internal.moveHoldMs),
+    pause: (shard, name) => catalog.pause(shard, name),
+    follow: (shard, values, counters) => catalog.followCache(shard, values, counters),
+    isServed: (shard) => catalog.isServed(shard),
+  };
+  const driver = new ReplicationDriver({
+    ...rest,
+    self: map.nodeId,
+    store: storage.store,
+    storeId: storage.storeId,
+    retentionOf: (shard) => ({ ...storage.retention, ...map.retentionOf(shard) }),
+    assignmentOf: (shard) => map.copiesOf(shard),
+    server,
+    pace,
+  });
+  const readings: CopyReadings = {
+    ...driver.counters,
+    failed,
+    get followers() {
+      return driver.standing();
+    },
+    get phases() {
+      return driver.phases();
+    },
+    get ailments() {
+      return driver.ailments();
+    },
+    get rebuilding() {
+      return pace.rebuilding;
+    },
+    get opened() {
+      return opened;
+    },
+  };
+  return { driver, readings };
+}

@@ -1,0 +1,198 @@
+// Brokers in one process that serve clients and are linked to each other, as a control plane that
+// is played here tells them. Stream `orders` and cache `kv` have one shard each.
+
+import { silentLog } from "@felix/service";
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import { nativeTransport } from "@felix/transport";
+import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
+import { RawConnection } from "../../../../tests/conformance/raw_client.ts";
+import type { RawTarget } from "../../../../tests/conformance/raw_client.ts";
+import { testCertificates } from "../../../../tests/support/certificates.ts";
+import { AuthRefused } from "../../../auth/grants.ts";
+import type { TokenVerifier } from "../../../auth/grants.ts";
+import { load } from "../../../config/testing/config_fixture.ts";
+import { ClusterMap } from "../../../cluster/metadata/cluster_map.ts";
+import { ControlPlane } from "../../../cluster/control_plane/control_plane_client.ts";
+import { assignmentOf, QUORUM_STREAM } from "../../../cluster/testing/cluster_fixture.ts";
+import type { ServeForward } from "../../../server/forwarding/types.ts";
+import { startBroker } from "../../../server/server.ts";
+import { makeParts } from "../../assemble.ts";
+import { PeerLink } from "../peer_service.ts";
+
+const FIRST = { tenant: "t1", namespace: "ns", shard: 0 };
+/** The shard of the stream. */
+export const ORDERS = { ...FIRST, kind: "stream", name: "orders" } as const;
+/** The shard of the cache. */
+export const KV = { ...FIRST, kind: "cache", name: "kv" } as const;
+
+const CACHE = { tenant_id: "t1", namespace: "ns", cache: "kv", shards: 1, incarnation: 5 };
+const authority = await createCertificateAuthority("test");
+const directory = Deno.makeTempDirSync();
+Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
+
+/** The token says what its bearer may do, as `stream.publish,cache.read`; `late` has expired. */
+const tokens: (node: string) => TokenVerifier = (node) => ({
+  verify: (tenant, token) => {
+    // The owner is another one than the client spoke to.
+    const isRefused = token === "late" && node !== "a";
+    if (isRefused) return Promise.reject(new AuthRefused("expired", "the token has expired"));
+    const allows = (action: string) =>
+      token === "all" || token === "late" || token.includes(action);
+    return Promise.resolve({
+      tenant,
+      subject: "p:test",
+      expiresAtSeconds: Infinity,
+      // Each broker goes by its own verdict: at `a` a client may do what it likes.
+      allows: (action) => node === "a" || allows(action),
+      allowsGroup: allows,
+      keysOf: (action) => token !== "keys" ? [] : [action === "cache.read" ? "own:1" : "own:*"],
+      sees: () => true,
+    });
+  },
+});
+
+/** A running broker. */
+export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
+
+/** How brokers differ from those of other tests. */
+interface LinkedOptions {
+  /** Without storage. */
+  readonly memory?: boolean;
+  /** Each has a copy of both shards, whose writes are acknowledged so. */
+  readonly copies?: "Leader" | "Quorum";
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** What a broker shows the others, and its settings. */
+async function configure(node: string, { memory, env }: LinkedOptions) {
+  const { cert, key } = await issueCertificate(authority, { names: [node] });
+  const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
+  Deno.writeTextFileSync(files.cert, cert);
+  Deno.writeTextFileSync(files.key, key);
+  const { settings } = load({
+    env: {
+      FELIX_QUIC_BIND: "127.0.0.1:0",
+      FELIX_INTERNAL_BIND: "127.0.0.1:0",
+      FELIX_INTERNAL_TLS_CERT: files.cert,
+      FELIX_INTERNAL_TLS_KEY: files.key,
+      FELIX_INTERNAL_TLS_CA: "ca.pem",
+      FELIX_INTERNAL_HANDSHAKE_TIMEOUT_MS: "10000",
+      FELIX_INTERNAL_REQUEST_TIMEOUT_MS: "30000",
+      FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "20000",
+      ...(memory ? {} : { FELIX_DURABLE_STORAGE_DIR: "/data" }),
+      ...env,
+    },
+  });
+  return { settings, identity: { cert, key, ca: authority.cert } };
+}
+
+async function startLinked(node: string, options: LinkedOptions) {
+  const { settings, identity } = await configure(node, options);
+  const disk = new SimulatedDisk();
+  const store = options.memory
+    ? null
+    : await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+  const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, node);
+  const parts = makeParts(settings, store, map, silentLog, (shard) => !!map.copies?.has(shard));
+  const link = await PeerLink.open({
+    settings,
+    identity,
+    storage: options.copies && store ? { store, storeId: node, retention: {} } : null,
+    map,
+    catalog: parts.catalog,
+    controlPlane: new ControlPlane({ urls: ["http://127.0.0.1"], token: () => "t", fetch }),
+    log: silentLog,
+  });
+  const tls = await testCertificates();
+  const { forwarding } = link;
+  const served: ServeForward[] = [];
+  const broker = await startBroker({
+    settings,
+    transport: nativeTransport,
+    tls,
+    catalog: parts.catalog,
+    tokens: tokens(node),
+    cluster: map,
+    forwarding: {
+      counters: link.counters,
+      leaderOf: (shard) => forwarding.leaderOf(shard),
+      mayForwardTo: (node) => forwarding.mayForwardTo(node),
+      ask: (...request) => forwarding.ask(...request),
+      serveWith: (serve) => {
+        served.push(serve);
+        forwarding.serveWith(serve);
+      },
+    },
+    log: silentLog,
+    metrics: parts.metrics,
+  });
+  return { node, map, store, link, broker, ca: tls.ca, catalog: parts.catalog, serve: served[0]! };
+}
+
+/** Brokers that know each other. */
+export class LinkedBrokers implements AsyncDisposable {
+  readonly #brokers: readonly LinkedBroker[];
+  readonly #options: LinkedOptions;
+
+  private constructor(brokers: readonly LinkedBroker[], options: LinkedOptions) {
+    this.#options = options;
+    this.#brokers = brokers;
+  }
+
+  /** Starts them. */
+  static async start(
+    nodes: readonly string[],
+    options: LinkedOptions = {},
+  ): Promise<{ all: LinkedBrokers; brokers: LinkedBroker[] }> {
+    const brokers = await Promise.all(nodes.map((node) => startLinked(node, options)));
+    const known = brokers.map(({ node, link: { port } }) => {
+      const addr = `127.0.0.1:${port}`;
+      return { node_id: node, addr, peer_addr: addr, isRoutable: true };
+    });
+    for (const { map } of brokers) map.setBrokers(known);
+    return { all: new LinkedBrokers(brokers, options), brokers };
+  }
+
+  /** Tells each broker who leads both shards, as `b`, or `b 2` for another generation than 1. */
+  async tell(leaders: Readonly<Record<string, string>>): Promise<void> {
+    const { copies } = this.#options;
+    const consistency = copies ?? "Leader";
+    const holders = copies ? this.#brokers.map(({ node }) => node) : [];
+    const stores = Object.fromEntries(this.#brokers.map(({ node }) => [node, node]));
+    for (const { node, map, store, catalog, link } of this.#brokers) {
+      const [leader, generation = "1"] = leaders[node]!.split(" ");
+      const replicas = holders.filter((holder) => holder !== leader);
+      const led = { leader: leader!, generation: Number(generation), replicas, stores };
+      const durable = store !== null;
+      map.streams.restore([{ ...QUORUM_STREAM, consistency, durable }]);
+      map.caches.restore([{ ...CACHE, consistency }]);
+      map.assignments.restore([
+        assignmentOf("orders", led),
+        assignmentOf("kv", { ...led, kind: "cache" }),
+      ]);
+      await catalog.apply(map.takeCatalog());
+      for (const shard of [ORDERS, KV]) {
+        await link.replicas?.follow(shard);
+        await catalog.place(shard);
+      }
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { broker, link, catalog, store } of this.#brokers) {
+      await broker.close();
+      await link.close();
+      await catalog.close();
+      await store?.close();
+    }
+  }
+}
+
+/** Connects to a broker as a client with this token. */
+export function clientOf(
+  { broker: { port }, ca }: LinkedBroker,
+  token = "all",
+  alpn: readonly string[] = [],
+): Promise<RawConnection<RawTarget>> {
+  return RawConnection.connect({ port, ca, token, tenant: "t1", namespace: "ns" }, alpn);
+}

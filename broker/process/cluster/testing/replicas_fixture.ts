@@ -1,0 +1,126 @@
+// Brokers that keep copies of one stream and one cache, in memory; they hear of everything when a
+// test says so. Used by tests only.
+
+import { silentLog } from "@felix/service";
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import type { CatalogShard, ListedCatalog } from "../../../catalog/catalog.ts";
+import { load } from "../../../config/testing/config_fixture.ts";
+import { ClusterMap } from "../../../cluster/metadata/cluster_map.ts";
+import type {
+  CacheOfControlPlane,
+  ListedByControlPlane,
+} from "../../../cluster/metadata/cluster_map.ts";
+import { assignmentOf, QUORUM_STREAM } from "../../../cluster/testing/cluster_fixture.ts";
+import { makeParts } from "../../assemble.ts";
+import { startReplication } from "../start_replication.ts";
+import type { Replication } from "../start_replication.ts";
+
+/** Ids of the brokers. */
+export const NODES = ["a", "b", "c"];
+/** The shard of the stream. */
+export const SHARD = {
+  kind: "stream",
+  tenant: "t1",
+  namespace: "ns",
+  name: "orders",
+  shard: 0,
+} as const;
+/** The shard of the cache. */
+export const CACHE_SHARD = { ...SHARD, kind: "cache", name: "prices" } as const;
+/** The cache, whose copies are counted. */
+export const QUORUM_CACHE: CacheOfControlPlane = {
+  tenant_id: "t1",
+  namespace: "ns",
+  cache: "prices",
+  shards: 1,
+  incarnation: 5,
+  consistency: "Quorum",
+};
+
+/** Where the clock of a broker stands, in microseconds. */
+export const clockOf = (node: string): number => 1 + NODES.indexOf(node);
+
+type Assigned = Parameters<typeof assignmentOf>[1];
+
+/** One broker. */
+export interface Broker {
+  readonly store: LogStore;
+  readonly map: ClusterMap;
+  readonly catalog: ListedCatalog;
+  readonly copies: Replication["driver"];
+  readonly readings: Replication["readings"];
+  readonly disk: SimulatedDisk;
+}
+
+/** Brokers that hear of everything when the test says so. */
+export class Brokers {
+  /** What there is beside the stream. */
+  caches: readonly CacheOfControlPlane[] = [];
+  /** Nobody hears anybody. */
+  isSilent = false;
+  /** Whether what a leader asks of `node` about a log is lost. */
+  isLost: (node: string, log: string) => boolean = () => false;
+  readonly #all = new Map<string, Broker>();
+
+  async start(node: string): Promise<Broker> {
+    const { settings } = load({ env: {} });
+    const disk = new SimulatedDisk();
+    const nowMicros = () => clockOf(node);
+    const store = await LogStore.open({ disk, root: "/data", nowMicros, owner: null });
+    const map = new ClusterMap({ node_id: node, addr: `${node}:1` }, `disk of ${node}`);
+    const isCopied = (shard: CatalogShard) => map.copies?.has(shard) === true;
+    const { catalog } = makeParts(settings, store, map, silentLog, isCopied);
+    const { driver: copies, readings } = startReplication({
+      settings,
+      storage: { store, storeId: `disk of ${node}`, retention: {} },
+      map,
+      catalog,
+      log: silentLog,
+      askAbout: (shard, leader, log) => async (other, request) => {
+        await null;
+        if (this.isSilent || this.isLost(other, log)) return null;
+        return this.#all.get(other)?.copies.answer(leader, shard, request, log) ?? null;
+      },
+      later: (delayMs, run) => {
+        const timer = setTimeout(run, delayMs);
+        return () => clearTimeout(timer);
+      },
+      onChange: () => {},
+    });
+    map.copies = copies;
+    const broker = { store, map, catalog, copies, readings, disk };
+    this.#all.set(node, broker);
+    return broker;
+  }
+
+  /** What the control plane says, on its way through a broker as `ClusterMember` takes it. */
+  async tell(
+    assigned: Assigned,
+    streams: readonly ListedByControlPlane[] = [QUORUM_STREAM],
+  ): Promise<void> {
+    const stores = Object.fromEntries(NODES.map((node) => [node, `disk of ${node}`]));
+    for (const { map, catalog, copies } of this.#all.values()) {
+      map.setBrokers(NODES.map((id) => ({ node_id: id, addr: `${id}:1`, isRoutable: true })));
+      map.streams.restore(streams);
+      map.caches.restore(this.caches);
+      map.assignments.restore([
+        assignmentOf("orders", { stores, ...assigned }),
+        assignmentOf("prices", { stores, kind: "cache", ...assigned }),
+      ]);
+      await copies.dropGone();
+      await catalog.apply(map.takeCatalog());
+      for (const shard of [SHARD, CACHE_SHARD]) {
+        await copies.follow(shard);
+        await catalog.place(shard);
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const { catalog, copies, store } of this.#all.values()) {
+      copies.stop();
+      await catalog.close();
+      await store.close();
+    }
+  }
+}

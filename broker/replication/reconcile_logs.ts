@@ -1,0 +1,124 @@
+// How a replica becomes the leader of a log (spec/replication.md §9.2): a majority promises to obey
+// no older leader, the log that is furthest ahead among theirs is taken over, and a record of the
+// new generation is written. Rule: whatever was acknowledged is in one of those logs, so nothing
+// less than a majority will do.
+
+import { StorageError } from "@felix/storage";
+import type { CopiedLog } from "./replica_log.ts";
+import type { AskReplica } from "./environment.ts";
+import { fenceMajority } from "./fence_majority.ts";
+import type { Fenced, Stragglers } from "./fence_majority.ts";
+import type { Leadership } from "./messages.ts";
+import { furthest, neededOf } from "./rules/best_log.ts";
+import { sameUntil } from "./rules/same_until.ts";
+
+/** Payload bytes asked for at a time. */
+const FETCH_BYTES = 1024 * 1024;
+
+/** What came of it. */
+export type TakenLead =
+  /** It leads; its generation begins at `start`. */
+  | { readonly kind: "leads"; readonly start: number }
+  /** Another leader is obeyed already: wait for the next assignment. */
+  | { readonly kind: "superseded" }
+  /** Too few answered, or a log could not be read: try again. */
+  | { readonly kind: "failed"; readonly reason: string };
+
+/** How a log is taken over. */
+export interface TakeOptions {
+  /** This replica may lack records that it once confirmed. */
+  readonly isUnverified?: boolean;
+  readonly stragglers?: Stragglers;
+  /** The generation starts with a record even in an empty log. */
+  readonly needsRecord?: boolean;
+}
+
+/**
+ * Takes the lead of a log; `voters` are the others that count.
+ * @throws {StorageError} this broker's own log cannot be written
+ */
+export async function takeLead(
+  copy: CopiedLog,
+  self: Leadership,
+  voters: readonly string[],
+  ask: AskReplica,
+  { isUnverified = false, stragglers, needsRecord = false }: TakeOptions = {},
+): Promise<TakenLead> {
+  const { log } = copy;
+  // A newer leader may store records here at any await, and those must not be cut.
+  const isCurrent = (): boolean => log.generations.accepts(self.generation, self.node);
+  try {
+    await log.generations.accept(self.generation, self.node);
+    await copy.settled();
+    const own = { node: self.node, ...copy.end, isUnverified };
+    const logs = await fenceMajority(own, voters, neededOf(voters.length + 1), ask, stragglers);
+    if (logs === "superseded" || !isCurrent()) return { kind: "superseded" };
+    if (logs === "failed") return { kind: "failed", reason: "too few replicas answered" };
+    const best = furthest(logs);
+    if (best !== undefined && best.node !== self.node) {
+      const failure = await takeOver(copy, self, best, ask);
+      if (failure !== null) return { kind: "failed", reason: failure };
+    }
+    if (!isCurrent()) return { kind: "superseded" };
+    // A batch that a crash tore was never acknowledged, and its producer sends all of it again.
+    const torn = log.producers?.openBatch(log.tail)?.first ?? -1;
+    if (logs.every(({ commit }) => commit <= torn)) await log.truncate(torn);
+    if (!isCurrent()) return { kind: "superseded" };
+    return { kind: "leads", start: await beginGeneration(copy, self, needsRecord) };
+  } catch (error) {
+    const isStale = error instanceof StorageError && error.code === "stale_generation";
+    if (isStale) return { kind: "superseded" };
+    throw error;
+  }
+}
+
+/** Makes the own log what the furthest one is; why it could not, or `null`. */
+async function takeOver(
+  copy: CopiedLog,
+  self: Leadership,
+  best: Fenced,
+  ask: AskReplica,
+): Promise<string | null> {
+  const { log } = copy;
+  const { end } = best;
+  // What lies behind the end of a newer generation's log was never acknowledged.
+  if (log.tail > end) await log.truncate(end);
+  const { commit, history } = log.generations;
+  // One record is enough to be told who wrote that log.
+  const first = Math.min(Math.max(commit, log.base), log.tail);
+  const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
+  let known = await probe(first);
+  if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
+  // Without that this log might begin anew, and drop what it holds for a majority.
+  if (known?.kind !== "fetched") return `${best.node} did not send its log`;
+  let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
+  while (next < end) {
+    const answer = await ask(best.node, { kind: "fetch", from: next, maxBytes: FETCH_BYTES });
+    const isTrimmed = answer?.kind === "refused" && answer.code === "log_gap";
+    if (answer?.kind !== "fetched" && !isTrimmed) return `${best.node} did not send its log`;
+    if (answer.kind === "fetched" && answer.batch.records.length === 0) break;
+    const stored = await copy.answer(
+      self,
+      answer.kind === "fetched"
+        ? { kind: "records", batch: answer.batch }
+        : { kind: "rebuild", base: answer.expected },
+    );
+    if (stored.kind === "stored") next = stored.durable;
+    else if (stored.kind === "refused" && stored.code === "log_gap") next = stored.expected;
+    else return `the log of ${best.node} could not be stored locally`;
+  }
+  return null;
+}
+
+/** Notes where the generation begins, with a record wherever one could be missing from a log. */
+async function beginGeneration(
+  { log }: CopiedLog,
+  { generation }: Leadership,
+  needsRecord: boolean,
+): Promise<number> {
+  const begun = log.generations.history.findLast((epoch) => epoch.generation === generation);
+  if (begun !== undefined) return begun.start;
+  if (log.tail > 0 || needsRecord) return await log.beginGeneration(generation);
+  await log.generations.label(0, [{ generation, start: 0 }]);
+  return 0;
+}

@@ -1,0 +1,302 @@
+// One log as a replica of the shard (spec/replication.md §6, §7). It does what its leader says, as
+// far as that takes nothing that was committed. Rules: a promise is on the device before the answer
+// that gives it; what is answered as stored has been compared or written, never assumed; one
+// request changes the log at a time.
+
+import { RecordKind, StorageError } from "@felix/storage";
+import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
+import { FULL_DETAIL, refusal } from "./messages.ts";
+import type { CopiedBatch, Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
+import type { LogEnd } from "./rules/best_log.ts";
+import { judgeBatch, judgeDifference, judgeRebuild } from "./rules/check_batch.ts";
+import type { HeldLog } from "./rules/check_batch.ts";
+import { sameUntil } from "./rules/same_until.ts";
+import { readWholeBatches } from "./whole_batches.ts";
+
+/** Most payload bytes in an answer to a fetch, unless one record is larger. */
+const FETCH_BYTES = 4 * 1024 * 1024;
+
+/** How far the batches of one leader have been compared. */
+interface Compared {
+  readonly generation: number;
+  readonly end: number;
+}
+
+/** A log that follows its shard's leader. */
+export class CopiedLog {
+  readonly log: SegmentLog;
+  #compared: Compared | null = null;
+  /** The newest leader that contradicted a committed record, and where. */
+  #contradicted: { readonly generation: number; readonly offset: number } | null = null;
+  #working: Promise<unknown> = Promise.resolve();
+  readonly #isCompacted: boolean;
+
+  /**
+   * Nothing has been compared yet. `isCompacted`: what lies before the begin of its leader's log is
+   * there again behind it.
+   */
+  constructor(log: SegmentLog, isCompacted = false) {
+    this.log = log;
+    this.#isCompacted = isCompacted;
+  }
+
+  /** Where it ends. */
+  get end(): LogEnd {
+    const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
+    const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
+    // Where retention waits for a majority, all before the begin was committed.
+    const known = floor === Infinity ? commit : Math.max(commit, base);
+    return { lastGeneration, end: tail, commit: known };
+  }
+
+  /** Why the log cannot follow without giving up committed records; `null`: it can. */
+  get divergence(): StorageError | null {
+    if (this.#contradicted === null) return null;
+    const { generation, offset } = this.#contradicted;
+    const what = `the leader of generation ${generation} contradicts committed offset ${offset}`;
+    return new StorageError("corruption", `${this.log.label}: ${what}`);
+  }
+
+  /** Resolves when nothing is under way that was asked or written before. */
+  settled(): Promise<void> {
+    return this.#serially(() => Promise.resolve());
+  }
+
+  /** Does what a leader asks, or says why not. */
+  async answer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
+    const { generations } = this.log;
+    try {
+      if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
+      // What this broker still wrote as a leader would be taken for the records of that one.
+      if (this.#obeys(from)) this.log.isFollowing = true;
+      await generations.accept(from.generation, from.node);
+      return await this.#serially(async () => {
+        if (!this.#obeys(from)) return this.#fenced();
+        switch (request.kind) {
+          case "records":
+            return await this.#store(from, request.batch);
+          case "bootstrap":
+            return await this.#bootstrap(from, request.base);
+          case "rebuild":
+            return await this.#rebuild(from, request.base);
+          case "in_sync":
+            return { kind: "stored", durable: this.log.tail };
+          case "fence":
+            return { kind: "fenced", ...this.end };
+        }
+      });
+    } catch (error) {
+      if (error instanceof StorageError) return refusalOf(error);
+      throw error;
+    }
+  }
+
+  /**
+   * The records from `from` on, before `until` and in about `maxBytes`, and who wrote them; with
+   * `isWhole` the whole history, by which a log can be compared that has not been yet.
+   */
+  async read(
+    from: number,
+    maxBytes: number,
+    { until = Infinity, isWhole = false } = {},
+  ): Promise<CopiedBatch> {
+    const { records } = await readWholeBatches(this.log, from, maxBytes, until);
+    return this.batchOf(from, records, isWhole);
+  }
+
+  /** Like `read`, for records of this log that are already in memory. */
+  batchOf(from: number, records: RecordRun, isWhole: boolean): CopiedBatch {
+    const { history, commit } = this.log.generations;
+    const next = from + records.length;
+    const covering = history.findLastIndex(({ start }) => start <= from);
+    const epochs = isWhole
+      ? history
+      : history.slice(Math.max(0, covering)).filter(({ start }) => start < next);
+    return { first: from, records, commit, epochs };
+  }
+
+  #obeys({ node, generation }: Leadership): boolean {
+    return this.log.generations.accepts(generation, node);
+  }
+
+  #fenced(): Refusal {
+    const { accepted, leader } = this.log.generations;
+    return refusal("fenced_epoch", `fenced by generation ${accepted}, leader ${leader ?? "none"}`);
+  }
+
+  #held(generation: number, epochs: readonly Epoch[]): HeldLog {
+    const { base, tail, generations: { commit, history } } = this.log;
+    const compared = this.#compared?.generation === generation ? this.#compared.end : 0;
+    const verified = Math.max(compared, sameUntil(history, epochs, [tail, Infinity]));
+    return { base, tail, commit, newest: history.at(-1)?.generation ?? 0, verified };
+  }
+
+  async #store(from: Leadership, batch: CopiedBatch): Promise<LogAnswer> {
+    const { log } = this;
+    const { first, records } = batch;
+    const end = first + records.length;
+    if (records.length === 0) return refusal("malformed", "the batch is empty");
+    const held = this.#held(from.generation, batch.epochs);
+    const verdict = judgeBatch(held, from.generation, first, end);
+    if (verdict.kind === "gap") {
+      return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
+    }
+    // A generation that started in an empty log has no start record by which it would differ.
+    const [oldest] = batch.epochs;
+    const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
+      oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
+    const differs = isReplaced ? 0 : await this.#firstDifference(batch, verdict.from, verdict.to);
+    if (!this.#obeys(from)) return this.#fenced();
+    if (differs !== null) {
+      const difference = judgeDifference(held, from.generation, differs);
+      if (difference === "below_commit") {
+        this.#contradicted = { generation: from.generation, offset: differs };
+      }
+      if (difference !== "cut") return refusal("log_conflict", `offset ${differs} differs`);
+      await log.truncate(differs);
+    }
+    if (end > log.tail) await this.#append(batch);
+    // What it wrote as a leader may still be on its way to the device.
+    else await log.commit({ next: end });
+    if (!this.#obeys(from)) return this.#fenced();
+    const compared = Math.max(end, held.verified);
+    this.#compared = { generation: from.generation, end: compared };
+    // It is written once in a while: nothing waits for it.
+    log.generations.advance(Math.min(batch.commit, end)).catch(() => undefined);
+    return { kind: "stored", durable: end };
+  }
+
+  /** Appends what is not held yet. Who wrote it is known before it is there, or never. */
+  async #append({ first, records, epochs }: CopiedBatch): Promise<void> {
+    const { log } = this;
+    const at = log.tail;
+    const end = first + records.length;
+    // Elections and trims have to succeed on a full disk.
+    const isControl = records.kinds?.slice(at - first).every((kind) =>
+      kind === RecordKind.generationStart || kind === RecordKind.trim
+    );
+    if (!isControl) log.checkSpace(records.bodyBytes, true);
+    await log.generations.label(at, epochs.filter(({ start }) => start < end));
+    try {
+      await log.append(records.without(at - first), at);
+    } catch (error) {
+      log.generations.forget();
+      throw error;
+    }
+  }
+
+  async #firstDifference(
+    { first, records }: CopiedBatch,
+    from: number,
+    to: number,
+  ): Promise<number | null> {
+    const theirs = from < to ? [...records] : [];
+    for (let at = from; at < to;) {
+      const page = await this.log.readSome(at, { until: to });
+      const held = page.records.find((record) => !isSame(record, theirs[record.offset - first]!));
+      if (held !== undefined) return held.offset;
+      at = page.next;
+    }
+    return null;
+  }
+
+  async #bootstrap({ generation }: Leadership, base: number): Promise<LogAnswer> {
+    const { log } = this;
+    if (log.tail === log.base && log.tail < base) {
+      this.#compared = null;
+      await log.reset(base);
+    }
+    const { commit, verified, newest } = this.#held(generation, []);
+    // What the leader has no more can be compared with nothing.
+    const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
+    // It has let go of more than its leader, and what is there instead is committed.
+    if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
+      return { kind: "stored", durable: log.tail };
+    }
+    if (log.base <= base && base <= log.tail && isKnown) {
+      if (this.#isCompacted) await this.#trim(base);
+      return { kind: "stored", durable: log.tail };
+    }
+    return refusal("log_conflict", `the log holds ${log.base} to ${log.tail}`);
+  }
+
+  /** Removes what is before `base`, as far as it has segments of its own, now or the next time. */
+  async #trim(base: number): Promise<void> {
+    const { log } = this;
+    await log.trimBefore(base);
+    if (log.base < base) await log.roll();
+  }
+
+  async #rebuild({ generation }: Leadership, base: number): Promise<LogAnswer> {
+    const { log } = this;
+    const verdict = judgeRebuild(this.#held(generation, []), base);
+    if (verdict.kind === "keep" && this.#contradicted?.generation === generation) {
+      return refusal("log_conflict", "the leader's log conflicts with committed records");
+    }
+    this.#compared = null;
+    if (verdict.kind === "reset") {
+      await log.reset(verdict.base);
+      return { kind: "stored", durable: verdict.base };
+    }
+    await log.truncate(verdict.cut);
+    return { kind: "stored", durable: verdict.next };
+  }
+
+  async #send(from: Leadership, start: number, maxBytes: number): Promise<LogAnswer> {
+    const { accepted } = this.log.generations;
+    if (!this.#obeys(from)) return this.#fenced();
+    if (from.generation > accepted) {
+      return refusal("stale_route", "this replica has not accepted that generation");
+    }
+    const { base } = this.log;
+    if (start < base) return refusal("log_gap", `the log begins at ${base}`, base);
+    return {
+      kind: "fetched",
+      batch: await this.read(start, Math.min(maxBytes, FETCH_BYTES), { isWhole: true }),
+    };
+  }
+
+  #serially<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#working.then(() => this.log.settled()).then(work);
+    this.#working = result.catch(() => undefined);
+    return result;
+  }
+}
+
+/** Whether a held record is the leader's; times do not count. */
+function isSame(held: LogRecord, { payload, kind, tag, extension }: NewRecord): boolean {
+  const { tag: own } = held;
+  if (own === null ? tag !== undefined || held.kind !== (kind ?? 0) : tag === undefined) {
+    return false;
+  }
+  if (
+    own !== null && tag !== undefined &&
+    (own.producerId !== tag.producerId || own.sequence !== tag.sequence ||
+      own.length !== tag.length)
+  ) return false;
+  return isEqual(held.payload, payload) && isEqual(held.extension, extension);
+}
+
+function isEqual(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
+  if (one === undefined || other === undefined) return one === other;
+  if (one.length !== other.length) return false;
+  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
+  return true;
+}
+
+function refusalOf({ code, message }: StorageError): Refusal {
+  switch (code) {
+    case "stale_generation":
+      return refusal("fenced_epoch", message);
+    case "below_commit":
+      return refusal("log_conflict", message);
+    case "closed":
+    case "offset_mismatch":
+    case "trimmed":
+      return refusal("unavailable", message);
+    case "full":
+      return refusal("storage_failed", FULL_DETAIL + message);
+    default:
+      return refusal("storage_failed", message);
+  }
+}

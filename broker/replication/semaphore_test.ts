@@ -1,0 +1,24 @@
+// Few at a time, in order, and a failure gives its place back.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { Turns } from "./semaphore.ts";
+
+Deno.test("turns: who comes later waits until somebody is done, or has failed", async () => {
+  const turns = new Turns(2);
+  const begun: number[] = [];
+  const works = [0, 1, 2, 3].map(() => Promise.withResolvers<void>());
+  const done = works.map(({ promise }, at) =>
+    turns.run(() => {
+      begun.push(at);
+      return promise;
+    })
+  );
+  assertEquals(begun, [0, 1]);
+  const failed = assertRejects(() => done[1]!);
+  works[1]!.reject(new Error("away"));
+  await failed;
+  assertEquals(begun, [0, 1, 2]);
+  for (const { resolve } of works) resolve();
+  await Promise.all([done[0], done[2], done[3]]);
+  assertEquals(begun, [0, 1, 2, 3]);
+});

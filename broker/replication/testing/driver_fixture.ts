@@ -1,0 +1,150 @@
+// Brokers in memory whose drivers ask each other about one shard. Time passes when a test says so.
+// Used by tests only.
+
+import { LogStore, SimulatedDisk } from "@felix/storage";
+import type { NewRecord, StagedAppend } from "@felix/storage";
+import { NO_CLIENTS, writeTo } from "../../../tests/support/bare_replicas.ts";
+import { assignedShard } from "../assigned_shard.ts";
+import type { AssignedCopies, AssignedShard } from "../assigned_shard.ts";
+import { CopyPace, DEFAULT_COPY_LIMITS } from "../replication_throttle.ts";
+import { ReplicationDriver } from "../driver.ts";
+import type { Leader } from "../leader.ts";
+import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
+import type { ReplicatedShard } from "../replica_setup.ts";
+import type { ShardReport } from "../shard_report.ts";
+
+/** The shard. */
+export const SHARD: ReplicatedShard = {
+  kind: "stream",
+  tenant: "t",
+  namespace: "n",
+  name: "s",
+  shard: 0,
+  incarnation: 5,
+};
+
+/** A broker with its disk. */
+export interface TestDriver {
+  readonly driver: ReplicationDriver;
+  readonly disk: SimulatedDisk;
+  readonly store: LogStore;
+  readonly pace: CopyPace;
+  /** What was done to the log: `open`, `close`, `set aside`. */
+  readonly done: string[];
+  /** Codes of its warnings and errors. */
+  readonly logged: unknown[];
+  /** Its leadership of the shard, if it has one. */
+  readonly leader: Leader | null;
+  readonly report: ShardReport | null;
+  /** Tells this broker alone of an assignment; `null`: the shard has none. */
+  assign(assigned: AssignedShard | null): Promise<void>;
+  /** Appends to a log as its leader; resolves when that may be acknowledged. */
+  write(records: readonly NewRecord[], log?: ShardLogName): Promise<StagedAppend>;
+}
+
+/** Brokers by their id, each with the data directory `disk of ID`. */
+export class TestDrivers {
+  /** Whether a majority acknowledges, from the next assignment on. */
+  isQuorum = true;
+  /** Brokers that hear no other broker, and that none hears. */
+  cutOff: readonly string[] = [];
+  /** Answers in place of `node`, unless the result is `undefined`; `null`: the request is lost. */
+  intercept?: (node: string, log: string, request: LogRequest) => LogAnswer | null | undefined;
+  readonly #drivers = new Map<string, TestDriver>();
+  #later: (() => void)[] = [];
+
+  /** Starts a broker, on the disk that it had or on an empty one. */
+  async start(self: string, disk = new SimulatedDisk()): Promise<TestDriver> {
+    const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
+    const logged: unknown[] = [];
+    const note = (_: string, { code }: Record<string, unknown>) => void logged.push(code);
+    let assigned: AssignedShard | null = null;
+    const done: string[] = [];
+    const calls = [["openLog", "open"], ["closeLog", "close"], ["setAside", "set aside"]] as const;
+    for (const [method, what] of calls) {
+      const call = store[method].bind(store);
+      store[method] = (kind, key) => {
+        const isIdle = what === "close" && store.logs.length === 0;
+        if (kind === "streams" && !isIdle) done.push(what);
+        return call(kind, key) as never;
+      };
+    }
+    const pace = new CopyPace(DEFAULT_COPY_LIMITS);
+    const driver = new ReplicationDriver({
+      self,
+      storeId: `disk of ${self}`,
+      store,
+      pace,
+      server: NO_CLIENTS,
+      log: { info: () => {}, warn: note, error: note },
+      retentionOf: () => ({}),
+      assignmentOf: () => assigned,
+      askAbout: (shard, leader, log) => async (node, request) => {
+        const played = this.intercept?.(node, log, request);
+        if (played !== undefined) return played;
+        return await this.#reach(self, node)?.answer(leader, shard, request, log) ?? null;
+      },
+      later: (_, run) => {
+        this.#later.push(run);
+        return () => this.#later = this.#later.filter((other) => other !== run);
+      },
+    });
+    const started: TestDriver = {
+      ...{ driver, disk, store, pace, done, logged },
+      get leader() {
+        return driver.replicaOf(SHARD)?.leader ?? null;
+      },
+      get report() {
+        return driver.replicaOf(SHARD)?.report ?? null;
+      },
+      assign(next) {
+        assigned = next;
+        return driver.follow({ ...SHARD, ...next?.shard });
+      },
+      write: (records, log) => writeTo(started.leader, records, log),
+    };
+    this.#drivers.set(self, started);
+    return started;
+  }
+
+  /** The running broker of this id. */
+  of(self: string): TestDriver {
+    return this.#drivers.get(self)!;
+  }
+
+  #reach(from: string, to: string): ReplicationDriver | undefined {
+    const isCut = this.cutOff.includes(from) || this.cutOff.includes(to);
+    return isCut ? undefined : this.#drivers.get(to)?.driver;
+  }
+
+  /** Takes a broker away from the others. */
+  stop(self: string): void {
+    this.#drivers.get(self)!.driver.stop();
+    this.#drivers.delete(self);
+  }
+
+  /** Tells every broker who has the shard, and waits for what comes of it. */
+  async assign(assignment: Partial<AssignedCopies>, shard = SHARD): Promise<void> {
+    const assigned = assignedShard(shard, assignmentOf(assignment), this.isQuorum);
+    for (const broker of this.#drivers.values()) void broker.assign(assigned);
+    await settled();
+  }
+
+  /** Everything that waits for a time has its turn. */
+  async elapse(): Promise<void> {
+    for (const run of this.#later.splice(0)) run();
+    await settled();
+  }
+}
+
+/** An assignment of `a`, followed by `b` and `c`, but for what is given. */
+export function assignmentOf(changes: Partial<AssignedCopies>): AssignedCopies {
+  const stores = { a: "disk of a", b: "disk of b", c: "disk of c" };
+  const set = { generation: 1, leader: "a", replicas: ["b", "c"], state: "active" };
+  return { ...set, stores, ...changes };
+}
+
+/** Lets everything happen that needs no time. */
+async function settled(): Promise<void> {
+  for (let turn = 0; turn < 2000; turn++) await null;
+}

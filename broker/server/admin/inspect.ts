@@ -1,0 +1,87 @@
+// An operator's questions about a broker, its shards and subscriptions (spec/wire.md §4.11). Rules:
+// this broker alone answers them, about any tenant, and they change nothing.
+
+import type {
+  BrokerStatsMessage,
+  Message,
+  ShardInspectMessage,
+  ShardView,
+  SubscriptionsListMessage,
+} from "@felix/wire";
+import { brokerStats } from "./broker_stats.ts";
+import type { NamedShard } from "../cluster_view.ts";
+import type { BrokerContext } from "../context.ts";
+import { notServed } from "../redirect.ts";
+import { listSubscriptions } from "../streams/list_subscriptions.ts";
+import type { Peer } from "../negotiation.ts";
+import { cacheNotFound, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
+import type { Refusal } from "../refusal.ts";
+
+const FORBIDDEN: Refusal = {
+  code: "forbidden",
+  message: "forbidden: inspection needs the permission node.view:cluster:*",
+};
+
+/** A shard as the catalog has it. */
+interface Listed {
+  readonly shards: number;
+  /** One past the last record, and past the last that readers see; `null`: it is not served. */
+  readonly ends: Pick<ShardView, "tail" | "committed"> | null;
+  /** Why its log takes nothing any more. */
+  readonly failure: Error | null;
+}
+
+/** The answer to one question, or why there is none. */
+export function inspect(
+  context: BrokerContext,
+  peer: Peer,
+  request: BrokerStatsMessage | ShardInspectMessage | SubscriptionsListMessage,
+): Message | Refusal {
+  if (peer.grants.viewsCluster !== true) return FORBIDDEN;
+  if (request.type === "deno.broker_stats") return brokerStats(context, request);
+  if (request.type === "subscriptions_list") return listSubscriptions(context, request);
+  const { kind, tenant_id: tenant, namespace, name, shard, request_id } = request;
+  const named = { kind, tenant, namespace, name, shard };
+  const listed = find(context, named);
+  if (listed === null) {
+    return unlessStale(
+      context,
+      (kind === "stream" ? streamNotFound : cacheNotFound)(tenant, namespace, name),
+    );
+  }
+  if (shard >= listed.shards) return REFUSAL.shardRange;
+  return { type: "shard_inspect_info", view: viewOf(context, named, listed), request_id };
+}
+
+function find({ catalog }: BrokerContext, named: NamedShard): Listed | null {
+  const { kind, tenant, namespace, name, shard: index } = named;
+  if (kind === "cache") {
+    const cache = catalog.caches.find(tenant, namespace, name);
+    if (cache === undefined) return null;
+    const ends = cache.elsewhere.has(index) ? null : {};
+    return { shards: cache.definition.shards, ends, failure: null };
+  }
+  const stream = catalog.streams.find(tenant, namespace, name);
+  if (stream === undefined) return null;
+  const { shards } = stream.definition;
+  const shard = stream.shards[index];
+  if (shard?.active !== true) return { shards, ends: null, failure: null };
+  const ends = { tail: BigInt(shard.log?.tail ?? shard.tail), committed: BigInt(shard.tail) };
+  return { shards, ends, failure: shard.log?.failure ?? null };
+}
+
+function viewOf(context: BrokerContext, named: NamedShard, listed: Listed): ShardView {
+  const { cluster } = context;
+  const { shards, ends, failure } = listed;
+  const known = { node_id: cluster?.nodeId ?? "", shards, replicas: [], ...ends };
+  const told = cluster?.inspect?.(named) ?? {};
+  // What the cluster holds against serving it is the cause of whatever the catalog shows.
+  if (told.reason !== undefined || cluster?.serves(named) === false) {
+    const elsewhere = { role: "none", phase: "unassigned", reason: "not_assigned_here" };
+    return { ...known, ...elsewhere, ...told, serving: false };
+  }
+  const led = { ...known, ...told, role: "leader" };
+  if (ends !== null && failure === null) return { ...led, phase: "active", serving: true };
+  const detail = failure?.message ?? notServed(context, named).message;
+  return { ...led, phase: "failed", serving: false, reason: "failed", detail };
+}

@@ -1,0 +1,91 @@
+// Questions about topology and shards (spec/wire.md §4.3). A broker that stands alone owns every
+// shard of every stream and cache it knows. Rule: what a client may do nothing with is answered as
+// if it did not exist.
+
+import { FEATURE_HI_ACK_DURABILITY } from "@felix/wire";
+import type {
+  CacheShardsMessage,
+  Message,
+  ShardOwnersMessage,
+  StreamShardsMessage,
+  TopologyMessage,
+} from "@felix/wire";
+import { objectPath } from "../../auth/object_path.ts";
+import type { Grants } from "../../auth/grants.ts";
+import { ackDurability } from "../streams/ack_durability.ts";
+import type { BrokerContext } from "../context.ts";
+import { offersHigh } from "../negotiation.ts";
+import type { Peer } from "../negotiation.ts";
+
+/** A question that names no other tenant than the stream's own (checked by the session). */
+export type Query =
+  | TopologyMessage
+  | StreamShardsMessage
+  | CacheShardsMessage
+  | ShardOwnersMessage;
+
+/** Whether the response would call a stream or cache unknown that a stale broker may just lack. */
+export function isUnanswerable(context: BrokerContext, { grants }: Peer, query: Query): boolean {
+  if (query.type === "topology" || context.cluster?.isStale !== true) return false;
+  const [kind, name] = query.type === "shard_owners"
+    ? [query.kind, query.name]
+    : query.type === "stream_shards"
+    ? ["stream", query.stream] as const
+    : ["cache", query.cache] as const;
+  return find(context, grants, kind, query.tenant_id, query.namespace, name) === undefined;
+}
+
+/** The answer to one question. */
+export function answerQuery(context: BrokerContext, peer: Peer, query: Query): Message {
+  const { grants } = peer;
+  switch (query.type) {
+    case "topology": {
+      const addr = context.advertisedAddress;
+      const alone = addr === null ? [] : [{ node_id: "standalone", addr }];
+      const brokers = context.cluster?.brokers() ?? alone;
+      return { type: "topology_view", brokers };
+    }
+    case "stream_shards": {
+      const { tenant_id, namespace, stream, request_id } = query;
+      const found = find(context, grants, "stream", tenant_id, namespace, stream);
+      const shards = found?.shards ?? 0;
+      const jump = found?.routing === "jump_hash" ? { routing: "jump_hash" as const } : {};
+      const known = offersHigh(peer, FEATURE_HI_ACK_DURABILITY) && found !== undefined
+        ? context.catalog.streams.find(tenant_id, namespace, stream)
+        : undefined;
+      const acks = known ? { ack_durability: ackDurability(context, known.definition) } : {};
+      return { type: "stream_shards_view", shards, request_id, ...jump, ...acks };
+    }
+    case "cache_shards": {
+      const { tenant_id, namespace, cache, request_id } = query;
+      const shards = find(context, grants, "cache", tenant_id, namespace, cache)?.shards ?? 0;
+      return { type: "cache_shards_view", shards, request_id };
+    }
+    case "shard_owners": {
+      const { tenant_id, namespace, name, kind, request_id } = query;
+      const found = find(context, grants, kind, tenant_id, namespace, name);
+      const owners = Array.from(
+        { length: found?.shards ?? 0 },
+        (_, shard) => ({
+          shard,
+          ...context.cluster?.ownerOf({ kind, tenant: tenant_id, namespace, name, shard }) ??
+            { generation: 0n },
+        }),
+      );
+      return { type: "shard_owners_view", owners, request_id };
+    }
+  }
+}
+
+function find(
+  { catalog: { streams, caches } }: BrokerContext,
+  grants: Grants,
+  kind: "stream" | "cache",
+  tenant: string,
+  namespace: string,
+  name: string,
+): { readonly shards: number; readonly routing?: string } | undefined {
+  if (!grants.sees(kind, objectPath(tenant, namespace, name))) return undefined;
+  const found = kind === "stream" ? streams : caches;
+  return found.find(tenant, namespace, name)?.definition;
+}

@@ -1,0 +1,176 @@
+// Requests against answers that are given here: what is sent, what is sent again and to whom, and
+// which failure comes of what.
+
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import {
+  ConnectionError,
+  CursorError,
+  InvalidArgumentError,
+  OutcomeUnknownError,
+  TimeoutError,
+} from "../../errors/classes.ts";
+import { AdminClient } from "../admin_client.ts";
+import { AdminError } from "./admin_error.ts";
+
+/** What comes of a request: a status and a body, or a network that fails. */
+type Answer = readonly [status: number, body?: unknown] | "unreachable" | "silent";
+
+interface Sent {
+  /** Method, host and path with its parameters. */
+  readonly line: string;
+  readonly headers: Headers;
+  readonly body: unknown;
+}
+
+const READY: Answer = [200, { status: "ok" }];
+const UNAVAILABLE: Answer = [503, { code: "unavailable", message: "no majority" }];
+
+/** A token for the tenant `acme`. */
+const TOKEN = `x.${
+  new TextEncoder().encode('{"tid":"acme"}').toBase64({ alphabet: "base64url" })
+}.x`;
+
+/** A client whose requests get these answers, one after the other. */
+function clientWith(answers: readonly Answer[], urls: string | string[] = "http://a") {
+  const sent: Sent[] = [];
+  const respond = async (input: RequestInfo | URL, init: RequestInit = {}): Promise<Response> => {
+    const { host, pathname, search } = new URL(String(input));
+    const body = init.body === undefined ? undefined : JSON.parse(String(init.body));
+    const line = `${init.method} ${host}${pathname}${search}`;
+    sent.push({ line, headers: new Headers(init.headers), body });
+    const answer = answers[sent.length - 1];
+    assert(answer !== undefined, `nobody expected ${line}`);
+    if (answer === "unreachable") throw new TypeError("connection refused");
+    if (answer === "silent") {
+      return await new Promise((_, reject) => {
+        init.signal!.addEventListener("abort", () => reject(init.signal!.reason));
+      });
+    }
+    const [status, value] = answer;
+    return new Response(value === undefined ? null : JSON.stringify(value), { status });
+  };
+  const timeoutMs = answers.includes("silent") ? 1 : 60_000;
+  const client = new AdminClient({ url: urls, token: TOKEN, fetch: respond, timeoutMs });
+  return { client, sent, lines: () => sent.map(({ line }) => line) };
+}
+
+Deno.test("a listing is followed to its end; names and words are TypeScript's", async () => {
+  const stream = { tenant_id: "acme", namespace: "default", stream: "a", delivery: "AtLeastOnce" };
+  const { client, sent, lines } = clientWith([
+    [200, { items: [stream], next_cursor: "more" }],
+    [200, { items: [{ ...stream, stream: "b", routing: "jump_hash" }] }],
+  ]);
+  assertEquals(await Array.fromAsync(client.streams.list()) as unknown[], [
+    {
+      tenant: "acme",
+      namespace: "default",
+      name: "a",
+      delivery: "atLeastOnce",
+      keyMapping: "modulo",
+    },
+    {
+      tenant: "acme",
+      namespace: "default",
+      name: "b",
+      delivery: "atLeastOnce",
+      keyMapping: "jumpHash",
+    },
+  ]);
+  const path = "GET a/v1/tenants/acme/namespaces/default/streams?limit=1000";
+  assertEquals(lines(), [path, `${path}&cursor=more`]);
+  assertEquals(sent[0]!.headers.get("authorization"), `Bearer ${TOKEN}`);
+});
+
+Deno.test("what only reads is asked again, and of the next member", async () => {
+  const urls = ["http://a", "http://b/"];
+  const { client, lines } = clientWith(["unreachable", UNAVAILABLE, [200, { items: [] }]], urls);
+  assertEquals(await client.placement.plan(), []);
+  assertEquals(lines(), ["a", "b", "a"].map((host) => `GET ${host}/v1/placement/plan`));
+});
+
+Deno.test("a question that nobody answers fails as what stopped it", async () => {
+  const refused = clientWith(["unreachable", "unreachable", "unreachable"]);
+  await assertRejects(() => refused.client.placement.plan(), ConnectionError, "http://a");
+  const late = clientWith(["silent", "silent", "silent"]);
+  await assertRejects(() => late.client.placement.plan(), TimeoutError, "within 1 ms");
+  const missing = clientWith([[404, { code: "not_found", message: "there is no node x" }]]);
+  const error = await assertRejects(() => missing.client.nodes.get("x"), AdminError, "no node x");
+  assertEquals([error.status, error.code, error.retryable], [404, "not_found", false]);
+  const stranger = clientWith([[200, "hello"]]);
+  await assertRejects(() => stranger.client.placement.plan(), AdminError, "check the URL");
+});
+
+Deno.test("a change goes once, to a member that has just answered", async () => {
+  const spec = { tenant: "new", displayName: "New" };
+  const { client, lines, sent } = clientWith(
+    ["unreachable", READY, [201, { tenant_id: "new", display_name: "New" }]],
+    ["http://a", "http://b"],
+  );
+  assertEquals(await client.tenants.create(spec), spec);
+  assertEquals(lines(), [
+    "GET a/v1/system/ready",
+    "GET b/v1/system/ready",
+    "POST b/v1/tenants",
+  ]);
+  assertEquals(sent[2]!.body, { tenant_id: "new", display_name: "New" });
+  for (const silence of ["unreachable", "silent"] as const) {
+    const cut = clientWith([READY, silence]);
+    await assertRejects(() => cut.client.tenants.create(spec), OutcomeUnknownError, "may have");
+  }
+  const doubtful = clientWith([READY, UNAVAILABLE]);
+  const error = await assertRejects(() => doubtful.client.tenants.create(spec), AdminError);
+  assertEquals([error.outcomeUnknown, error.retryable], [true, false]);
+});
+
+Deno.test("ensure takes what is there unless what cannot change is another", async () => {
+  const conflict: Answer = [409, { code: "conflict", message: "other settings" }];
+  const found: Answer = [200, { stream: "orders", shards: 4, consistency: "Quorum" }];
+  const same = clientWith([READY, conflict, found]);
+  const { consistency } = await same.client.streams.ensure({ name: "orders", shards: 4 });
+  assertEquals(consistency, "quorum");
+  const other = clientWith([READY, conflict, found]);
+  await assertRejects(
+    () => other.client.streams.ensure({ name: "orders", shards: 8 }),
+    AdminError,
+    "shards 4, not 8",
+  );
+});
+
+Deno.test("changes of shards go on by number, and say when some are gone", async () => {
+  const change = (seq: number) => ({ seq, op: "unassigned", key: {}, assignment: null });
+  const { client, lines } = clientWith([
+    [200, { items: [change(3), change(4)], next_seq: 5 }],
+    [200, { items: [], next_seq: 5 }],
+    [200, { items: [change(9)], next_seq: 10 }],
+  ]);
+  const seen: bigint[] = [];
+  const follow = async (): Promise<void> => {
+    for await (const { seq } of client.shards.watch(3n, { waitMs: 0 })) seen.push(seq);
+  };
+  const error = await assertRejects(follow, CursorError);
+  assertEquals([error.requested, error.available], [5n, 9n]);
+  assertEquals(seen, [3n, 4n]);
+  assertEquals(lines().map((line) => /since=\d+/.exec(line)![0]), [
+    "since=3",
+    "since=5",
+    "since=5",
+  ]);
+});
+
+Deno.test("names cannot lead to another path, and an address is a URL", async () => {
+  const { client, lines } = clientWith([[404, { code: "not_found", message: "" }]]);
+  for (const name of ["", ".", "..", "half \ud83d"]) {
+    await assertRejects(
+      () => client.streams.delete(name),
+      InvalidArgumentError,
+      "is not a valid name",
+    );
+  }
+  await assertRejects(() => client.nodes.get("a/../b?c"), AdminError);
+  assertEquals(lines(), ["GET a/v1/nodes/a%2F..%2Fb%3Fc"]);
+  const make = (url: string | string[]) => () => new AdminClient({ url, token: "" });
+  assertThrows(make("localhost:8443"), InvalidArgumentError);
+  assertThrows(make([]), InvalidArgumentError);
+  const nameless = new AdminClient({ url: "http://a", token: "" });
+  await assertRejects(() => nameless.keys.list(), InvalidArgumentError, "no tenant");
+});

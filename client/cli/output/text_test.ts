@@ -1,0 +1,61 @@
+// How results look, to people and to scripts, and how input becomes records.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { InvalidArgumentError } from "../../errors/classes.ts";
+import { copiesOf, lineBatches } from "../streams/input.ts";
+import { bytesMember, duration, jsonLine, printable, table } from "./text.ts";
+
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+Deno.test("a table aligns numbers to the right and names to the left", () => {
+  const rows = [["a", "10", "-"], ["longer", "7", "1"]];
+  assertEquals(
+    table(["NAME", "LAG", "N"], rows),
+    "NAME    LAG  N\na        10  -\nlonger    7  1\n",
+  );
+  assertEquals(table(["NAME", "LAG"], []), "NAME  LAG\n");
+});
+
+Deno.test("JSON: large numbers as text, bytes that are no text in base64", () => {
+  assertEquals(jsonLine({ a: 1n, b: 2n ** 60n }), '{"a":1,"b":"1152921504606846976"}\n');
+  assertEquals(bytesMember("payload", bytes("é")), { payload: "é" });
+  assertEquals(bytesMember("payload", new Uint8Array([0xff])), { payload_base64: "/w==" });
+});
+
+Deno.test("a terminal gets no control characters", () => {
+  assertEquals(printable(bytes("a\tb\n\x1b[31m\x9b\x7f")), "a\tb\n\\x1b[31m\\x9b\\x7f");
+  assertEquals(printable(bytes("a\tb\n"), true), "a\tb\\n");
+});
+
+Deno.test("times in the units that matter", () => {
+  assertEquals([12, 1000, 65_000, 7_205_000].map(duration), ["12ms", "1s", "1m 5s", "2h 0m"]);
+});
+
+async function batches(...pieces: string[]): Promise<string[][]> {
+  const read = lineBatches((async function* () {
+    for (const piece of pieces) yield await Promise.resolve(bytes(piece));
+  })());
+  const decoder = new TextDecoder();
+  const all = await Array.fromAsync(read);
+  return all.map((batch) => batch.map((record) => decoder.decode(record)));
+}
+
+Deno.test("lines that arrive together are one batch", async () => {
+  assertEquals(await batches("a\nb\n\nc", "d", "e\nf"), [["a", "b", ""], ["cde"], ["f"]]);
+  assertEquals(await batches("a\n"), [["a"]]);
+  assertEquals(await batches(), []);
+  const long = Array.from({ length: 17 }, () => "x".repeat(2 ** 20));
+  await assertRejects(() => batches(...long), InvalidArgumentError, "too long");
+  assertEquals((await batches("x\n".repeat(2500))).map(({ length }) => length), [1000, 1000, 500]);
+});
+
+Deno.test("copies come in batches with a bound", () => {
+  assertEquals([...copiesOf(bytes("a"), 2500)].map(({ length }) => length), [1000, 1000, 500]);
+  assertEquals([...copiesOf(new Uint8Array(2 ** 21), 2)].map(({ length }) => length), [1, 1]);
+});
+
+Deno.test("JSON output escapes terminal controls and keeps its value", () => {
+  const text = "é\u009b\u202e\u{e0041}";
+  assertEquals(jsonLine(text), '"é\\u009b\\u202e\\udb40\\udc41"\n');
+  assertEquals(JSON.parse(jsonLine(text)), text);
+});

@@ -1,0 +1,117 @@
+// `felix group create`, `seek` and `rm`: where a group stands, and whether it is there at all.
+// Rule: what makes a group read records again, or forget that it read them, is asked about first.
+
+import type { FelixClient } from "../../client_types.ts";
+import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
+import type { GroupHandle, GroupPosition } from "../../groups/group_types.ts";
+import type { StartPosition } from "../../types.ts";
+import { FROM, readPosition, SHARD, shardsOf, YES } from "../arguments.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { misused } from "../flags.ts";
+import { table } from "../output/text.ts";
+
+function printPositions(call: Call, positions: readonly GroupPosition[]): void {
+  const rows = positions.map(({ shard, offset, moved }) =>
+    [shard, offset, moved ? "yes" : "no"].map(String)
+  );
+  call.print({ positions }, table(["SHARD", "OFFSET", "MOVED"], rows));
+}
+
+async function create(call: Call): Promise<void> {
+  const [stream, name] = call.args as [string, string];
+  const from = readPosition(call.flags.text("from") ?? "earliest");
+  await using client = await call.connect();
+  const group = client.group(stream, name, shardsOf(call.flags));
+  printPositions(call, await group.seek(from, { ifNew: true }));
+}
+
+async function isBackward(group: GroupHandle, to: StartPosition): Promise<boolean> {
+  if (to === "latest") return false;
+  const { shards } = await group.describe();
+  return shards.some(({ committed }) =>
+    committed !== null && committed > (to === "earliest" ? 0n : to)
+  );
+}
+
+async function seek(call: Call): Promise<void> {
+  const [stream, name, position] = call.args as [string, string, string];
+  const to = readPosition(position);
+  await using client = await call.connect();
+  const group = client.group(stream, name, shardsOf(call.flags));
+  if (!call.flags.has("yes") && await isBackward(group, to)) {
+    call.confirm(`Redeliver records that ${name} has already acknowledged?`);
+  }
+  printPositions(call, await group.seek(to));
+}
+
+/** Refuses to take a group away from somebody who works on it. @throws {InvalidArgumentError} */
+async function checkUnused(client: FelixClient, group: GroupHandle): Promise<void> {
+  const { shards } = await group.describe();
+  const held = shards.reduce((sum, { inFlight }) => sum + inFlight, 0);
+  const waiting = held > 0 ? 0 : await waitingOf(client, group);
+  if (held + waiting === 0) return;
+  const why = held > 0
+    ? `${held} of its records are claimed`
+    : `${waiting} of its workers' polls wait for records`;
+  misused(
+    `${group.name} is in use: ${why}, and its workers would stop. Use --yes to delete it anyway`,
+  );
+}
+
+/** Polls of a group that wait; 0 where the broker keeps no list of groups. */
+async function waitingOf(client: FelixClient, { stream, name }: GroupHandle): Promise<number> {
+  try {
+    const groups = await client.stream(stream).groups();
+    return groups.filter(({ group }) => group === name)
+      .reduce((sum, { waiting }) => sum + waiting, 0);
+  } catch (error) {
+    if (error instanceof UnsupportedError) return 0;
+    throw error;
+  }
+}
+
+async function remove(call: Call): Promise<void> {
+  const [stream, name] = call.args as [string, string];
+  const options = shardsOf(call.flags);
+  await using client = await call.connect();
+  const group = client.group(stream, name, options);
+  if (!call.flags.has("yes")) {
+    await checkUnused(client, group);
+    call.confirm(`Remove the group ${name} of ${stream}, with its dead letters?`);
+  }
+  if (!await group.delete()) {
+    const message = `there is no group ${name} on ${stream}`;
+    throw new NotFoundError({ message, operation: "group.delete" });
+  }
+  call.printLine({ group: name, done: "removed" }, `removed ${name}`);
+}
+
+/** Commands that place groups. */
+export const GROUP_POSITION_COMMANDS: readonly Command[] = [
+  {
+    name: "group create",
+    takes: "STREAM GROUP",
+    summary: "create a group at a position; an existing group keeps its position",
+    flags: { ...FROM, ...SHARD },
+    examples: ["group create events billing", "group create events audit --from latest"],
+    run: create,
+  },
+  {
+    name: "group seek",
+    takes: "STREAM GROUP POSITION",
+    summary: "move a group to latest, earliest or an offset; invalidates claims",
+    flags: { ...SHARD, ...YES },
+    examples: ["group seek events billing latest", "group seek events billing 17 --shard 0 --yes"],
+    run: seek,
+  },
+  {
+    name: "group delete",
+    aliases: ["group rm"],
+    takes: "STREAM GROUP",
+    summary: "delete a group; stops its workers",
+    flags: { ...SHARD, ...YES },
+    examples: ["group delete events billing --yes"],
+    run: remove,
+  },
+];

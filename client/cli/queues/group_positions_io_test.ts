@@ -1,0 +1,46 @@
+// Removing a group asks first, and takes it from nobody who works on it without `--yes`.
+
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { connectTo, networkTest } from "../../testing/fixture.ts";
+import { ScriptedBroker } from "../../testing/scripted_broker.ts";
+import type { CommandHost } from "../host.ts";
+import { runCommand } from "../run_command.ts";
+
+networkTest("a group in use is removed with --yes only", async () => {
+  await using broker = await ScriptedBroker.start();
+  broker.memory.fill("orders", ["a", "b"]);
+  await using client = await connectTo(broker);
+  const caFile = await Deno.makeTempFile();
+  await Deno.writeTextFile(caFile, broker.ca);
+  const told: string[] = [];
+  const host: CommandHost = {
+    environment: {
+      FELIX_BROKERS: broker.address,
+      FELIX_AUTH_TENANT: "t1",
+      FELIX_AUTH_TOKEN: "a-token",
+      FELIX_SERVER_NAME: "localhost",
+      FELIX_CA_FILE: caFile,
+    },
+    isOutputTerminal: true,
+    isInputTerminal: true,
+    out: (text) => void told.push(String(text)),
+    err: (text) => void told.push(text),
+    confirm: (question) => told.push(question) > 0,
+    readFile: () => Promise.reject(Object.assign(new Error("none"), { code: "ENOENT" })),
+    writePrivateFile: () => Promise.resolve(),
+    async *read() {},
+  };
+  const remove = async (...flags: string[]): Promise<number> => {
+    told.length = 0;
+    return await runCommand(host, ["group", "rm", "orders", "g", ...flags]);
+  };
+  const [claim] = await client.group("orders", "g").poll({ maxRecords: 1 });
+  assertEquals(await remove(), 2);
+  assertStringIncludes(told.join(), "g is in use: 1 of its records");
+  assertStringIncludes(told.join(), "--yes");
+  assertEquals(await remove("--yes"), 0);
+  await client.group("orders", "g").poll({ maxRecords: 1 }).then(([again]) => again!.ack());
+  assertEquals([claim!.settled, await remove()], [false, 0]);
+  assertStringIncludes(told[0]!, "Remove the group g of orders");
+  await Deno.remove(caFile);
+});

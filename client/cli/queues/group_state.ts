@@ -1,0 +1,108 @@
+// `felix group list` and `show`: how far groups are. The list of groups, the age of claims and
+// the attempts are an extension that not every broker has; `describe` does without.
+
+import { NotFoundError, UnsupportedError } from "../../errors/classes.ts";
+import type { GroupShard, StreamGroupShard } from "../../groups/group_types.ts";
+import { SHARD, shardsOf } from "../arguments.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { duration, table } from "../output/text.ts";
+
+/** What is known of one shard; without the extension two members are missing. */
+type ShardState = GroupShard & Partial<StreamGroupShard>;
+
+const HEAD = [
+  "SHARD",
+  "COMMITTED",
+  "TAIL",
+  "LAG",
+  "IN_FLIGHT",
+  "OWED",
+  "DEAD_LETTERS",
+  "OLDEST_CLAIM",
+  "ATTEMPTS",
+];
+
+function rowOf(state: ShardState): string[] {
+  const { oldestClaimMs, highestAttempts } = state;
+  return [
+    state.shard,
+    state.committed ?? "-",
+    state.tail,
+    state.lag,
+    state.inFlight,
+    state.owed,
+    state.deadLetters,
+    oldestClaimMs ? duration(oldestClaimMs) : "-",
+    highestAttempts ?? "-",
+  ].map(String);
+}
+
+function objectOf(state: ShardState) {
+  return {
+    shard: state.shard,
+    committed: state.committed,
+    tail: state.tail,
+    lag: state.lag,
+    in_flight: state.inFlight,
+    owed: state.owed,
+    dead_letters: state.deadLetters,
+    oldest_claim_ms: state.oldestClaimMs ?? null,
+    attempts: state.highestAttempts ?? null,
+  };
+}
+
+async function list(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const states = await client.stream(call.args[0]!).groups();
+  const objects = (unread?: true) =>
+    states.filter((state) => state.unread === unread)
+      .map((state) => ({ group: state.group, ...objectOf(state) }));
+  const unread = objects(true);
+  call.print(
+    // Scripts rely on `groups` having only the shards on which a group has state.
+    { groups: objects(), ...unread.length > 0 && { unread } },
+    table(["GROUP", ...HEAD], states.map((state) => [state.group, ...rowOf(state)])),
+  );
+}
+
+async function describe(call: Call): Promise<void> {
+  const [stream, name] = call.args as [string, string];
+  await using client = await call.connect();
+  // Asked first: it says what is wrong when the stream or a permission is missing.
+  const { shards } = await client.group(stream, name, shardsOf(call.flags)).describe();
+  const listed = await client.stream(stream).groups().catch((error: unknown) => {
+    if (error instanceof UnsupportedError) return null;
+    throw error;
+  });
+  const own = listed?.filter(({ group }) => group === name) ?? null;
+  if (own?.length === 0) {
+    const message = `there is no group ${name} on ${stream}`;
+    throw new NotFoundError({ message, operation: "group.describe" });
+  }
+  const states = shards.map((state): ShardState => {
+    return { ...own?.find(({ shard }) => shard === state.shard), ...state };
+  });
+  call.print({ group: name, shards: states.map(objectOf) }, table(HEAD, states.map(rowOf)));
+}
+
+/** Commands that look at groups. */
+export const GROUP_STATE_COMMANDS: readonly Command[] = [
+  {
+    name: "group list",
+    aliases: ["group ls"],
+    takes: "STREAM",
+    summary: "list the groups of a stream with their lag",
+    examples: ["group list events", "group list events --json"],
+    run: list,
+  },
+  {
+    name: "group show",
+    aliases: ["group describe"],
+    takes: "STREAM GROUP",
+    summary: "show a group's position and lag, by shard",
+    flags: SHARD,
+    examples: ["group show events billing"],
+    run: describe,
+  },
+];

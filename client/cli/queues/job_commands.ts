@@ -1,0 +1,258 @@
+// `felix job`: add, inspect, cancel, retry and promote jobs. Data and results are printed as
+// stored, so the commands also work on queues with another codec than JSON.
+
+import { fromUtf8 } from "../../internal/bytes.ts";
+import type { FelixClient } from "../../client_types.ts";
+import { NotFoundError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import { JOB_STATES } from "../../jobs/queue_handle.ts";
+import type { JobFields, JobInfo, JobState, QueueHandle } from "../../jobs/queue_types.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { type FlagTable, misused } from "../flags.ts";
+import { whole } from "../streams/input.ts";
+import { bytesMember, printable, table } from "../output/text.ts";
+import { visible } from "../output/visible_text.ts";
+
+/** A queue whose data and results are bytes. */
+export type RawQueue = QueueHandle<Uint8Array, Uint8Array | undefined>;
+type RawJob = JobInfo<Uint8Array, Uint8Array | undefined>;
+
+/** The flag of every command about a queue. */
+export const GROUP: FlagTable = {
+  group: { takes: "NAME", summary: "the queue's consumer group; default `workers`" },
+};
+
+/** The flags that `jobData` and `jobFields` read. */
+export const JOB_FLAGS: FlagTable = {
+  key: { takes: "KEY", summary: "jobs with one key share a shard and `--key-concurrency`" },
+  priority: { takes: "N", summary: "0 (default) to 7; higher runs first" },
+  attempts: { takes: "N", summary: "deliveries before a job becomes a dead letter" },
+  raw: { summary: "accept data that is not JSON" },
+  ...GROUP,
+};
+
+const DEFAULT_LISTED = 100;
+const PREVIEW_BYTES = 60;
+const BYTES = { encode: (data: unknown) => data as Uint8Array, decode: (data: Uint8Array) => data };
+
+/** The queue that the first argument names. */
+export function queueOf(client: FelixClient, { args, flags }: Call): RawQueue {
+  return client.queue(args[0]!, { codec: BYTES, group: flags.text("group") ?? "workers" });
+}
+
+/** A job's data: `text`, or the whole input. @throws {InvalidArgumentError} it is not JSON */
+export async function jobData(call: Call, text: string | undefined): Promise<Uint8Array> {
+  const data = text === undefined
+    ? await whole(call.host.read(undefined))
+    : new TextEncoder().encode(text);
+  try {
+    if (!call.flags.has("raw") && data.length > 0) JSON.parse(fromUtf8(data));
+  } catch {
+    misused(`DATA is not JSON, which workers expect: write '{"to":"ada"}', or add --raw`);
+  }
+  return data;
+}
+
+/** What the flags say about a job. */
+export function jobFields({ flags }: Call): JobFields {
+  const [priority, attempts] = [flags.count("priority"), flags.count("attempts")];
+  return { key: flags.text("key"), priority, attempts };
+}
+
+/** The start of a payload, for a table. */
+export function preview(data: Uint8Array | undefined): string {
+  if (data === undefined) return "-";
+  return fromUtf8(data.subarray(0, PREVIEW_BYTES)) + (data.length > PREVIEW_BYTES ? "…" : "");
+}
+
+function objectOf(job: RawJob) {
+  const { id, state, key, priority, attempts, dueAt, error, errors = [], data, result } = job;
+  return {
+    id,
+    ref: job.ref ?? null,
+    former_id: job.formerId ?? null,
+    state,
+    key: key ?? null,
+    priority,
+    attempts,
+    due_at: dueAt?.toISOString() ?? null,
+    added_at: job.addedAt?.toISOString() ?? null,
+    started_at: job.startedAt?.toISOString() ?? null,
+    finished_at: job.finishedAt?.toISOString() ?? null,
+    error: error ?? null,
+    errors: errors.map((failure) => ({ ...failure, at: failure.at.toISOString() })),
+    result_error: job.resultError ?? null,
+    ...data && bytesMember("data", data),
+    ...result && bytesMember("result", result),
+  };
+}
+
+function unknownJob(call: Call, id: string): NotFoundError {
+  return new NotFoundError({ message: `no job ${id} in ${call.args[0]}`, operation: "job" });
+}
+
+async function add(call: Call): Promise<void> {
+  const { flags } = call;
+  const [delayMs, time] = [flags.count("delay-ms"), flags.text("at")];
+  const at = time === undefined ? undefined : Date.parse(time);
+  // `Date.parse` also takes "5", and reads a time without a zone as this machine's.
+  if (time !== undefined && (Number.isNaN(at) || !/^\d{4}-.+T.+(Z|[+-]\d\d:\d\d)$/.test(time))) {
+    misused("--at takes a time with a zone, such as 2030-01-31T09:00Z");
+  }
+  const options = { ...jobFields(call), id: flags.text("id"), delayMs, at };
+  const data = await jobData(call, call.args[1]);
+  await using client = await call.connect();
+  const { id, duplicate } = await queueOf(client, call).add(data, options);
+  call.printLine({ id, duplicate }, id, ...duplicate ? ["(exists; nothing was added)"] : []);
+}
+
+async function list(call: Call): Promise<void> {
+  const state = call.flags.text("state") as JobState | undefined;
+  if (state !== undefined && !JOB_STATES.includes(state)) {
+    misused(`--state takes one of ${JOB_STATES.join(", ")}`);
+  }
+  const max = call.flags.count("max") ?? DEFAULT_LISTED;
+  const order = { newestFirst: call.flags.has("newest") };
+  const unfinished = ["active", "retrying", "dead", "waiting", "delayed"] as const;
+  await using client = await call.connect();
+  const jobs: RawJob[] = [];
+  for (const each of state === undefined ? unfinished : [state]) {
+    if (jobs.length > max) break;
+    for await (const job of queueOf(client, call).jobs(each, order)) {
+      if (jobs.push(job) > max) break;
+    }
+  }
+  const more = jobs.splice(max).length > 0;
+  const rows = jobs.map((
+    { id, state, key = "-", attempts, dueAt, data },
+  ) => [id, state, key, `${attempts}`, dueAt?.toISOString() ?? "-", preview(data)]);
+  const text = table(["ID", "STATE", "KEY", "ATTEMPTS", "DUE", "DATA"], rows);
+  call.print({ jobs: jobs.map(objectOf), more }, text + (more ? "(more: raise --max)\n" : ""));
+}
+
+async function show(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const job = await queueOf(client, call).job(call.args[1]!).info();
+  if (job === null) throw unknownJob(call, call.args[1]!);
+  const { data, result, ...facts } = job;
+  const { errors, ...fields } = objectOf(facts);
+  const lines = Object.entries({ ...fields, data, result }).map(([name, value]) => {
+    if (value === null || value === undefined) return "";
+    const text = value instanceof Uint8Array ? printable(value, true) : visible(`${value}`);
+    return `${name.padEnd(14)}${text}\n`;
+  });
+  // Every line of a stack is indented, so that it cannot pass for a field.
+  const failures = errors.map(({ attempt, at, stack }) =>
+    `\nattempt ${attempt} failed at ${at}\n  ${visible(stack, "\n").replaceAll("\n", "\n  ")}\n`
+  );
+  call.print(objectOf(job), [...lines, ...failures].join(""));
+}
+
+async function result(call: Call): Promise<void> {
+  const [id, timeoutMs] = [call.args[1]!, call.flags.count("wait-ms")];
+  await using client = await call.connect();
+  const value = await queueOf(client, call).job(id).result(timeoutMs ? { timeoutMs } : {});
+  call.printRecord({ id }, "result", value ?? new Uint8Array(), null);
+}
+
+async function change(
+  call: Call,
+  verb: "cancel" | "retry" | "promote",
+  done: string,
+): Promise<void> {
+  await using client = await call.connect();
+  for (const id of call.args.slice(1)) {
+    const job = queueOf(client, call).job(id);
+    if (!await job[verb]()) {
+      const info = await job.info();
+      if (info === null) throw unknownJob(call, id);
+      const message = `job ${id} is ${info.state}, so it cannot be ${done}`;
+      throw new FelixError("invalid_request", { message, operation: `job.${verb}` });
+    }
+    call.printLine({ id, done }, `${done} ${id}`);
+  }
+}
+
+async function retry(call: Call): Promise<void> {
+  if (call.flags.has("all") === call.args.length > 1) misused("name jobs, or give --all");
+  if (!call.flags.has("all")) return await change(call, "retry", "retried");
+  await using client = await call.connect();
+  const retried = await queueOf(client, call).retryDead();
+  call.printLine({ retried }, `retried ${retried}`);
+}
+
+/** Commands about single jobs. */
+export const JOB_COMMANDS: readonly Command[] = [
+  {
+    name: "job create",
+    aliases: ["job add"],
+    takes: "QUEUE [DATA]",
+    summary: "add DATA, or all of stdin, as a job and print its id",
+    flags: {
+      id: { takes: "ID", summary: "add nothing if this id is taken" },
+      "delay-ms": { takes: "MS", summary: "run no earlier than this long from now" },
+      at: { takes: "TIME", summary: "run no earlier than this time (ISO 8601)" },
+      ...JOB_FLAGS,
+    },
+    examples: [`job create events '{"to":"ada"}' --id welcome-ada --delay-ms 60000`],
+    run: add,
+  },
+  {
+    name: "job list",
+    takes: "QUEUE",
+    summary: "list unfinished and dead jobs, or those in one state",
+    flags: {
+      state: { takes: "STATE", summary: "for example delayed, dead or completed" },
+      newest: { summary: "start at the newest job of each state" },
+      max: { takes: "N", summary: `maximum number of jobs; default ${DEFAULT_LISTED}` },
+      ...GROUP,
+    },
+    examples: [
+      "job list events",
+      "job list events --state dead --json",
+      "job list events --state completed --newest",
+    ],
+    run: list,
+  },
+  {
+    name: "job show",
+    takes: "QUEUE ID",
+    summary: "show a job with its data, times, result and recent errors",
+    flags: GROUP,
+    examples: ["job show events welcome-ada"],
+    run: show,
+  },
+  {
+    name: "job result",
+    takes: "QUEUE ID",
+    summary: "wait for a job to finish, and print its result",
+    flags: { "wait-ms": { takes: "MS", summary: "give up after this time" }, ...GROUP },
+    examples: ["job result events welcome-ada --wait-ms 30000"],
+    run: result,
+  },
+  {
+    name: "job cancel",
+    takes: "QUEUE ID...",
+    summary: "cancel jobs that are delayed, waiting, retrying or dead",
+    flags: GROUP,
+    examples: ["job cancel events welcome-ada"],
+    run: (call) => change(call, "cancel", "cancelled"),
+  },
+  {
+    name: "job retry",
+    takes: "QUEUE [ID...]",
+    summary: "give dead jobs all their attempts again",
+    flags: { all: { summary: "every dead job" }, ...GROUP },
+    examples: ["job retry events welcome-ada", "job retry events --all"],
+    run: retry,
+  },
+  {
+    name: "job promote",
+    takes: "QUEUE ID...",
+    summary: "make delayed or retrying jobs due now",
+    flags: GROUP,
+    examples: ["job promote events welcome-ada"],
+    run: (call) => change(call, "promote", "promoted"),
+  },
+];

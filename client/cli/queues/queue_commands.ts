@@ -1,0 +1,222 @@
+// `felix queue` and `felix schedule`: the counts, limits and recurring jobs of a job queue.
+
+import { NotFoundError } from "../../errors/classes.ts";
+import type { QueueSettings, ScheduleRule } from "../../jobs/queue_types.ts";
+import { YES } from "../arguments.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { type FlagValues, misused } from "../flags.ts";
+import { GROUP, JOB_FLAGS, jobData, jobFields, preview, queueOf } from "./job_commands.ts";
+import { bytesMember, duration, table } from "../output/text.ts";
+
+/** The flag of each numeric setting. */
+const LIMITS = {
+  concurrency: "concurrency",
+  keyConcurrency: "key-concurrency",
+  attempts: "attempts",
+  resultTtlMs: "result-ttl-ms",
+  retentionMs: "retention-ms",
+  deadRetentionMs: "dead-retention-ms",
+} as const;
+
+const COUNTED = ["waiting", "active", "retrying", "delayed", "dead"] as const;
+
+async function list(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const queues = (await client.queues()).map(({ counts, ...names }) => ({ ...names, ...counts }));
+  const head = ["QUEUE", "GROUP", ...COUNTED.map((state) => state.toUpperCase())];
+  const rows = queues.map((each) => [each.name, each.group, ...COUNTED.map((at) => `${each[at]}`)]);
+  call.print({ queues }, table(head, rows));
+}
+
+async function drain(call: Call): Promise<void> {
+  const delayed = call.flags.has("delayed");
+  const states = delayed ? "waiting, retrying and delayed" : "waiting and retrying";
+  call.confirm(`Cancel all ${states} jobs of ${call.args[0]}? They will never run.`);
+  await using client = await call.connect();
+  const cancelled = await queueOf(client, call).drain({ delayed });
+  call.printLine({ cancelled }, `cancelled ${cancelled}`);
+}
+
+/** Changes the settings, if `change` names any, and prints the queue. */
+async function show(call: Call, change?: Partial<QueueSettings>): Promise<void> {
+  await using client = await call.connect();
+  const queue = queueOf(client, call);
+  const settings = await (change === undefined ? queue.settings() : queue.configure(change));
+  const { paused, concurrency, keyConcurrency, rate, attempts, resultTtlMs, claims } = settings;
+  const state = {
+    ...await queue.counts(),
+    paused,
+    concurrency,
+    key_concurrency: keyConcurrency,
+    rate: rate && `${rate.max}/${rate.perMs}`,
+    attempts,
+    result_ttl_ms: resultTtlMs,
+    retention_ms: settings.retentionMs,
+    dead_retention_ms: settings.deadRetentionMs,
+    claims,
+    keep: settings.keep,
+  };
+  const lines = Object.entries(state).map(([name, value]) => `${name.padEnd(19)}${value ?? "-"}\n`);
+  call.print(state, lines.join(""));
+}
+
+function changeOf(flags: FlagValues): Partial<QueueSettings> {
+  const change: { -readonly [Name in keyof QueueSettings]?: QueueSettings[Name] } = {};
+  for (const name of Object.keys(LIMITS) as (keyof typeof LIMITS)[]) {
+    if (flags.has(LIMITS[name])) change[name] = flags.count(LIMITS[name]) || null;
+  }
+  const [rate, claims, keep] = [flags.text("rate"), flags.text("claims"), flags.text("keep")];
+  if (rate !== undefined) {
+    const [, max, perMs] = /^0$|^(\d+)\/(\d+)$/.exec(rate) ?? misused("--rate takes MAX/MS, or 0");
+    change.rate = max === undefined ? null : { max: Number(max), perMs: Number(perMs) };
+  }
+  if (claims !== undefined) change.claims = claims as QueueSettings["claims"];
+  if (keep !== undefined && keep !== "true" && keep !== "false") misused("--keep is true or false");
+  if (keep !== undefined) change.keep = keep === "true";
+  return Object.keys(change).length > 0 ? change : misused("name a setting to change");
+}
+
+async function putSchedule(call: Call): Promise<void> {
+  const { flags, args: [, name, text] } = call;
+  if (flags.has("cron") === flags.has("every-ms")) misused("give --cron or --every-ms");
+  const rule: ScheduleRule = {
+    cron: flags.text("cron"),
+    timeZone: flags.text("time-zone"),
+    everyMs: flags.count("every-ms"),
+    missed: flags.text("missed") as ScheduleRule["missed"],
+  };
+  const [fields, data] = [jobFields(call), await jobData(call, text ?? "")];
+  await using client = await call.connect();
+  await queueOf(client, call).schedule(name!, rule, data, fields);
+  call.printLine({ name, done: "scheduled" }, `scheduled ${name}`);
+}
+
+async function listSchedules(call: Call): Promise<void> {
+  await using client = await call.connect();
+  const all = await queueOf(client, call).schedules();
+  const schedules = all.map(({ name, cron, timeZone, everyMs, missed, nextAt, data }) => ({
+    name,
+    cron: cron ?? null,
+    time_zone: cron === undefined ? null : timeZone ?? "UTC",
+    every_ms: everyMs ?? null,
+    missed: missed ?? "one",
+    next_at: nextAt?.toISOString() ?? null,
+    ...data && bytesMember("data", data),
+  }));
+  const rows = schedules.map(({ name, cron, time_zone, every_ms, next_at }, at) => {
+    const when = cron === null ? `every ${duration(every_ms!)}` : `${cron} (${time_zone})`;
+    return [name, when, next_at ?? "never", preview(all[at]!.data)];
+  });
+  call.print({ schedules }, table(["NAME", "WHEN", "NEXT", "DATA"], rows));
+}
+
+async function deleteSchedule(call: Call): Promise<void> {
+  const [queue, name] = call.args as [string, string];
+  await using client = await call.connect();
+  if (!await queueOf(client, call).unschedule(name)) {
+    throw new NotFoundError({ message: `no schedule ${name} in ${queue}`, operation: "schedule" });
+  }
+  call.printLine({ name, done: "deleted" }, `deleted ${name}`);
+}
+
+/** Commands about whole queues and their schedules. */
+export const QUEUE_COMMANDS: readonly Command[] = [
+  {
+    name: "queue list",
+    takes: "",
+    summary: "list the queues of the namespace with their jobs by state",
+    examples: ["queue list", "queue list --json"],
+    run: list,
+  },
+  {
+    name: "queue show",
+    takes: "QUEUE",
+    summary: "count jobs by state, and show the settings",
+    flags: GROUP,
+    examples: ["queue show events"],
+    run: (call) => show(call),
+  },
+  {
+    name: "queue update",
+    takes: "QUEUE",
+    summary: "change settings; 0 restores a default",
+    flags: {
+      concurrency: { takes: "N", summary: "maximum active jobs, across all workers" },
+      "key-concurrency": { takes: "N", summary: "started jobs per key; 1 keeps a key in order" },
+      rate: { takes: "MAX/MS", summary: "rate limit: at most MAX deliveries per MS milliseconds" },
+      attempts: JOB_FLAGS["attempts"]!,
+      "result-ttl-ms": { takes: "MS", summary: "how long results are stored" },
+      "retention-ms": {
+        takes: "MS",
+        summary: "remove finished jobs this long after they were added",
+      },
+      "dead-retention-ms": { takes: "MS", summary: "discard dead jobs this long after they died" },
+      claims: { takes: "MODE", summary: "leader, or durable to survive a failover" },
+      keep: { takes: "BOOLEAN", summary: "whether retention spares unfinished and dead jobs" },
+      ...GROUP,
+    },
+    examples: [
+      "queue update events --key-concurrency 1 --rate 100/1000",
+      "queue update events --retention-ms 86400000",
+    ],
+    run: (call) => show(call, changeOf(call.flags)),
+  },
+  {
+    name: "queue pause",
+    takes: "QUEUE",
+    summary: "stop deliveries to all workers",
+    flags: GROUP,
+    examples: ["queue pause events"],
+    run: (call) => show(call, { paused: true }),
+  },
+  {
+    name: "queue resume",
+    takes: "QUEUE",
+    summary: "deliver jobs again",
+    flags: GROUP,
+    examples: ["queue resume events"],
+    run: (call) => show(call, { paused: false }),
+  },
+  {
+    name: "queue drain",
+    takes: "QUEUE",
+    summary: "cancel all waiting and retrying jobs",
+    flags: { delayed: { summary: "also cancel delayed jobs, for every group" }, ...GROUP, ...YES },
+    examples: ["queue drain events --delayed --yes"],
+    run: drain,
+  },
+  {
+    name: "schedule create",
+    aliases: ["schedule update"],
+    takes: "QUEUE NAME [DATA]",
+    summary: "create or replace a recurring job",
+    flags: {
+      cron: { takes: "PATTERN", summary: "five fields, or six with seconds first" },
+      "time-zone": { takes: "ZONE", summary: "IANA zone of the pattern; default UTC" },
+      "every-ms": { takes: "MS", summary: "at a fixed interval instead" },
+      missed: {
+        takes: "MODE",
+        summary: "missed runs to catch up after an outage: one, none or all",
+      },
+      ...JOB_FLAGS,
+    },
+    examples: ["schedule create events digest --cron '0 3 * * *' --time-zone Europe/Berlin"],
+    run: putSchedule,
+  },
+  {
+    name: "schedule list",
+    takes: "QUEUE",
+    summary: "list schedules with their next runs",
+    flags: GROUP,
+    examples: ["schedule list events"],
+    run: listSchedules,
+  },
+  {
+    name: "schedule delete",
+    takes: "QUEUE NAME",
+    summary: "delete a schedule; jobs that it has added stay",
+    examples: ["schedule delete events digest"],
+    run: deleteSchedule,
+  },
+];

@@ -1,0 +1,53 @@
+// Bytes that come in pieces, as records: a line each, or all of them one. Pure but for the reading.
+// Rule: a batch has a bound, so that no input makes a frame that a broker refuses.
+
+import { misused } from "../flags.ts";
+import { joinBytes } from "../output/text.ts";
+
+/** Most records of a batch. */
+const BATCH_RECORDS = 1000;
+/** Most bytes of a line: no frame is larger. */
+const LINE_BYTES = 16 * 1024 * 1024;
+const LINE_BREAK = 10;
+
+/**
+ * The lines of an input, without their breaks; those that arrived together are one batch.
+ * @throws {InvalidArgumentError} a line is longer than any record can be
+ */
+export async function* lineBatches(
+  pieces: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array[]> {
+  let begun: Uint8Array[] = [];
+  let begunBytes = 0;
+  for await (const piece of pieces) {
+    let lines: Uint8Array[] = [];
+    let from = 0;
+    for (let end = piece.indexOf(LINE_BREAK); end >= 0; end = piece.indexOf(LINE_BREAK, from)) {
+      lines.push(joinBytes(...begun, piece.subarray(from, end)));
+      begun = [];
+      begunBytes = 0;
+      from = end + 1;
+      if (lines.length < BATCH_RECORDS) continue;
+      yield lines;
+      lines = [];
+    }
+    if (from < piece.length) begun.push(piece.subarray(from));
+    begunBytes += piece.length - from;
+    if (begunBytes > LINE_BYTES) misused("a line of the input is too long for a record");
+    if (lines.length > 0) yield lines;
+  }
+  if (begun.length > 0) yield [joinBytes(...begun)];
+}
+
+/** Everything in one piece. */
+export async function whole(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  return joinBytes(...await Array.fromAsync(pieces));
+}
+
+/** The same record `copies` times, in batches of about a mebibyte. */
+export function* copiesOf(record: Uint8Array, copies: number): Generator<Uint8Array[]> {
+  const most = Math.max(1, Math.min(BATCH_RECORDS, Math.floor(2 ** 20 / (record.length + 1))));
+  for (let left = copies; left > 0; left -= most) {
+    yield Array.from({ length: Math.min(left, most) }, () => record);
+  }
+}

@@ -1,0 +1,80 @@
+// `felix stream read`: what a durable stream holds, page by page, and then an end.
+
+import type { StreamHandle } from "../../stream/stream_handle.ts";
+import type { Offset } from "../../types.ts";
+import { readPosition, SHARD } from "../arguments.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { misused } from "../flags.ts";
+
+/** Where to begin in a shard; `null`: nothing there is wanted. */
+async function startOf(
+  call: Call,
+  stream: StreamHandle,
+  shard: number,
+): Promise<Offset | undefined | null> {
+  const since = call.flags.text("since");
+  if (since !== undefined) return await stream.offsetAt(new Date(since), { shard });
+  const from = readPosition(call.flags.text("from") ?? "earliest");
+  if (from === "latest") misused("to read from latest, use felix sub");
+  return from === "earliest" ? undefined : from;
+}
+
+async function read(call: Call): Promise<void> {
+  const { flags } = call;
+  const since = flags.text("since");
+  const one = flags.count("shard");
+  let left = flags.count("count") ?? Infinity;
+  if (since !== undefined && flags.text("from") !== undefined) {
+    misused("--since cannot be combined with --from");
+  }
+  if (since !== undefined && Number.isNaN(Date.parse(since))) {
+    misused(`--since is a time like 2026-12-31T18:00:00Z, not ${JSON.stringify(since)}`);
+  }
+  await using client = await call.connect();
+  const stream = client.stream(call.args[0]!);
+  const { shards } = await stream.routing();
+  const isOffset = typeof readPosition(flags.text("from") ?? "earliest") === "bigint";
+  if (isOffset && one === undefined && shards > 1) {
+    misused(`${stream.name} has ${shards} shards: an offset needs --shard`);
+  }
+  const wanted = one === undefined ? Array.from({ length: shards }, (_, shard) => shard) : [one];
+  for (const shard of wanted) {
+    let from = await startOf(call, stream, shard);
+    while (from !== null && left > 0) {
+      const maxRecords = Math.min(left, 10_000);
+      const page = await stream.read({
+        shard,
+        maxRecords,
+        ...(from === undefined ? {} : { from }),
+      });
+      for (const { offset, payload, time, publisher } of page.records) {
+        const label = flags.has("offsets") ? `${shard}:${offset}` : null;
+        call.printRecord({ shard, offset, time, publisher }, "payload", payload, label);
+      }
+      left -= page.records.length;
+      // A page may be empty because its offsets hold no records, as that of a trim.
+      from = page.next === from ? null : page.next;
+    }
+  }
+}
+
+/** The command. */
+export const READ_COMMAND: Command = {
+  name: "stream read",
+  takes: "STREAM",
+  summary: "print the records of a durable stream, shard by shard, and exit",
+  flags: {
+    from: { takes: "POSITION", summary: "earliest (default) or an offset" },
+    since: { takes: "TIME", summary: "start at the first record at or after this time" },
+    ...SHARD,
+    count: { takes: "N", summary: "stop after N" },
+    offsets: { summary: "prefix each record with SHARD:OFFSET" },
+  },
+  examples: [
+    "stream read orders --count 10",
+    "stream read orders --since 2026-12-31T18:00:00Z --json",
+    "stream read orders --shard 0 --from 17 --offsets",
+  ],
+  run: read,
+};

@@ -1,0 +1,146 @@
+// `felix pub` and `felix sub`. Input without an argument is one record a line; lines that arrive
+// together leave as one batch, so that typing is answered line by line and a file is fast.
+
+import type { FelixClient } from "../../client_types.ts";
+import type { PublishResult } from "../../publish/publish_options.ts";
+import type { FelixEvent } from "../../subscribe/event.ts";
+import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from "../arguments.ts";
+import type { Call } from "../call.ts";
+import type { Command } from "../command.ts";
+import { misused } from "../flags.ts";
+import { copiesOf, lineBatches, whole } from "./input.ts";
+import { bytesMember } from "../output/text.ts";
+
+type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
+
+/** What is to be published, in batches. Checks the flags before anything is read. */
+function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
+  const data = args[1];
+  const file = flags.text("file");
+  const isWhole = flags.has("whole");
+  const copies = flags.count("count");
+  if (data !== undefined && (file !== undefined || isWhole)) {
+    misused("DATA cannot be combined with --file and --whole");
+  }
+  if (data === undefined && !isWhole) {
+    if (copies !== undefined) misused("--count needs DATA or --whole");
+    return lineBatches(host.read(file));
+  }
+  return (async function* () {
+    const one = data === undefined ? await whole(host.read(file)) : new TextEncoder().encode(data);
+    yield* copiesOf(one, copies ?? 1);
+  })();
+}
+
+async function publish(call: Call): Promise<void> {
+  const { flags } = call;
+  const ack = flags.text("ack") ?? "message";
+  if (ack !== "message" && ack !== "none") misused(`--ack is message or none, not ${ack}`);
+  const isIdempotent = flags.has("idempotent");
+  if (isIdempotent && ack === "none") misused("--idempotent needs an ack");
+  const records = recordsOf(call);
+  const options = {
+    ...shardChoiceOf(flags),
+    headers: pairsOf(flags, "header"),
+    recordKey: flags.text("record-key"),
+  };
+  await using client = await call.connect();
+  const stream = client.stream(call.args[0]!);
+  await using producer = isIdempotent ? await stream.producer() : null;
+  const send: Send = producer === null
+    ? (batch) => stream.publishBatch(batch, { ...options, ...(ack === "none" ? { ack } : {}) })
+    : (batch) => producer.publishBatch(batch, options);
+  for await (const batch of records) {
+    const { offset: first, shard } = await send(batch);
+    if (ack === "none") continue;
+    for (let at = 0; at < batch.length; at++) {
+      const offset = first === null ? null : first + BigInt(at);
+      call.print({ shard, offset }, offset === null ? "" : `${offset}\n`);
+    }
+  }
+  await client.flush();
+}
+
+/** An offset is a place in one shard, so the shard has to be clear. */
+async function checkStart(client: FelixClient, stream: string): Promise<void> {
+  const { shards } = await client.stream(stream).routing();
+  if (shards > 1) misused(`${stream} has ${shards} shards: an offset needs --shard`);
+}
+
+/** What scripts are told of an event besides its payload. */
+function membersOf({ shard, offset, recordKey, headers }: FelixEvent): object {
+  const listed = headers.map(([name, value]) => ({ name, ...bytesMember("value", value) }));
+  return {
+    shard,
+    offset,
+    ...(recordKey === undefined ? {} : bytesMember("record_key", recordKey)),
+    ...(listed.length === 0 ? {} : { headers: listed }),
+  };
+}
+
+async function subscribe(call: Call): Promise<void> {
+  const { flags } = call;
+  const [name] = call.args as [string];
+  const format = flags.text("format") ?? "raw";
+  if (!["raw", "offsets", "json"].includes(format)) {
+    misused(`--format is raw, offsets or json, not ${format}`);
+  }
+  const start = readPosition(flags.text("from") ?? "latest");
+  const shard = flags.count("shard");
+  let left = flags.count("count") ?? Infinity;
+  await using client = await call.connect();
+  if (typeof start === "bigint" && shard === undefined) await checkStart(client, name);
+  const shards = shard === undefined ? "all" : [shard];
+  await using subscription = await client.stream(name).subscribeSharded({ start, shards });
+  if (left === 0) return;
+  for await (const event of subscription.events()) {
+    const { offset, payload, droppedBefore } = event;
+    if (droppedBefore > 0n) call.host.err(`felix: ${droppedBefore} records were lost here\n`);
+    const label = format === "offsets" ? `${event.shard}:${offset ?? "-"}` : null;
+    call.printRecord(membersOf(event), "payload", payload, label);
+    if (--left === 0) return;
+  }
+}
+
+/** Commands about records of streams. */
+export const STREAM_COMMANDS: readonly Command[] = [
+  {
+    name: "pub",
+    takes: "STREAM [DATA]",
+    summary: "publish DATA, or each line of stdin; prints offsets",
+    flags: {
+      file: { takes: "FILE", summary: "read this file instead of stdin" },
+      whole: { summary: "publish the whole input as one record" },
+      ...KEY_OR_SHARD,
+      header: { takes: "NAME=VALUE", summary: "a header of every record; may be repeated" },
+      "record-key": { takes: "KEY", summary: "a key to store with every record" },
+      count: { takes: "N", summary: "publish it N times" },
+      ack: { takes: "WHEN", summary: "message (default) or none" },
+      idempotent: { summary: "use an idempotent producer: retries write no duplicates" },
+    },
+    examples: [
+      "pub events hello",
+      "pub events --key customer-7 --file orders.jsonl",
+      "pub events hello --header source=shop --header lang=en",
+      "pub events --whole < picture.png",
+    ],
+    run: publish,
+  },
+  {
+    name: "sub",
+    takes: "STREAM",
+    summary: "print records from all shards as they arrive",
+    flags: {
+      ...FROM,
+      ...SHARD,
+      count: { takes: "N", summary: "stop after N" },
+      format: { takes: "FORMAT", summary: "raw (default), offsets or json" },
+    },
+    examples: [
+      "sub events",
+      "sub events --from earliest --count 10 --format offsets",
+      "sub events --from 17 --shard 0 --json",
+    ],
+    run: subscribe,
+  },
+];

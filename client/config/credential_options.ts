@@ -1,0 +1,58 @@
+// Connect options from a credentials file (spec/client.md §14). Rule: an option that the caller
+// passes wins over the file, and CA certificates add up.
+
+import { InvalidArgumentError, TimeoutError } from "../errors/classes.ts";
+import type { ConnectOptions, CredentialConnectOptions } from "./options.ts";
+import { startTimeout } from "../internal/timeout.ts";
+import { credentialTokens, readCredentials } from "../token/credentials.ts";
+import type { CredentialsSource } from "../token/credentials.ts";
+import type { TokenProvider } from "../token/token_provider.ts";
+
+/** The options that a credential stands for. @throws {InvalidArgumentError} */
+export function credentialOptions(
+  source: CredentialsSource,
+): Partial<ConnectOptions> & { readonly tenant: string; readonly token: TokenProvider } {
+  const { brokers, controlPlanes, tenant, namespace, serverName, ca } = readCredentials(source);
+  return {
+    tenant,
+    token: credentialTokens(source, "felix-broker"),
+    controlPlane: {
+      url: controlPlanes,
+      token: credentialTokens(source, "felix-controlplane"),
+      ...(ca === undefined ? {} : { caCerts: [ca] }),
+    },
+    ...(brokers.length === 0 ? {} : { addresses: brokers }),
+    ...(namespace === undefined ? {} : { namespace }),
+    ...(serverName === undefined ? {} : { serverName }),
+    ...(ca === undefined ? {} : { tls: { caCerts: [ca] } }),
+  };
+}
+
+/**
+ * Complete options, with the first token already fetched, so that a control plane that cannot be
+ * reached is not reported as a refused token.
+ */
+export async function withCredentials(
+  { credentials, ...given }: CredentialConnectOptions,
+): Promise<ConnectOptions> {
+  const operation = "connect";
+  if ((given as Partial<ConnectOptions>).token !== undefined) {
+    throw new InvalidArgumentError({ message: "pass credentials or token, not both", operation });
+  }
+  const own = credentialOptions(credentials);
+  const { addresses = own.addresses, timeoutMs } = given;
+  if (addresses === undefined) {
+    const message = "the credentials name no brokers: pass addresses, or rotate the credential";
+    throw new InvalidArgumentError({ message, operation });
+  }
+  const late = new AbortController();
+  const message = `no token for the credentials within ${timeoutMs} ms`;
+  const stopTimer = timeoutMs === undefined ? null : startTimeout(
+    () => late.abort(new TimeoutError(timeoutMs, { message, operation })),
+    timeoutMs,
+  );
+  const signal = AbortSignal.any([late.signal, given.signal ?? late.signal]);
+  await own.token.token({ signal }).finally(stopTimer);
+  const caCerts = [...own.tls?.caCerts ?? [], ...given.tls?.caCerts ?? []];
+  return { ...own, ...given, addresses, token: own.token, tls: { ...given.tls, caCerts } };
+}

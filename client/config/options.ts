@@ -1,0 +1,172 @@
+// What `connect` takes. Defaults and limits are in `settings.ts`, which turns these into one
+// checked object.
+
+import type { Transport } from "@felix/transport";
+import type { ClientHooks, FelixLogger } from "../hooks.ts";
+import type { ReconnectPolicy } from "../call/retry_policy.ts";
+import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
+import type { CredentialsSource } from "../token/credentials.ts";
+import type { TokenProvider } from "../token/token_provider.ts";
+import type { AckMode } from "../types.ts";
+
+/**
+ * TLS settings. Private CAs are added to the runtime's own roots. They replace them only over TCP
+ * in Deno without `--allow-sys`.
+ */
+export interface TlsOptions {
+  /** Root certificates in PEM. */
+  readonly caCerts?: readonly string[];
+  /** File with root certificates in PEM, read once; needs `--allow-read`. */
+  readonly caFile?: string | URL;
+  /** Client certificate and key in PEM (experimental: depends on the runtime). */
+  readonly clientCert?: { readonly cert: string; readonly key: string };
+  /** Offer the ALPN id `felix/1`; default false, see `spec/wire.md §1.2`. */
+  readonly offerAlpn?: boolean;
+}
+
+/** How many connections and streams to keep. Sizes are maxima: each is opened when needed. */
+export interface PoolOptions {
+  /** Connections of their own for events, caches and publishes, or one for all. */
+  readonly topology?: "perWorkload" | "shared";
+  /** Connections that carry subscriptions; default 8. */
+  readonly event?: { readonly connections?: number };
+  /** Connections (default 8) and streams on each (default 4) that carry cache requests. */
+  readonly cache?: { readonly connections?: number; readonly streamsPerConnection?: number };
+  /** Connections (default 4) and streams on each (default 2) that carry publishes. */
+  readonly publish?: {
+    readonly connections?: number;
+    readonly streamsPerConnection?: number;
+    /** `hashStream` keeps one stream's publishes in order; `roundRobin` does not. */
+    readonly sharding?: "hashStream" | "roundRobin";
+    /** Shards with a stream of their own per broker; default 16. */
+    readonly shardStreams?: number;
+  };
+  /** `shared` topology: connections (default 8) and streams on each (default 1024). */
+  readonly shared?: { readonly maxConnections?: number; readonly streamsPerConnection?: number };
+  /** Open one connection of each kind at connect; default false. */
+  readonly eager?: boolean;
+}
+
+/** Bounds on what may be on its way. */
+export interface FlowLimits {
+  /** Unanswered publishes on a stream whose broker granted no window; default 64. */
+  readonly publishQueueDepth?: number;
+  /** Bytes of publish frames on their way; default 4 MiB. */
+  readonly publishInflightBytes?: number;
+  /** Unanswered cache requests; further ones wait. Default 1024. */
+  readonly cacheInflight?: number;
+  /** Event streams and subscriptions on a connection that wait for each other; default 16384. */
+  readonly eventRouterMaxPending?: number;
+}
+
+/** Settings of {@link connect}. */
+export interface ConnectOptions {
+  /**
+   * `host:port`, several as an array or comma-separated; IPv6 as `[::1]:5000`. Port 5000.
+   * A `wss://` URL, or `ws://` for this machine, selects WebSocket.
+   */
+  readonly addresses: string | readonly string[];
+  /** Tenant that everything happens in. */
+  readonly tenant: string;
+  /** Namespace of handles that name none; default `default`. */
+  readonly namespace?: string;
+  /** Access token, or where it comes from. A function is called again before the token ends. */
+  readonly token: string | TokenProvider | (() => string | Promise<string>);
+  /** Name on every broker's certificate. Default: the host dialled; `localhost` for an IP. */
+  readonly serverName?: string;
+  /** TLS. */
+  readonly tls?: TlsOptions;
+  /** Free text for logs. */
+  readonly clientName?: string;
+  /** Learn about further brokers from the first; default true. */
+  readonly discovery?: boolean;
+  /** Connections and streams. */
+  readonly pools?: PoolOptions;
+  /** Retries. */
+  readonly reconnect?: ReconnectPolicy;
+  /** Bounds. */
+  readonly limits?: FlowLimits;
+  /** Defaults of publishes; `ackOnCommit` asks brokers to answer only after the write. */
+  readonly publish?: { readonly ack?: AckMode; readonly ackOnCommit?: boolean };
+  /** Defaults of subscriptions. */
+  readonly subscribe?: Pick<
+    SubscribeOptions,
+    "buffer" | "onGap" | "onCursorError" | "resumeDeadlineMs"
+  >;
+  /** Ask who published each record; default false. */
+  readonly publishers?: boolean;
+  /** Ask when each record was appended; default false. */
+  readonly times?: boolean;
+  /** Publish the active OpenTelemetry span, if any, as header `traceparent`; default true. */
+  readonly tracing?: boolean;
+  /** Milliseconds for a call; default 30 000. */
+  readonly requestTimeoutMs?: number;
+  /** Milliseconds for the handshake and the first authentication; default 5000. */
+  readonly dialTimeoutMs?: number;
+  /** Milliseconds between keep-alive packets; default 1100, in browsers 10 000. */
+  readonly keepAliveMs?: number;
+  /** Milliseconds of silence until a broker counts as gone; default 3500, in browsers 30 000. */
+  readonly idleTimeoutMs?: number;
+  /** Largest frame payload in bytes, sent or read; default 16 MiB. */
+  readonly maxFrameBytes?: number;
+  /** Log lines; none by default. */
+  readonly logger?: FelixLogger;
+  /** Called as things happen. */
+  readonly hooks?: ClientHooks;
+  /**
+   * How to reach brokers. The default, `auto`, prefers QUIC in Deno with `--unstable-net` and TCP
+   * everywhere else, and falls back to the other one. In browsers, and with a URL among the
+   * addresses, it is WebSocket.
+   */
+  readonly transport?:
+    // With `name`, so that programs that read `transport?.name` still compile.
+    | ("auto" | "quic" | "tcp" | "websocket") & { readonly name?: undefined }
+    | Transport;
+  /**
+   * The WebSocket URL for a broker that is known as `host:port`, such as one that a cluster
+   * advertises; for brokers behind a proxy. Selects WebSocket. Default: that host and port, with
+   * the scheme and path of the first URL in `addresses`.
+   */
+  readonly webSocketUrl?: (broker: { readonly host: string; readonly port: number }) => string;
+  /**
+   * The `host:port` to dial for an address that a cluster advertises, on any transport; for
+   * port-forwards and NAT. `undefined` keeps the address. Not called for those in `addresses`.
+   */
+  readonly mapAddress?: (
+    broker: { readonly host: string; readonly port: number },
+  ) => string | undefined;
+  /** Flow control windows of each connection. Those of Deno's built-in QUIC cannot be set. */
+  readonly windows?: {
+    /** Unread bytes of all streams together; over TCP no limit of its own by default. */
+    readonly connectionBytes?: number;
+    /** Unread bytes of one stream; over TCP 2 MiB by default, at most `connectionBytes / 8`. */
+    readonly streamBytes?: number;
+    /** Bytes that may wait for the socket; TCP only, default 512 KiB. */
+    readonly sendBytes?: number;
+  };
+  /** Where `{ create: true }` creates things. Credentials and `.felix/dev.json` supply it. */
+  readonly controlPlane?: ControlPlaneAccess;
+  /** Gives up connecting; has no effect afterwards. */
+  readonly signal?: AbortSignal;
+  /** Milliseconds for connecting, retries included. Default none: `reconnect` says when it ends. */
+  readonly timeoutMs?: number;
+}
+
+/** How to reach the control plane. */
+export interface ControlPlaneAccess {
+  /** Its URL, or those of its members. */
+  readonly url: string | readonly string[];
+  /** A token for the audience `felix-controlplane`. */
+  readonly token: string | TokenProvider;
+  /** Root certificates of a private control plane, in PEM; not in browsers. */
+  readonly caCerts?: readonly string[];
+}
+
+/** Settings of {@link connect} with a credential in place of addresses, tenant, CA and token. */
+export interface CredentialConnectOptions extends Partial<Omit<ConnectOptions, "token">> {
+  /**
+   * Path of a file that `felix credential create` wrote, or its parsed contents. Other options win
+   * over it. The file is read again for each token, so it can be replaced while the client runs.
+   */
+  readonly credentials: CredentialsSource;
+}

@@ -1,0 +1,242 @@
+// Authenticates one stream: `auth` goes out, nothing else until the answer is there. A refused
+// token is replaced once, on a fresh stream, if the provider has another one (spec/wire.md §3.1,
+// spec/client.md §14).
+
+import {
+  decodeMessage,
+  encodeMessage,
+  FLAG_EXTENDED,
+  HEADER_BYTES,
+  ORIGINAL_FLAGS,
+} from "@felix/wire";
+import type { AuthOkMessage, ErrorMessage } from "@felix/wire";
+import { errorFromRefusal } from "../errors/broker_failure.ts";
+import { AuthError, ConnectionError, ProtocolError } from "../errors/classes.ts";
+import type { FelixError } from "../errors/felix_error.ts";
+import type { Negotiated } from "../config/features.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { remainingMs, tokenLife } from "../token/token_life.ts";
+import type { Channel, ChannelUser } from "./channel.ts";
+import type { ClientCore } from "./client_core.ts";
+import { refusalOf } from "./refusal.ts";
+
+/** Largest frame that a broker reads from a stream before `auth` (spec/wire.md §1.6). */
+const MAX_AUTH_BYTES = 65_536;
+/** Minimum time between two looks for a newer token for one stream. */
+const RENEW_MS = 5000;
+/** How long a provider may take. */
+const TOKEN_TIMEOUT_MS = 30_000;
+const EXPIRED = "the token has expired by the broker's clock, and its provider has no newer one";
+
+/** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
+const PLAIN: Negotiated = {
+  flags: ORIGINAL_FLAGS,
+  features: 0,
+  featuresHigh: 0,
+  publishWindow: 0,
+  listenerPorts: [],
+};
+
+function negotiated(message: AuthOkMessage): Negotiated {
+  const features = (message.server_features ?? 0) >>> 0;
+  const extended = (features & 0x8000_0000) !== 0;
+  return {
+    flags: message.server_flags,
+    features,
+    featuresHigh: extended ? (message.server_features_hi ?? 0) >>> 0 : 0,
+    extensions: (message.server_flags & FLAG_EXTENDED) === 0 ? 0 : message.server_flags_ext ?? 0,
+    publishWindow: message.publish_window ?? 0,
+    listenerPorts: message.listener_ports ?? [],
+  };
+}
+
+function refused(message: ErrorMessage, broker: string): FelixError {
+  const context = { operation: "connect", broker };
+  if (message.code === undefined) {
+    return new AuthError("unauthenticated", { message: message.message, ...context });
+  }
+  if (message.code === "draining") {
+    return new ConnectionError("auth", {
+      message: message.message,
+      ...context,
+      brokerCode: message.code,
+      retry: "retry",
+    });
+  }
+  return errorFromRefusal(refusalOf(message), context);
+}
+
+class AuthStage implements ChannelUser {
+  readonly answer: Promise<Negotiated>;
+  readonly #channel: Channel;
+  #resolve!: (value: Negotiated) => void;
+  #reject!: (error: unknown) => void;
+
+  constructor(channel: Channel) {
+    this.#channel = channel;
+    this.answer = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    this.answer.catch(() => undefined);
+  }
+
+  onFrame(flags: number, payload: Uint8Array): void {
+    const message = flags === 0 ? decodeMessage(payload) : null;
+    switch (message?.type) {
+      case "auth_ok":
+        return this.#resolve(negotiated(message));
+      case "ok":
+        return this.#resolve(PLAIN);
+      case "error":
+        return this.#reject(refused(message, this.#channel.broker));
+      default:
+        throw new ProtocolError({
+          message: `auth was answered with ${message?.type ?? `flags ${flags}`}`,
+          operation: "connect",
+          broker: this.#channel.broker,
+        });
+    }
+  }
+
+  onEnd(cause: unknown): void {
+    this.#reject(
+      cause instanceof ProtocolError ? cause : new ConnectionError("auth", {
+        message: "the stream ended before auth was answered",
+        operation: "connect",
+        broker: this.#channel.broker,
+        cause: cause ?? undefined,
+      }),
+    );
+  }
+}
+
+async function authenticateOnce(
+  core: ClientCore,
+  open: () => Promise<Channel>,
+  token: string,
+  more: number,
+): Promise<Channel> {
+  const { offer, tenant } = core.settings;
+  const channel = await open();
+  const stage = new AuthStage(channel);
+  encodeMessage({
+    type: "auth",
+    tenant_id: tenant,
+    // Whoever kept it in a file has most likely kept the end of a line as well.
+    token: token.trim(),
+    ...offer,
+    client_features: (offer.client_features | more) >>> 0,
+  }, channel.out);
+  const bytes = channel.queuedBytes - HEADER_BYTES;
+  if (bytes > MAX_AUTH_BYTES) {
+    const error = new AuthError("unauthenticated", {
+      message: `the token of ${token.length} characters is too long: brokers read at most ` +
+        `${MAX_AUTH_BYTES} bytes before authentication, and this would be ${bytes}`,
+      operation: "connect",
+      broker: channel.broker,
+    });
+    channel.abandon(error);
+    throw error;
+  }
+  channel.start(stage);
+  channel.flushSoon();
+  try {
+    channel.negotiated = await stage.answer;
+    const life = tokenLife(token);
+    const leftMs = life === null ? Infinity : remainingMs(life, Date.now());
+    channel.credential = { token, renewAtMs: monotonicMs() + Math.max(leftMs, RENEW_MS) };
+    return channel;
+  } catch (error) {
+    channel.abandon(error);
+    throw error;
+  }
+}
+
+/**
+ * Opens a stream with `open` and authenticates it.
+ * @throws {AuthError} the token was refused
+ * @throws {ConnectionError} no answer, or the broker is draining
+ */
+export async function authenticate(
+  core: ClientCore,
+  open: () => Promise<Channel>,
+  more = 0,
+): Promise<Channel> {
+  try {
+    const channel = await authenticateWithRenewal(core, open, more);
+    core.hooks.setStatus("connected");
+    return channel;
+  } catch (error) {
+    if (error instanceof AuthError) core.hooks.setStatus("disconnected", error);
+    throw error;
+  }
+}
+
+async function authenticateWithRenewal(
+  core: ClientCore,
+  open: () => Promise<Channel>,
+  more: number,
+): Promise<Channel> {
+  for (let token = await askForToken(core), isRenewed = false;; isRenewed = true) {
+    try {
+      return await authenticateOnce(core, open, token, more);
+    } catch (error) {
+      if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
+      core.tokens.invalidate?.(token);
+      const other = isRenewed ? token : await askForToken(core);
+      if (other === token) {
+        throw isOverdue(core, token, error) ? awaitingToken(EXPIRED, error) : error;
+      }
+      token = other;
+    }
+  }
+}
+
+/** Whether a source that can replace its token is late in doing so, or a clock is wrong. */
+function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): boolean {
+  if (tokens.invalidate === undefined) return false;
+  // Older brokers give no reason.
+  return refusal.detail?.reason === "token_expired" ||
+    (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
+}
+
+/** No usable token yet, which is no refusal: the next attempt asks again. */
+export function awaitingToken(message: string, cause: unknown): AuthError {
+  const detail = { reason: "token_unavailable" };
+  const init = { message, operation: "connect", detail, retryable: true, cause };
+  return new AuthError("unauthenticated", init);
+}
+
+/** Supersedes a stream whose token has expired, before the broker's leeway ends and cuts it off. */
+export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number): void {
+  const { credential } = channel;
+  if (credential === null || nowMs < credential.renewAtMs || !channel.usable) return;
+  credential.renewAtMs = nowMs + RENEW_MS;
+  askForToken(core).then((token) => channel.isSuperseded ||= token !== credential.token, () => {});
+}
+
+/** A provider ends the client's readers and workers only by throwing an `AuthError` itself. */
+async function askForToken(core: ClientCore): Promise<string> {
+  const late = new AbortController();
+  // Node 20 has no `Promise.withResolvers`.
+  let reject: (reason: unknown) => void;
+  const timedOut = new Promise<never>((_, rejectIt) => reject = rejectIt);
+  const cancel = (): void => {
+    late.abort(new Error(core.closed ? "the client is closed" : "it did not respond in time"));
+    reject(late.signal.reason);
+  };
+  const stopTimer = backgroundTimeout(cancel, TOKEN_TIMEOUT_MS);
+  core.tokenWaits.add(cancel);
+  try {
+    const token = await Promise.race([core.tokens.token({ signal: late.signal }), timedOut]);
+    if (typeof token === "string") return token;
+    throw new TypeError("a token is a string");
+  } catch (cause) {
+    if (cause instanceof AuthError && !cause.retryable) throw cause;
+    throw awaitingToken("the token provider gave no token", cause);
+  } finally {
+    stopTimer();
+    core.tokenWaits.delete(cancel);
+  }
+}

@@ -1,0 +1,244 @@
+// One broker as this client sees it: its address, its connections by kind, and what it serves.
+// Connections are opened when needed, and whoever closes a broker waits until they have ended.
+
+import type { CloseInfo } from "@felix/transport";
+import type { BrokerAddress } from "../internal/address.ts";
+import type { Negotiated } from "../config/features.ts";
+import { ClosedError, ConnectionError } from "../errors/classes.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import type { ConnectionRole } from "../types.ts";
+import type { ClientCore } from "./client_core.ts";
+import { dial } from "./connection.ts";
+import type { Link } from "./connection.ts";
+import { LinkPool } from "./connection_pool.ts";
+
+/** What a stream is opened for. */
+export type Workload = Exclude<ConnectionRole, "shared">;
+
+/** Subscriptions from which another event connection is opened. */
+const EVENT_BUSY = 64;
+/** Patience of the first dial after a broker was lost. */
+const REDIAL_MS = 1500;
+/** A dial that takes longer than this suggests that the broker is down. */
+const SLOW_DIAL_MS = 400;
+const OUT_OF_REACH =
+  "This client reaches none of the other addresses that the cluster advertises, " +
+  "as through a port-forward or load balancer. Make every broker reachable, and translate its " +
+  "address with the option mapAddress or webSocketUrl, or set its FELIX_CLIENT_ADVERTISE_ADDR";
+
+interface Dial {
+  readonly startedMs: number;
+  readonly abort: AbortController;
+}
+
+/** One broker. */
+export class Broker {
+  /** Where it is. */
+  readonly address: BrokerAddress;
+  /** What it serves, as last told; `null` before the first connection. */
+  negotiated: Negotiated | null = null;
+  /** Whether the last thing heard was that it is shutting down, or that it cannot be reached. */
+  suspect = false;
+  /** When it was lost, or said that it goes, on the monotonic clock. */
+  lostMs = -Infinity;
+  /** When it was last found to have lost a shard to another broker, on the monotonic clock. */
+  replacedMs = -Infinity;
+  /** What came of the last attempt to connect, unless that worked; `null` before the first. */
+  trouble: string | null = null;
+  /** It has never been connected, and a dial failed while another broker was connected. */
+  isUnreached = false;
+  readonly #core: ClientCore;
+  readonly #isUnproven: () => boolean;
+  readonly #pools: ReadonlyMap<ConnectionRole, LinkPool>;
+  readonly #closing = new AbortController();
+  readonly #dials = new Map<Promise<unknown>, Dial>();
+  #nextPort = 0;
+  #dialFailedMs = -Infinity;
+  /** It was lost and has not been dialled since. */
+  #isLost = false;
+
+  /** `isUnproven`: whether nothing suggests that this client can reach the address. */
+  constructor(core: ClientCore, address: BrokerAddress, isUnproven: () => boolean) {
+    this.#core = core;
+    this.#isUnproven = isUnproven;
+    this.address = address;
+    const { pools } = core.settings;
+    const pool = (role: ConnectionRole, maximum: number, busyLoad: number): LinkPool =>
+      new LinkPool({ maximum, busyLoad, dial: () => this.#dialInReach(role) });
+    this.#pools = pools.shared
+      ? new Map([["shared", pool("shared", pools.sharedConnections, pools.sharedStreams)]])
+      : new Map<ConnectionRole, LinkPool>([
+        ["event", pool("event", pools.eventConnections, EVENT_BUSY)],
+        ["cache", pool("cache", pools.cacheConnections, pools.cacheStreams)],
+        ["publish", pool("publish", pools.publishConnections, Infinity)],
+      ]);
+  }
+
+  /** The connections for a workload. */
+  pool(workload: Workload): LinkPool {
+    return this.#pools.get("shared") ?? this.#pools.get(workload)!;
+  }
+
+  /** All connections. */
+  get links(): Link[] {
+    return [...this.#pools.values()].flatMap((pool) => [...pool.links]);
+  }
+
+  /** Whether a connection to it is open. */
+  get connected(): boolean {
+    for (const pool of this.#pools.values()) if (pool.anyOpen !== undefined) return true;
+    return false;
+  }
+
+  /** Any open connection, or a new one. */
+  async anyLink(): Promise<Link> {
+    for (const pool of this.#pools.values()) {
+      const open = pool.anyOpen;
+      if (open !== undefined) return open;
+    }
+    return await this.pool("publish").acquire();
+  }
+
+  /** Closes everything and gives up what is being opened; resolves once it has ended. */
+  async close(): Promise<void> {
+    this.#closing.abort(new ClosedError({ message: "client closed", operation: "connect" }));
+    for (const { abort } of this.#dials.values()) abort.abort(this.#closing.signal.reason);
+    const { links } = this;
+    for (const link of links) link.close();
+    await Promise.all([...this.#dials.keys(), ...links.map((link) => link.ended)]);
+  }
+
+  /** Whether a connection attempt is taking unusually long. */
+  get hasSlowDial(): boolean {
+    return this.#slowDials().length > 0;
+  }
+
+  /**
+   * Fails slow connection attempts that began before the broker was lost or replaced as a leader,
+   * so that the calls waiting for them are routed again.
+   */
+  cancelOutdatedDials(): void {
+    const broker = this.address.text;
+    for (const { abort, startedMs } of this.#slowDials()) {
+      if (startedMs >= Math.max(this.replacedMs, this.connected ? -Infinity : this.lostMs)) {
+        continue;
+      }
+      const message = `${broker} does not answer`;
+      abort.abort(new ConnectionError("dial", { message, operation: "connect", broker }));
+    }
+  }
+
+  #slowDials(): Dial[] {
+    return [...this.#dials.values()]
+      .filter(({ startedMs }) => monotonicMs() - startedMs >= SLOW_DIAL_MS);
+  }
+
+  /** Whether the network, not an outage, seems to be in the way: calls do not wait for a dial. */
+  get isOutOfReach(): boolean {
+    return this.isUnreached && this.#isUnproven();
+  }
+
+  /** The failure of a call that needs this broker while it is out of reach. */
+  outOfReachError(): ConnectionError {
+    this.probe(0);
+    const message = `${this.trouble}. ${OUT_OF_REACH}`;
+    const broker = this.address.text;
+    return new ConnectionError("dial", { message, operation: "connect", broker });
+  }
+
+  /** Dials an unreached broker in the background, at least `pauseMs` after the last failure. */
+  probe(pauseMs: number): void {
+    if (this.#core.closed || this.#dials.size > 0) return;
+    if (monotonicMs() - this.#dialFailedMs < pauseMs) return;
+    this.#dial("publish").then((link) => link.retire(), () => undefined);
+  }
+
+  async #dialInReach(role: ConnectionRole): Promise<Link> {
+    if (this.isOutOfReach) throw this.outOfReachError();
+    return await this.#dial(role);
+  }
+
+  #dial(role: ConnectionRole): Promise<Link> {
+    const abort = this.#closing.signal.aborted ? this.#closing : new AbortController();
+    const dialling = this.#dialNow(role, abort.signal);
+    const settled = dialling.then(() => undefined, () => undefined);
+    this.#dials.set(settled, { startedMs: monotonicMs(), abort });
+    void settled.then(() => this.#dials.delete(settled));
+    return dialling;
+  }
+
+  async #dialNow(role: ConnectionRole, signal: AbortSignal): Promise<Link> {
+    const { dialTimeoutMs } = this.#core.settings;
+    this.trouble ??= `${this.address.text} has not answered yet`;
+    try {
+      // It is gone rather than slow, and others may have its shards by now.
+      const timeoutMs = this.#isLost ? Math.min(REDIAL_MS, dialTimeoutMs) : dialTimeoutMs;
+      this.#isLost = false;
+      const target = { address: this.address, port: this.#port(), role, timeoutMs };
+      const link = await dial(this.#core, { ...target, signal }, {
+        onClosed: (link, info) => this.#onClosed(link, info),
+        onDistrusted: () => this.#lost(),
+      });
+      this.negotiated = link.negotiated;
+      this.suspect = false;
+      this.isUnreached = false;
+      this.trouble = null;
+      return link;
+    } catch (error) {
+      this.trouble = error instanceof Error ? error.message : String(error);
+      if (error instanceof ConnectionError) {
+        this.suspect = true;
+        this.#dialFailedMs = monotonicMs();
+        this.isUnreached ||= this.negotiated === null && error.phase === "dial" &&
+          this.#core.counters.connections.open > 0;
+        this.#reportIfCutOff(error);
+      }
+      throw error;
+    }
+  }
+
+  #reportIfCutOff(error: ConnectionError): void {
+    const { counters, hooks } = this.#core;
+    if (counters.connections.open === 0) hooks.setStatus("disconnected", error);
+  }
+
+  #lost(): void {
+    this.suspect = true;
+    this.#isLost = true;
+    this.lostMs = monotonicMs();
+  }
+
+  /** Ports that the broker listens on are used in turn, on the host that was reached. */
+  #port(): number {
+    const more = this.negotiated?.listenerPorts ?? [];
+    const ports = [this.address.port, ...more.filter((port) => port !== this.address.port)];
+    return ports[this.#nextPort++ % ports.length]!;
+  }
+
+  #onClosed(link: Link, info: CloseInfo): void {
+    for (const pool of this.#pools.values()) pool.remove(link);
+    const { counters, hooks } = this.#core;
+    counters.connections.open--;
+    counters.connections.closed++;
+    const error = info.by === "local" ? null : new ConnectionError("request", {
+      message: `connection ${info.by === "lost" ? "lost" : "closed by the broker"}`,
+      operation: "connect",
+      broker: link.broker,
+    });
+    hooks.call("onDisconnect", {
+      broker: link.broker,
+      role: link.role,
+      code: info.applicationCode,
+      reason: info.reason,
+      ...error && { error },
+    });
+    if (error !== null) this.#reportIfCutOff(error);
+    hooks.log("debug", "disconnected", {
+      broker: link.broker,
+      role: link.role,
+      code: info.applicationCode,
+      reason: info.reason,
+    });
+    if (info.by !== "local" && !this.connected) this.#lost();
+  }
+}

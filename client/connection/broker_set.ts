@@ -1,0 +1,162 @@
+// The brokers that this client knows and which of them is the entry, the one that requests for no
+// particular shard go to. The rule: seeds are never forgotten, everything else is what the entry
+// last told; and after a failure the other brokers are tried before the one that failed
+// (spec/client.md §12.1, §12.2).
+
+import { parseToldAddress } from "../internal/address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import { ClosedError, ConnectionError } from "../errors/classes.ts";
+import type { BrokerInfo, ConnectionInfo } from "../types.ts";
+import { Broker } from "./broker.ts";
+import type { ClientCore } from "./client_core.ts";
+import { firstToAnswer } from "./first_to_answer.ts";
+
+/** The brokers of one client. */
+export class Fleet {
+  readonly #core: ClientCore;
+  readonly #seeds: readonly BrokerAddress[];
+  readonly #brokers = new Map<string, Broker>();
+  readonly #onEntryChanged: (entry: Broker) => void;
+  #discovered: readonly BrokerInfo[] = [];
+  #entry: Broker;
+  #reaching: Promise<Broker> | null = null;
+
+  /** Knows the seeds; `onEntryChanged` is told about every connection to a new entry. */
+  constructor(core: ClientCore, onEntryChanged: (entry: Broker) => void) {
+    this.#core = core;
+    this.#seeds = core.settings.addresses;
+    this.#onEntryChanged = onEntryChanged;
+    this.#entry = this.broker(this.#seeds[0]!);
+  }
+
+  /** The entry broker, connected or not. */
+  get entry(): Broker {
+    return this.#entry;
+  }
+
+  /** Brokers that were told by the entry. */
+  get discovered(): readonly BrokerInfo[] {
+    return this.#discovered;
+  }
+
+  /** All connections. */
+  connections(): ConnectionInfo[] {
+    return [...this.#brokers.values()].flatMap((broker) => broker.links.map((link) => link.info()));
+  }
+
+  /** All brokers that a connection was opened to or tried. */
+  get brokers(): IterableIterator<Broker> {
+    return this.#brokers.values();
+  }
+
+  /** Addresses that a client may use: discovered ones and seeds. */
+  endpoints(): BrokerAddress[] {
+    const all = new Map<string, BrokerAddress>();
+    for (const { addr } of this.#discovered) {
+      const address = parseToldAddress(addr);
+      if (address !== null) all.set(address.text, address);
+    }
+    for (const seed of this.#seeds) all.set(seed.text, seed);
+    return [...all.values()];
+  }
+
+  /** Replaces what was discovered. */
+  discover(brokers: readonly BrokerInfo[]): void {
+    this.#discovered = brokers;
+  }
+
+  /** Address of a node by name; `null` when it is not known. */
+  addressOfNode(nodeId: string): BrokerAddress | null {
+    const found = this.#discovered.find((info) => info.nodeId === nodeId);
+    return parseToldAddress(found?.addr);
+  }
+
+  /** The broker at an address. */
+  broker(address: BrokerAddress): Broker {
+    let broker = this.#brokers.get(address.text);
+    if (broker === undefined) {
+      broker = new Broker(this.#core, address, () => this.#isUnproven(address));
+      this.#brokers.set(address.text, broker);
+    }
+    return broker;
+  }
+
+  /** Whether an address is only advertised, and no such address has ever been reached. */
+  #isUnproven(address: BrokerAddress): boolean {
+    const isSeed = ({ text }: BrokerAddress) => this.#seeds.some((seed) => seed.text === text);
+    return !isSeed(address) &&
+      [...this.#brokers.values()].every((each) => each.negotiated === null || isSeed(each.address));
+  }
+
+  /**
+   * A connected entry broker. Tries the present one first unless it is suspect, then the others.
+   * @throws {AuthError} a token was refused; no further broker is tried
+   * @throws {ConnectionError} nobody could be reached
+   */
+  async reach(): Promise<Broker> {
+    if (this.#entry.connected && !this.#entry.suspect) return this.#entry;
+    return await (this.#reaching ??= this.#reachAny().finally(() => this.#reaching = null));
+  }
+
+  /** What came of each broker that was tried, for people. */
+  get troubles(): string[] {
+    return [...this.#brokers.values()].flatMap(({ trouble }) => trouble ?? []);
+  }
+
+  async #reachAny(): Promise<Broker> {
+    const order = this.#order();
+    try {
+      const broker = await firstToAnswer(order, async (broker, isLate) => {
+        if (this.#core.closed) throw this.#closed();
+        const link = await broker.anyLink();
+        if (isLate()) link.retireUnused();
+        return broker;
+      });
+      this.useAsEntry(broker);
+      return broker;
+    } catch (error) {
+      if (!(error instanceof ConnectionError) || order.length === 1) throw error;
+      throw new ConnectionError(error.phase, {
+        message: `no broker could be reached: ${this.troubles.join("; ")}`,
+        operation: "connect",
+        cause: error,
+      });
+    }
+  }
+
+  /** Closes all connections; resolves once they have ended. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#brokers.values()].map((broker) => broker.close()));
+  }
+
+  #order(): Broker[] {
+    const entry = this.#entry;
+    return entry.suspect ? [...this.others(), entry] : [entry, ...this.#othersInOrder()];
+  }
+
+  #othersInOrder(): Broker[] {
+    return this.endpoints().map((address) => this.broker(address))
+      .filter((broker) => broker !== this.#entry);
+  }
+
+  /** Every known broker except the entry, in random order. */
+  others(): Broker[] {
+    const others = this.#othersInOrder();
+    for (let at = others.length - 1; at > 0; at--) {
+      const with_ = Math.floor(this.#core.random() * (at + 1));
+      [others[at], others[with_]] = [others[with_]!, others[at]!];
+    }
+    return others;
+  }
+
+  /** Makes a connected broker the entry. */
+  useAsEntry(broker: Broker): void {
+    broker.suspect = false;
+    this.#entry = broker;
+    this.#onEntryChanged(broker);
+  }
+
+  #closed(): ClosedError {
+    return new ClosedError({ message: "client closed", operation: "connect" });
+  }
+}

@@ -1,0 +1,377 @@
+// One QUIC connection to one broker. The rule: it is opened together with one authenticated stream
+// (a broker drops connections that stay silent), and once retired it takes nothing new and closes
+// itself when the last thing it carries has ended.
+
+import type { CloseInfo, Connection } from "@felix/transport";
+import { isIpLiteral } from "../internal/address.ts";
+import type { BrokerAddress } from "../internal/address.ts";
+import { CallGuard } from "../call/call_guard.ts";
+import { ClosedError, ConnectionError, TimeoutError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { servedFeatures } from "../config/features.ts";
+import type { Negotiated } from "../config/features.ts";
+import { LONGEST_TIMER_MS } from "../internal/timeout.ts";
+import type { ConnectionInfo, ConnectionRole } from "../types.ts";
+import { authenticate, awaitingToken, renewIfExpired } from "./authenticate.ts";
+import { Channel } from "./channel.ts";
+import type { ClientCore } from "./client_core.ts";
+import { EventRouter } from "./event_router.ts";
+import { endpointFor } from "./endpoint.ts";
+import { hedgedDial, isUnreachable } from "./hedged_dial.ts";
+
+/** Streams that a broker may open towards us at once: one per subscription (trap 1). */
+const MAX_EVENT_STREAMS = 4096;
+/** Half of a broker's default idle timeout for TCP clients. */
+const TCP_STALL_MS = 30_000;
+/** How QUIC and TLS report a refusal before the handshake, which cannot carry a reason. */
+const TURNED_AWAY = /refused to accept a new connection|disconnected before secure TLS/;
+const TURNED_AWAY_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shutting down";
+
+/** Who is told about a connection. */
+export interface LinkObserver {
+  /** It has ended. */
+  onClosed(link: Link, info: CloseInfo): void;
+  /** It gave no proper answer: other brokers come first from now on. */
+  onDistrusted(): void;
+}
+
+/** An open connection. */
+export class Link {
+  /** Address of the broker, canonical. */
+  readonly broker: string;
+  /** What it is used for. */
+  readonly role: ConnectionRole;
+  /** Matches subscriptions and event streams. */
+  readonly router: EventRouter;
+  /** Subscriptions it carries. */
+  subscriptions = 0;
+  readonly #core: ClientCore;
+  readonly #connection: Connection;
+  readonly #openedAt = new Date();
+  readonly #channels = new Set<Channel>();
+  readonly #observer: LinkObserver;
+  #spare: Channel | null = null;
+  #negotiated: Negotiated | null = null;
+  #state: ConnectionInfo["state"] = "open";
+  #opening = 0;
+
+  /** Use `dial`. */
+  constructor(options: {
+    core: ClientCore;
+    broker: string;
+    role: ConnectionRole;
+    connection: Connection;
+    observer: LinkObserver;
+  }) {
+    this.broker = options.broker;
+    this.role = options.role;
+    this.#core = options.core;
+    this.#connection = options.connection;
+    this.#observer = options.observer;
+    const { maxFrameBytes, eventRouterMaxPending } = options.core.settings;
+    this.router = new EventRouter({
+      broker: options.broker,
+      maxFrameBytes,
+      maxPending: eventRouterMaxPending,
+      dropped: (reason) => this.#core.hooks.log("warn", reason, { broker: this.broker }),
+    });
+    options.connection.closed.then((info) => this.#ended(info));
+    void this.#acceptEvents();
+  }
+
+  /** Whether new streams may be opened. */
+  get open(): boolean {
+    return this.#state === "open";
+  }
+
+  /** What the broker serves, as the first stream was told. */
+  get negotiated(): Negotiated | null {
+    return this.#negotiated;
+  }
+
+  /** Streams and subscriptions it carries. */
+  get load(): number {
+    return this.#channels.size + this.subscriptions + this.#opening;
+  }
+
+  /** What a user of the client sees. */
+  info(): ConnectionInfo {
+    return {
+      broker: this.broker,
+      role: this.role,
+      streams: this.#channels.size + this.subscriptions - (this.#spare === null ? 0 : 1),
+      state: this.#state,
+      openedAt: this.#openedAt,
+    };
+  }
+
+  /**
+   * An authenticated stream: the one opened while dialling, or a new one. `more`: features that it
+   * offers on top of the client's.
+   */
+  async openChannel(more = 0): Promise<Channel> {
+    if (more === 0) {
+      const spare = this.#spare;
+      this.#spare = null;
+      if (spare?.usable) return spare;
+      void spare?.finish();
+    }
+    this.#opening++;
+    try {
+      return await authenticate(this.#core, () => this.#openStream(), more);
+    } catch (error) {
+      if (error instanceof FelixError && error.brokerCode === "draining") this.distrust();
+      throw error;
+    } finally {
+      this.#opening--;
+      this.#closeIfIdle();
+    }
+  }
+
+  /** Authenticates the first stream and keeps it for the first user. */
+  async begin(): Promise<Negotiated> {
+    const channel = await authenticate(this.#core, () => this.#openStream());
+    this.#spare = channel;
+    channel.user = {
+      onFrame: () => undefined,
+      onEnd: () => {
+        if (this.#spare === channel) this.#spare = null;
+      },
+    };
+    return this.#negotiated = channel.negotiated!;
+  }
+
+  /** Looks after time limits and expired tokens. */
+  sweep(nowMs: number): void {
+    this.router.sweep(nowMs);
+    for (const channel of this.#channels) renewIfExpired(this.#core, channel, nowMs);
+  }
+
+  /** Retires the connection if the broker may have dropped it while the event loop was blocked. */
+  afterStall(blockedMs: number): void {
+    if (!this.#connection.isTcp || blockedMs > TCP_STALL_MS) this.retire();
+  }
+
+  /** Takes nothing new from now on; closes when what it carries has ended. */
+  retire(): void {
+    if (this.#state !== "open") return;
+    this.#state = "draining";
+    this.#closeIfIdle();
+  }
+
+  /** Closes it unless somebody else has come to use it: whoever asked for it has another. */
+  retireUnused(): void {
+    // Others that waited for it begin in this turn.
+    setTimeout(() => {
+      if (this.#opening === 0 && this.info().streams === 0) this.retire();
+    });
+  }
+
+  /** It gave no proper answer (or said that it drains): nothing new goes this way. */
+  distrust(): void {
+    this.#observer.onDistrusted();
+    this.retire();
+  }
+
+  /** A subscription on it has ended. */
+  subscriptionEnded(): void {
+    this.subscriptions--;
+    this.#closeIfIdle();
+  }
+
+  /** Closes it at once. */
+  close(applicationCode = 0, reason = "client closed"): void {
+    this.#connection.close(applicationCode, reason);
+  }
+
+  /** Resolves once it has ended. */
+  get ended(): Promise<CloseInfo> {
+    return this.#connection.closed;
+  }
+
+  async #openStream(): Promise<Channel> {
+    const { maxFrameBytes } = this.#core.settings;
+    try {
+      const stream = await this.#connection.openBidirectional();
+      const channel = new Channel(stream, {
+        broker: this.broker,
+        maxFrameBytes,
+        distrust: () => this.distrust(),
+        closed: (ended) => {
+          this.#channels.delete(ended);
+          this.#closeIfIdle();
+        },
+      });
+      this.#channels.add(channel);
+      return channel;
+    } catch (cause) {
+      throw new ConnectionError("request", {
+        message: "no stream could be opened",
+        operation: "connect",
+        broker: this.broker,
+        cause,
+      });
+    }
+  }
+
+  async #acceptEvents(): Promise<void> {
+    for (;;) {
+      const stream = await this.#connection.acceptUnidirectional().catch(() => null);
+      if (stream === null) return;
+      void this.router.accept(stream);
+    }
+  }
+
+  #closeIfIdle(): void {
+    if (this.#state !== "draining") return;
+    if (this.#spare !== null) this.#spare.abandon(null);
+    if (this.#channels.size + this.subscriptions + this.#opening === 0) this.close(0, "retired");
+  }
+
+  #ended(info: CloseInfo): void {
+    this.#state = "closed";
+    this.router.close();
+    const cause = new ConnectionError("request", {
+      message: `connection ${info.by === "lost" ? "lost" : `closed by ${info.by}`}` +
+        (info.reason === "" ? "" : `: ${info.reason}`),
+      operation: "connect",
+      broker: this.broker,
+    });
+    for (const channel of [...this.#channels]) channel.abandon(cause);
+    this.#observer.onClosed(this, info);
+  }
+}
+
+/** The failure of a connection or stream that was gone before it could be used. */
+export function endedAtOnce(operation: string, broker: string): ConnectionError {
+  const message = "the broker closed the connection immediately";
+  return new ConnectionError("request", { message, operation, broker });
+}
+
+function serverNameFor(core: ClientCore, host: string): string {
+  return core.settings.serverName ?? (isIpLiteral(host) ? "localhost" : host);
+}
+
+function dialFailure(error: unknown, broker: string): FelixError {
+  if (error instanceof FelixError) return error;
+  const code = (error as { code?: unknown } | null)?.code;
+  const text = error instanceof Error ? error.message : String(error);
+  const hint = TURNED_AWAY.test(text) ? `; ${TURNED_AWAY_HINT}` : "";
+  return new ConnectionError(code === "handshake_failed" ? "handshake" : "dial", {
+    message: `cannot connect to ${broker}: ${text}${hint}`,
+    operation: "connect",
+    broker,
+    cause: error,
+  });
+}
+
+async function connectTransport(
+  core: ClientCore,
+  address: BrokerAddress,
+  port: number,
+  signal: AbortSignal,
+): Promise<Connection> {
+  const { settings } = core;
+  const { host, port: dialledPort, webSocket } = endpointFor(settings, address, port);
+  return await settings.transport.connect({
+    hostname: host,
+    port: dialledPort,
+    // A port-forward or TCP proxy passes on the broker's own certificate.
+    serverName: serverNameFor(core, webSocket === undefined ? address.host : host),
+    ...(webSocket === undefined ? {} : { webSocket }),
+    ...settings.windows,
+    alpn: settings.alpn,
+    keepAliveMs: settings.keepAliveMs,
+    idleTimeoutMs: settings.idleTimeoutMs,
+    maxUnidirectionalStreams: MAX_EVENT_STREAMS,
+    // The whole attempt is limited by `dial`; this is what a timer of the engine can take.
+    handshakeTimeoutMs: Math.min(settings.dialTimeoutMs, LONGEST_TIMER_MS),
+    caCerts: settings.caCerts(),
+    ...(settings.clientCert === undefined ? {} : { clientCertificate: settings.clientCert }),
+    signal,
+  });
+}
+
+/** Where a connection is to go. */
+export interface DialTarget {
+  readonly address: BrokerAddress;
+  readonly port: number;
+  readonly role: ConnectionRole;
+  /** For the handshake and the first authentication. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Opens a connection and its first authenticated stream.
+ * @throws {ConnectionError} `detail.phase` `dial`, `handshake` or `auth`
+ * @throws {AuthError} the token was refused
+ */
+export async function dial(
+  core: ClientCore,
+  target: DialTarget,
+  observer: LinkObserver,
+): Promise<Link> {
+  const { address, role, port, timeoutMs, signal } = target;
+  const guard = new CallGuard("connect", { signal }, timeoutMs);
+  core.counters.connections.dialed++;
+  let connection: Connection | null = null;
+  let dialling: Promise<Connection> | null = null;
+  try {
+    // A slow WebSocket handshake means a busy proxy or a slow network, which more of them worsen.
+    const isWebSocket = endpointFor(core.settings, address, port).webSocket !== undefined;
+    dialling = hedgedDial(
+      (signal) => connectTransport(core, address, port, signal),
+      guard.signal,
+      undefined,
+      !isWebSocket,
+    );
+    // A handshake that completes after its time must not leave a connection behind.
+    dialling.then((late) => guard.signal.aborted && late.close(0, "too late"), () => undefined);
+    connection = await guard.wait(dialling);
+    if (core.closed) throw new ClosedError({ message: "client closed", operation: "connect" });
+    let opened = false;
+    const link = new Link({
+      core,
+      broker: address.text,
+      role,
+      connection,
+      observer: {
+        onClosed: (link, info) => opened && observer.onClosed(link, info),
+        onDistrusted: () => observer.onDistrusted(),
+      },
+    });
+    const negotiated = await guard.wait(link.begin());
+    if (!link.open) throw endedAtOnce("connect", address.text);
+    opened = true;
+    core.counters.connections.open++;
+    const ms = guard.elapsedMs;
+    const features = servedFeatures(negotiated);
+    core.hooks.call("onConnect", { broker: address.text, role, features, ms });
+    core.hooks.log("debug", "connected", { broker: address.text, role, elapsed_ms: ms });
+    return link;
+  } catch (error) {
+    core.counters.connections.failed++;
+    const lacksToken = connection !== null && core.tokenWaits.size > 0;
+    connection?.close(0, "auth failed");
+    const outcome: unknown = await dialling?.catch((failure) => failure);
+    const ended = await connection?.closed;
+    if (ended?.by === "peer" && ended.reason !== "" && error instanceof ConnectionError) {
+      const message = `${address.text} closed the connection: ${ended.reason}`;
+      throw new ConnectionError(error.phase, { ...error, message, cause: error });
+    }
+    if (error instanceof TimeoutError) {
+      if (lacksToken) throw awaitingToken("the token provider has not responded", error);
+      const why = isUnreachable(outcome) ? ` (${outcome.message})` : "";
+      throw new ConnectionError(connection === null ? "dial" : "auth", {
+        message: `${address.text} did not answer within ${timeoutMs} ms${why}`,
+        operation: "connect",
+        broker: address.text,
+        cause: error,
+      });
+    }
+    throw dialFailure(error, address.text);
+  } finally {
+    guard.dispose();
+  }
+}

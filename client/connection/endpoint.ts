@@ -1,0 +1,38 @@
+// Where the connection to a broker goes. That may be a proxy or a port-forward instead of the
+// address it advertises (spec/client.md §1). An advertised address is never dialled without
+// TLS unless it is on this machine.
+
+import {
+  type BrokerAddress,
+  isLocal,
+  parseAddress,
+  parseWebSocketUrl,
+} from "../internal/address.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { Settings } from "../config/settings.ts";
+
+/** The address to dial for `broker`; `listenerPort` is that of the listener whose turn it is. */
+export function endpointFor(
+  { addresses, webSocketUrl, mapAddress }:
+    & Pick<Settings, "addresses" | "webSocketUrl">
+    & Partial<Pick<Settings, "mapAddress">>,
+  broker: BrokerAddress,
+  listenerPort: number,
+): Omit<BrokerAddress, "text"> {
+  if (broker.webSocket !== undefined) return broker;
+  const isGiven = addresses.some(({ text }) => text === broker.text);
+  const told = { host: broker.host, port: listenerPort };
+  const mapped = isGiven ? undefined : mapAddress?.(told);
+  const { host, port } = mapped === undefined ? told : parseHostAndPort(mapped);
+  if (webSocketUrl !== undefined) return parseWebSocketUrl(webSocketUrl({ host, port }));
+  const seed = addresses.find(({ webSocket }) => webSocket !== undefined)?.webSocket;
+  if (seed === undefined) return { host, port };
+  return { host, port, webSocket: { path: seed.path, plaintext: seed.plaintext && isLocal(host) } };
+}
+
+function parseHostAndPort(text: string): BrokerAddress {
+  const address = parseAddress(text);
+  if (address.webSocket === undefined) return address;
+  const message = "mapAddress must return host:port; for URLs use webSocketUrl";
+  throw new InvalidArgumentError({ message, operation: "connect" });
+}

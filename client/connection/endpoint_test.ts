@@ -1,0 +1,46 @@
+// WebSocket URLs as addresses, and where advertised addresses are dialled.
+
+import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
+import { parseAddress, parseAddresses, parseToldAddress } from "../internal/address.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { resolveSettings } from "../config/settings.ts";
+import { endpointFor } from "./endpoint.ts";
+import { isUnreachable } from "./hedged_dial.ts";
+
+Deno.test("a WebSocket URL is an address; paths tell brokers behind one proxy apart", () => {
+  assertEquals(parseAddresses("ws://[::1]:5000, wss://proxy/a, wss://proxy/b").map((a) => a.text), [
+    "[::1]:5000",
+    "wss://proxy/a",
+    "wss://proxy/b",
+  ]);
+  assertEquals([parseAddress("wss://a").port, parseAddress("ws://localhost").port], [443, 80]);
+  assertEquals(parseToldAddress("ws://localhost:5000"), null);
+});
+
+Deno.test("a URL that could leak a token is refused without being quoted", () => {
+  for (const url of ["wss://a/?t=secret", "wss://u:secret@a", "wss://a/#secret", "ws://a/secret"]) {
+    const { message } = assertThrows(() => parseAddress(url), InvalidArgumentError);
+    assert(!message.includes("secret"), message);
+  }
+});
+
+Deno.test("an advertised address inherits the seed's path, and ws:// only on loopback", () => {
+  const settings = { addresses: parseAddresses("ws://localhost/felix"), webSocketUrl: undefined };
+  for (const [host, plaintext] of [["127.0.0.1", true], ["broker-2", false]] as const) {
+    assertEquals(endpointFor(settings, parseAddress(host), 5001), {
+      host,
+      port: 5001,
+      webSocket: { path: "/felix", plaintext },
+    });
+  }
+});
+
+Deno.test("a URL does not go with another transport", async () => {
+  const options = { addresses: "wss://a", tenant: "t", token: "x", transport: "tcp" } as const;
+  await assertRejects(() => resolveSettings(options), InvalidArgumentError, "auto or websocket");
+});
+
+Deno.test("a WebSocket server that is down is dialled again, like a closed TCP port", () => {
+  const cause = Object.assign(new Error("502"), { code: "server_unavailable" });
+  assert(isUnreachable(new Error("dial failed", { cause })));
+});

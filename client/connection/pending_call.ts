@@ -1,0 +1,157 @@
+// One call from its start to its settlement, whatever it is about. The rule: it is settled exactly
+// once, and once its frame was handed over a failure is only reported as "nothing applied" when the
+// broker said so (spec/client.md §5.3, §15).
+
+import { watchCall } from "../call/call_guard.ts";
+import { OutcomeUnknownError, TimeoutError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
+import { afterRetries } from "./retrier.ts";
+import type { RetryState } from "./retrier.ts";
+import { startTimeout } from "../internal/timeout.ts";
+import type { CallOptions } from "../types.ts";
+
+/** What a call is about. */
+export interface CallWork {
+  /** What errors and hooks call it. */
+  readonly operation: string;
+  /** `namespace/name`, with the shard where that matters. */
+  readonly resource: string;
+  /** It changes nothing. */
+  readonly reads: boolean;
+  /** Sending it twice does no harm. */
+  readonly idempotent: boolean;
+  /** It may be sent again after an answer that says that nothing was applied. */
+  readonly retrySafe: boolean;
+}
+
+/** One call. What it is about is one object that is made with it, so that it costs no more. */
+export class PendingCall<Work extends CallWork, Answer> implements RetryState {
+  readonly work: Work;
+  readonly startedMs: number;
+  readonly deadlineMs: number;
+  readonly promise: Promise<Answer>;
+  attempts = 0;
+  notFoundSinceMs = 0;
+  state: "waiting" | "sent" | "backoff" | "done" = "waiting";
+  /** Whether an earlier attempt's outcome is unknown. */
+  ambiguous = false;
+  /** When its frame was appended, on the monotonic clock. */
+  sentMs = 0;
+  /** Its number on the stream it was sent on. */
+  requestId = 0;
+  readonly #settled: (call: PendingCall<Work, Answer>, answer: Answer | undefined) => void;
+  readonly #stopWatching: (() => void) | null;
+  #resolve!: (answer: Answer) => void;
+  #reject!: (error: unknown) => void;
+  #stopTimer: (() => void) | undefined;
+
+  /** A call that nothing was done for yet; `settled` is told once, with the answer if any. */
+  constructor(
+    work: Work,
+    options: CallOptions,
+    defaultTimeoutMs: number,
+    nowMs: number,
+    settled: (call: PendingCall<Work, Answer>, answer: Answer | undefined) => void,
+  ) {
+    this.work = work;
+    this.startedMs = nowMs;
+    this.deadlineMs = nowMs + (options.timeoutMs ?? defaultTimeoutMs);
+    this.#settled = settled;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    this.#stopWatching = options.signal === undefined && options.timeoutMs === undefined
+      ? null
+      : watchCall(options, (reason) => this.cancel(reason), () => this.cancel(this.#expired()));
+  }
+
+  get operation(): string {
+    return this.work.operation;
+  }
+
+  get resource(): string {
+    return this.work.resource;
+  }
+
+  get idempotent(): boolean {
+    return this.work.idempotent;
+  }
+
+  get retrySafe(): boolean {
+    return this.work.retrySafe;
+  }
+
+  /** It was answered. */
+  succeed(answer: Answer): void {
+    if (this.state === "done") return;
+    this.#done();
+    this.#resolve(answer);
+    this.#settled(this, answer);
+  }
+
+  /** It failed for good. */
+  fail(error: unknown): void {
+    if (this.state === "done") return;
+    this.#done();
+    this.#reject(error);
+    this.#settled(this, undefined);
+  }
+
+  /** It failed for good with `error`, but an earlier attempt may have been applied. */
+  giveUp(error: FelixError): void {
+    if (!this.ambiguous || error.outcomeUnknown) return this.fail(afterRetries(error, this));
+    this.fail(this.unknown(error, error.broker, "an earlier attempt may have been applied"));
+  }
+
+  /** Gives it up: `reason` is what the caller sees unless something may have been applied. */
+  cancel(reason: unknown): void {
+    if (this.state === "done") return;
+    const isCertain = this.work.reads || (this.state !== "sent" && !this.ambiguous);
+    if (isCertain) return this.fail(reason);
+    this.fail(this.unknown(reason, undefined, "cancelled before the response arrived"));
+  }
+
+  /** Gives it up when its time is over. */
+  expire(nowMs: number): void {
+    if (this.state !== "done" && nowMs >= this.deadlineMs) this.cancel(this.#expired());
+  }
+
+  /** The failure that says that it may have been applied. */
+  unknown(cause: unknown, broker: string | undefined, message: string): OutcomeUnknownError {
+    return new OutcomeUnknownError({
+      message,
+      operation: this.operation,
+      resource: this.resource,
+      broker: broker ?? (cause instanceof FelixError ? cause.broker : undefined),
+      attempts: this.attempts,
+      cause,
+    });
+  }
+
+  /** Calls `run` after `delayMs` unless it is settled before. */
+  later(delayMs: number, run: () => void): void {
+    this.state = "backoff";
+    this.#stopTimer = startTimeout(() => {
+      this.state = "waiting";
+      run();
+    }, delayMs);
+  }
+
+  #expired(): TimeoutError {
+    const limit = Math.round(this.deadlineMs - this.startedMs);
+    return new TimeoutError(limit, {
+      message: `${this.operation} took longer than ${limit} ms`,
+      operation: this.operation,
+      resource: this.resource,
+      attempts: this.attempts,
+      retryable: this.work.reads,
+    });
+  }
+
+  #done(): void {
+    this.state = "done";
+    this.#stopWatching?.();
+    this.#stopTimer?.();
+  }
+}

@@ -1,0 +1,79 @@
+// Gathers the acks of a worker into one request per shard and turn (spec/jobs.md §6). Rule: a batch
+// that fails says nothing about its acks, and each of them is sent again by itself.
+
+import { JOB_LIMITS, type JobAck } from "@felix/wire";
+import type { AckOutcome } from "../claim_types.ts";
+import { groupFields, type GroupScope } from "../group_scope.ts";
+import { type Delivery, logField } from "../settle_request.ts";
+import type { Settles } from "../settles.ts";
+
+/** A batch is closed when its results are this large. */
+const MAX_RESULT_BYTES = 256 * 1024;
+
+/** More microtasks than lie between the ends of two handlers that do no I/O. */
+const QUIET_MICROTASKS = 16;
+
+interface Batch {
+  readonly logId: string | undefined;
+  readonly acks: JobAck[];
+  resultBytes: number;
+  /** Whether all its acks are committed. */
+  readonly isDone: Promise<boolean>;
+}
+
+/** The batches of one group. */
+export class AckBatches {
+  readonly #settles: Settles;
+  readonly #scope: GroupScope;
+  /** By shard, the batch that has not been sent. */
+  readonly #open: (Batch | undefined)[] = [];
+
+  constructor(settles: Settles, scope: GroupScope) {
+    this.#settles = settles;
+    this.#scope = scope;
+  }
+
+  /** Resolves to whether the ack is known to be committed. */
+  add({ shard, offset, attempts, logId, token }: Delivery, outcome?: AckOutcome): Promise<boolean> {
+    let batch = this.#open[shard];
+    const isFull = batch === undefined || batch.acks.length === JOB_LIMITS.batch ||
+      batch.resultBytes >= MAX_RESULT_BYTES;
+    if (isFull || batch!.logId !== logId) batch = this.#open[shard] = this.#begin(shard, logId);
+    const [result, result_error] = [outcome?.result, outcome?.resultError];
+    batch!.acks.push({ offset, attempts, result, result_error, token } as JobAck);
+    batch!.resultBytes += (result ?? result_error)?.length ?? 0;
+    return batch!.isDone;
+  }
+
+  #begin(shard: number, logId: string | undefined): Batch {
+    const [scope, acks] = [this.#scope, [] as JobAck[]];
+    const isDone = whileGrowing(acks).then(() => {
+      if (this.#open[shard]?.acks === acks) this.#open[shard] = undefined;
+      return this.#settles.settle({
+        operation: "group.ack",
+        scope,
+        shard,
+        feature: "consumerGroup",
+        answer: "cache_ok",
+        message: (request_id) => (
+          {
+            type: "deno.job_ack",
+            ...groupFields(scope, shard),
+            ...logField(logId),
+            request_id,
+            acks,
+          }
+        ),
+      });
+    }).then(() => true, () => false);
+    return { logId, acks, resultBytes: 0, isDone };
+  }
+}
+
+/** Resolves in this turn, once nothing more is added. A timer would delay a lone ack. */
+async function whileGrowing(acks: readonly JobAck[]): Promise<void> {
+  for (let count = -1; acks.length > count;) {
+    count = acks.length;
+    for (let turn = 0; turn < QUIET_MICROTASKS; turn++) await undefined;
+  }
+}

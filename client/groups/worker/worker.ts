@@ -1,0 +1,395 @@
+// A worker on a consumer group: carries out what `worker_plan.ts` decides. The rule: everything
+// that happens ends in `#pump`, and a slow tick calls it too, so that no lost wake-up can leave the
+// worker idle; it ends only when it is stopped or cannot go on, and says so by `done`.
+
+import { Deque } from "../../internal/deque.ts";
+import { ClosedError, StaleClaimError } from "../../errors/classes.ts";
+import { afterWrites, monotonicMs } from "../../runtime/runtime.ts";
+import { startTimeout } from "../../internal/timeout.ts";
+import type { Claim, HeldClaim } from "../claim_types.ts";
+import { describeError } from "./describe_error.ts";
+import { WorkerJob } from "./worker_job.ts";
+import type { WorkerSettings } from "./worker_options.ts";
+import { WorkerPlan } from "./worker_plan.ts";
+import type { PollOrder } from "./worker_plan.ts";
+import type {
+  GroupWorker,
+  GroupWorkerOptions,
+  HandlerContext,
+  Verdict,
+  WorkerStats,
+} from "./worker_types.ts";
+import { AckWith, isVerdict, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
+import type { Settlement } from "./worker_verdict.ts";
+
+/** Milliseconds between two looks at what is due. */
+const TICK_MS = 100;
+/** Milliseconds that a stopping worker waits until what it gave back is settled. */
+const SETTLE_MS = 2000;
+/** From this many records on, handling them takes long enough to send the next poll first. */
+const MANY_RECORDS = 128;
+/** A record that has not started by then is given back. Brokers rely on it (spec/jobs.md §4). */
+const RESERVE_MS = 200;
+
+const RELEASE: Settlement = { kind: "release" };
+
+/** A `ClaimHandler` that may also return an `AckWith`. */
+export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
+
+/** Where a worker's records come from. */
+export interface WorkerSource {
+  readonly random: () => number;
+  /** Shards of the group; one attempt. */
+  shards(signal: AbortSignal): Promise<readonly number[]>;
+  /**
+   * Claims records of one shard; one attempt. `overdue` is called when the answer does not come in
+   * its time: it may still come, and another poll would go over another connection.
+   */
+  poll(
+    order: PollOrder,
+    settings: WorkerSettings,
+    signal: AbortSignal,
+    overdue: () => void,
+  ): Promise<readonly HeldClaim[]>;
+  /** The worker has ended. */
+  ended(worker: GroupWorker): void;
+}
+
+/** The worker behind the interface. */
+export class ClaimWorker implements GroupWorker {
+  readonly done: Promise<void>;
+  readonly #source: WorkerSource;
+  readonly #handler: WorkerHandler;
+  readonly #settings: WorkerSettings;
+  readonly #onError: GroupWorkerOptions["onError"];
+  readonly #polling = new AbortController();
+  readonly #waiting = new Deque<WorkerJob>();
+  /** Records in hand by shard and offset, until they are settled. */
+  readonly #jobs = new Map<string | number, WorkerJob>();
+  readonly #counts = { handled: 0n, failed: 0n, nacked: 0n, deadLettered: 0n, staleClaims: 0n };
+  /** Decides when to ask for the shards, as if that were a poll. */
+  readonly #search = new WorkerPlan(1, 0, [0]);
+  readonly #tick: ReturnType<typeof setInterval>;
+  readonly #stopSignal: AbortSignal | undefined;
+  readonly #onAbort = (): void => void this.stop();
+  #reconnects = 0n;
+  #plan: WorkerPlan | null = null;
+  /** Records that are not settled. */
+  #open = 0;
+  #hurried = false;
+  #hasEnded = false;
+  /** No handler starts until the polls that were made have been sent. */
+  #isSendingPolls = false;
+  #quiet: (() => void) | null = null;
+  #stopping: Promise<void> | null = null;
+  #resolve!: () => void;
+  #reject!: (error: unknown) => void;
+
+  /** Starts at once. */
+  constructor(
+    source: WorkerSource,
+    handler: WorkerHandler,
+    settings: WorkerSettings,
+    options: GroupWorkerOptions,
+  ) {
+    this.#source = source;
+    this.#handler = handler;
+    this.#settings = settings;
+    this.#onError = options.onError;
+    this.done = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    this.#tick = setInterval(() => this.#onTick(), TICK_MS);
+    this.#stopSignal = options.signal;
+    this.#stopSignal?.addEventListener("abort", this.#onAbort, { once: true });
+    if (this.#stopSignal?.aborted) void this.stop();
+    else this.#pump();
+  }
+
+  stats(): WorkerStats {
+    return {
+      ...this.#counts,
+      running: this.#plan?.running ?? 0,
+      held: this.#plan?.held ?? 0,
+      reconnects: this.#reconnects,
+    };
+  }
+
+  stop(): Promise<void> {
+    return this.#stopping ??= this.#drain().then(this.#resolve);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  /** Does not wait for handlers any longer. */
+  hurry(): void {
+    this.#hurried = true;
+    this.#quiet?.();
+  }
+
+  #giveUp(error: unknown): void {
+    this.#stopping ??= this.#drain().then(() => this.#reject(error));
+  }
+
+  #onTick(): void {
+    const nowMs = monotonicMs();
+    const plan = this.#plan;
+    for (const job of [...this.#waiting]) {
+      const isLate = job.isStale(nowMs + TICK_MS) || this.#hasWaitedTooLong(job, nowMs);
+      if (isLate && this.#waiting.remove(job)) this.#release(plan!, job);
+    }
+    const { heartbeat } = this.#settings;
+    for (const job of this.#jobs.values()) {
+      if (job.state === "running" && job.isLapsing(nowMs)) {
+        job.abort(lostClaim("the claim could not be extended in time"));
+      }
+      if (!job.needsExtension(nowMs, heartbeat)) continue;
+      void job.extend(nowMs, heartbeat).then((how) => how === "stale" && this.#lose(plan!, job));
+    }
+    this.#pump();
+  }
+
+  /** An application that sets `prefetch` holds its records until their turn. */
+  #hasWaitedTooLong(job: WorkerJob, nowMs: number): boolean {
+    return job.isFenced && !this.#settings.prefetch && nowMs - job.receivedMs > RESERVE_MS;
+  }
+
+  /** Starts whatever may start. */
+  #pump(nowMs = monotonicMs()): void {
+    if (this.#open === 0) this.#quiet?.();
+    if (this.#stopping !== null) return;
+    const plan = this.#plan;
+    if (plan === null) {
+      if (this.#search.polls(nowMs).length > 0) void this.#findShards();
+      return;
+    }
+    while (plan.mayStart && this.#waiting.size > 0 && !this.#isSendingPolls) {
+      void this.#run(plan, this.#waiting.shift()!);
+    }
+    for (const order of plan.polls(nowMs)) void this.#poll(plan, order);
+  }
+
+  async #findShards(): Promise<void> {
+    const { concurrency, prefetch } = this.#settings;
+    try {
+      const shards = await this.#source.shards(this.#polling.signal);
+      this.#plan = new WorkerPlan(concurrency, prefetch, shards);
+      this.#pump();
+    } catch (error) {
+      this.#failed(this.#search, 0, error);
+    }
+  }
+
+  #failed(plan: WorkerPlan, shard: number, error: unknown): void {
+    const goesOn = plan.failed(shard, error, monotonicMs(), this.#source.random());
+    if (!goesOn && this.#stopping === null) this.#giveUp(error);
+  }
+
+  async #poll(plan: WorkerPlan, order: PollOrder): Promise<void> {
+    const { shard } = order;
+    const { signal } = this.#polling;
+    let late = false;
+    const overdue = (): void => {
+      late = true;
+      plan.overdue(shard);
+      this.#pump();
+    };
+    try {
+      const claims = await this.#source.poll(order, this.#settings, signal, overdue);
+      plan.isLimited = claims[0]?.isLimited ?? plan.isLimited;
+      const nowMs = monotonicMs();
+      const fresh = claims.filter((claim) => this.#receive(claim, nowMs)).length;
+      if (late) plan.arrivedLate(shard, fresh);
+      else if (plan.answered(shard, fresh)) this.#reconnects++;
+      if (this.#stopping !== null) this.#returnWaiting(plan);
+      else if (fresh >= MANY_RECORDS && fresh > this.#settings.concurrency) this.#sendPollsFirst();
+    } catch (error) {
+      // Another poll took the place of a late one: what that one meets counts.
+      if (!late) this.#failed(plan, shard, error);
+    }
+    this.#pump();
+  }
+
+  /** Handlers that never wait would hold back the next poll, and leave the broker idle. */
+  #sendPollsFirst(): void {
+    if (this.#isSendingPolls) return;
+    this.#isSendingPolls = true;
+    afterWrites(() => {
+      this.#isSendingPolls = false;
+      this.#pump();
+    });
+  }
+
+  /** Takes a record in; false when it is in hand already and goes on under the new claim. */
+  #receive(claim: HeldClaim, nowMs: number): boolean {
+    const key = keyOf(claim);
+    const known = this.#jobs.get(key);
+    // After a lossy failover or in a recreated stream, the offset may hold another record.
+    const isSame = known !== undefined && hasSamePayload(known.claim, claim);
+    if (isSame && known.state !== "returning" && !known.isAborted) {
+      known.adopt(claim, nowMs);
+      return false;
+    }
+    if (known !== undefined && !isSame) this.#lose(this.#plan!, known);
+    const job = new WorkerJob(claim, nowMs);
+    this.#jobs.set(key, job);
+    this.#open++;
+    this.#waiting.push(job);
+    return true;
+  }
+
+  async #run(plan: WorkerPlan, job: WorkerJob): Promise<void> {
+    const { shard } = job.claim;
+    const startMs = monotonicMs();
+    if (job.isStale(startMs) || this.#hasWaitedTooLong(job, startMs)) {
+      return this.#release(plan, job);
+    }
+    job.start(startMs);
+    plan.running++;
+    const mayRun = !job.claim.wasLost || await this.#confirm(job, startMs);
+    const settlement = mayRun ? await this.#handle(job) : RELEASE;
+    const nowMs = monotonicMs();
+    plan.ended(nowMs - startMs);
+    plan.released(shard);
+    // A worker that stopped waiting has given it back.
+    if (job.state !== "running") return;
+    if (settlement === null) return this.#over(job);
+    void this.#settle(plan, job, settlement);
+    // The next handler does not wait for the answer.
+    this.#pump(nowMs);
+  }
+
+  /** The job may have killed its last worker, so its attempt has to count before it starts. */
+  async #confirm(job: WorkerJob, nowMs: number): Promise<boolean> {
+    const how = await job.extend(nowMs, this.#settings.heartbeat);
+    return how === "extended" && this.#stopping === null;
+  }
+
+  /** Runs the handler; `null` = there is nothing left to settle. */
+  async #handle(job: WorkerJob): Promise<Settlement | null> {
+    const { claim } = job;
+    const { retry } = this.#settings;
+    let verdict: Verdict;
+    try {
+      const result = await this.#handler(claim, job);
+      if (result instanceof AckWith) job.outcome = result;
+      verdict = isVerdict(result) ? result : "ack";
+      this.#counts.handled++;
+    } catch (error) {
+      this.#counts.failed++;
+      job.failure = describeError(error);
+      verdict = await this.#judge(error, claim);
+    }
+    if (claim.settled || (job.isRefused && !job.isFenced)) return null;
+    if (job.isAborted) {
+      // If the claim still stands, the handler was interrupted by an outage of the broker.
+      return job.isFenced && !job.isRefused && this.#settings.heartbeat ? RELEASE : null;
+    }
+    return settlementOf(verdict, retry, claim.attempts, this.#source.random());
+  }
+
+  async #judge(error: unknown, claim: Claim): Promise<Verdict> {
+    const otherwise = verdictOfFailure(this.#settings.retry, claim.attempts);
+    try {
+      const result = await this.#onError?.(error, claim);
+      return isVerdict(result) ? result : otherwise;
+    } catch {
+      return otherwise;
+    }
+  }
+
+  async #settle(plan: WorkerPlan, job: WorkerJob, settlement: Settlement): Promise<void> {
+    job.state = settlement.kind === "ack" ? "acking" : "returning";
+    plan.settling++;
+    const isAcked = settlement.kind === "ack" && await job.claim.ackInBatch?.(job.outcome);
+    const done = isAcked ? "ack" : await job.settle(settlement, () => this.#hasEnded);
+    plan.settling--;
+    if (done === "nack" || done === "release") this.#counts.nacked++;
+    else if (done === "deadLetter") this.#counts.deadLettered++;
+    else if (done === "stale" && !job.isRefused) this.#counts.staleClaims++;
+    this.#over(job);
+  }
+
+  /** A claim has a new holder. */
+  #lose(plan: WorkerPlan, job: WorkerJob): void {
+    if (job.isRefused) return;
+    job.isRefused = true;
+    this.#counts.staleClaims++;
+    job.abort(lostClaim("the claim was lost"));
+    if (job.state !== "waiting" || !this.#waiting.remove(job)) return;
+    plan.released(job.claim.shard);
+    this.#over(job);
+  }
+
+  #over(job: WorkerJob): void {
+    if (job.state === "over") return;
+    job.state = "over";
+    this.#open--;
+    const key = keyOf(job.claim);
+    if (this.#jobs.get(key) === job) this.#jobs.delete(key);
+    this.#pump();
+  }
+
+  #returnWaiting(plan: WorkerPlan): void {
+    for (const job of this.#waiting.takeAll()) this.#release(plan, job);
+  }
+
+  /** Returns a job whose handler never started. */
+  #release(plan: WorkerPlan, job: WorkerJob): void {
+    plan.released(job.claim.shard);
+    plan.overestimated();
+    void this.#settle(plan, job, RELEASE);
+  }
+
+  async #drain(): Promise<void> {
+    // What is told of the end may look at the worker, which has to know by then that it stops.
+    await Promise.resolve();
+    const reason = new ClosedError({
+      message: "the worker is stopping",
+      operation: "group.consume",
+    });
+    this.#polling.abort(reason);
+    const plan = this.#plan;
+    if (plan !== null) {
+      this.#returnWaiting(plan);
+      await this.#settledWithin(this.#settings.drainMs);
+      for (const job of this.#jobs.values()) {
+        if (job.state !== "running") continue;
+        job.abort(reason);
+        void this.#settle(plan, job, RELEASE);
+      }
+      await this.#settledWithin(SETTLE_MS);
+    }
+    this.#hasEnded = true;
+    clearInterval(this.#tick);
+    this.#stopSignal?.removeEventListener("abort", this.#onAbort);
+    this.#source.ended(this);
+  }
+
+  async #settledWithin(limitMs: number): Promise<void> {
+    if (this.#open === 0 || this.#hurried) return;
+    let stopTimer: (() => void) | undefined;
+    await new Promise<void>((resolve) => {
+      this.#quiet = resolve;
+      stopTimer = startTimeout(resolve, limitMs);
+    });
+    stopTimer?.();
+    this.#quiet = null;
+  }
+}
+
+function lostClaim(message: string): StaleClaimError {
+  return new StaleClaimError({ message, operation: "group.consume" });
+}
+
+/** A number where that is unambiguous: it is much cheaper as a key. */
+function keyOf({ shard, offset }: Claim): string | number {
+  return shard === 0 ? Number(offset) : `${shard}/${offset}`;
+}
+
+function hasSamePayload({ payload: one }: Claim, { payload: other }: Claim): boolean {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}

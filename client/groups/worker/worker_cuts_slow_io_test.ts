@@ -1,0 +1,80 @@
+// A worker whose connection is cut several hundred times at random points: every record is worked
+// on, and the worker is never idle with a backlog. FELIX_CUTS_SEED repeats a run; the seed of every
+// run is in the name of the test.
+
+import { assertEquals } from "@std/assert";
+import type { Message } from "@felix/wire";
+import type { BrokerStream } from "../../testing/broker_stream.ts";
+import { connectTo, networkTest, until } from "../../testing/fixture.ts";
+import { MemoryBroker } from "../../testing/memory_broker.ts";
+import { ScriptedBroker } from "../../testing/scripted_broker.ts";
+
+const CUTS = 500;
+const SHARDS = 2;
+
+const seed = Number(
+  Deno.env.get("FELIX_CUTS_SEED") ?? crypto.getRandomValues(new Uint32Array(1))[0],
+);
+
+/** Numbers in `[0, 1)` that follow from `state` (Numerical Recipes' generator). */
+function randomFrom(state: number): () => number {
+  return () => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return state / 2 ** 32;
+  };
+}
+
+/** Cuts the connection before or after a message takes effect, or a little later. */
+function cutter(broker: () => ScriptedBroker): { cuts: number; message: typeof message } {
+  const random = randomFrom(seed);
+  async function message(stream: BrokerStream, message: Message): Promise<boolean> {
+    if (script.cuts >= CUTS || !message.type.startsWith("group_") || random() > 0.3) return false;
+    script.cuts++;
+    const point = random();
+    if (point < 0.3) {
+      stream.connection.close();
+      return true;
+    }
+    if (point < 0.6) {
+      // It takes effect and the answer gets lost, unless it is a poll that waits: then it is cut.
+      const served = broker().memory.message(stream, message);
+      stream.connection.close();
+      await served;
+      return true;
+    }
+    setTimeout(() => stream.connection.close(), random() * 10);
+    return false;
+  }
+  const script = { cuts: 0, message };
+  return script;
+}
+
+networkTest(`${CUTS} cuts at random points leave nothing undone (seed ${seed})`, async () => {
+  const memory = new MemoryBroker({ orders: SHARDS });
+  memory.groups.visibilityMs = 150;
+  memory.groups.maxAttempts = Infinity;
+  const script = cutter(() => broker);
+  await using broker = await ScriptedBroker.start(script, { memory });
+  await using client = await connectTo(broker);
+  const seen = new Set<string>();
+  await using worker = client.group("orders", "g").consume(
+    async (claim) => {
+      await Promise.resolve();
+      seen.add(`${claim.shard}/${claim.offset}`);
+    },
+    { concurrency: 4 },
+  );
+  let filled = 0;
+  while (script.cuts < CUTS) {
+    filled += 10;
+    for (let shard = 0; shard < SHARDS; shard++) {
+      memory.fill("orders", Array.from({ length: 10 }, (_, n) => `${filled + n}`), shard);
+    }
+    const done = (): boolean =>
+      Array.from({ length: SHARDS }, (_, shard) => memory.groups.group("orders", "g", shard))
+        .every(({ committed }) => committed === filled);
+    await until(done, `seed ${seed}, cut ${script.cuts}: the end of the backlog`);
+  }
+  assertEquals(seen.size, filled * SHARDS);
+  assertEquals(worker.stats().failed, 0n);
+});

@@ -1,0 +1,328 @@
+// Workers against a scripted broker (spec/client.md §11.2). Whatever a test waits for is a
+// condition; a worker that stops working shows as one that never comes true.
+
+import { assert, assertEquals, assertInstanceOf, assertRejects } from "@std/assert";
+import { FEATURE_CONSUMER_GROUP, FEATURE_ERROR_CODES, FEATURE_STREAM_SHARDS } from "@felix/wire";
+import { AuthError, ClosedError, StaleClaimError, UnsupportedError } from "../../errors/classes.ts";
+import { FelixError } from "../../errors/felix_error.ts";
+import type { BrokerConnection } from "../../testing/broker_stream.ts";
+import { connectTo, networkTest, until } from "../../testing/fixture.ts";
+import { MemoryBroker } from "../../testing/memory_broker.ts";
+import type { MemoryGroup } from "../../testing/memory_groups.ts";
+import { ScriptedBroker } from "../../testing/scripted_broker.ts";
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`);
+
+async function start(
+  texts: readonly string[],
+  options: Parameters<typeof ScriptedBroker.start>[1] = {},
+): Promise<{ broker: ScriptedBroker; group: MemoryGroup }> {
+  const memory = new MemoryBroker();
+  memory.fill("orders", texts);
+  const broker = await ScriptedBroker.start({}, { memory, ...options });
+  return { broker, group: memory.groups.group("orders", "g") };
+}
+
+networkTest("works through a backlog, then waits for more", async () => {
+  const { broker, group } = await start(numbers(200));
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  const seen: string[] = [];
+  let running = 0;
+  let most = 0;
+  const worker = client.group("orders", "g").consume(async (claim) => {
+    most = Math.max(most, ++running);
+    await Promise.resolve();
+    seen.push(claim.text());
+    running--;
+  }, { concurrency: 3 });
+  await until(() => group.committed === 200);
+  assertEquals(seen, numbers(200));
+  assert(most <= 3);
+  await client.stream("orders").publish("late");
+  await until(() => seen.includes("late"));
+  await worker.stop();
+  await worker.done;
+  const stats = worker.stats();
+  assertEquals([stats.handled, stats.failed, stats.running, stats.held], [201n, 0n, 0, 0]);
+});
+
+networkTest("all shards are worked on, also when there are more than handlers", async () => {
+  const memory = new MemoryBroker({ orders: 5 });
+  for (let shard = 0; shard < 5; shard++) memory.fill("orders", numbers(20), shard);
+  await using broker = await ScriptedBroker.start({}, { memory });
+  await using client = await connectTo(broker);
+  await using _worker = client.group("orders", "g").consume(() => undefined, {
+    concurrency: 1,
+    prefetch: 0,
+  });
+  const done = (shard: number): boolean =>
+    memory.groups.group("orders", "g", shard).committed === 20;
+  await until(() => [0, 1, 2, 3, 4].every(done));
+});
+
+networkTest("a handler that throws: again after a while, at last a dead letter", async () => {
+  const { broker, group } = await start(["bad", "good", "odd"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  const attempts: number[] = [];
+  const told: unknown[] = [];
+  const failure = new Error("cannot");
+  await using worker = client.group("orders", "g").consume((claim) => {
+    if (claim.text() === "good") return;
+    if (claim.text() === "odd") {
+      return claim.attempts === 1 ? { nack: { delayMs: 1 } } : "deadLetter";
+    }
+    attempts.push(claim.attempts);
+    throw failure;
+  }, {
+    retry: { baseMs: 5, maxMs: 10, maxAttempts: 3 },
+    onError: (error) => void told.push(error),
+  });
+  await until(() => group.committed === 3);
+  assertEquals([attempts, told], [[1, 2, 3], [failure, failure, failure]]);
+  assertEquals([...group.dead].sort(), [0, 2]);
+  await until(() => worker.stats().deadLettered === 2n);
+  const { failed, nacked, handled } = worker.stats();
+  assertEquals([failed, nacked, handled], [3n, 3n, 3n]);
+});
+
+networkTest("claims are kept alive while their handlers run", async () => {
+  const { broker, group } = await start(["slow"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => release = resolve);
+  let runs = 0;
+  await using _worker = client.group("orders", "g").consume(async () => {
+    runs++;
+    await released;
+  }, { visibilityMs: 600 });
+  await until(() => broker.of("group_extend").length >= 4);
+  release();
+  await until(() => group.committed === 1);
+  assertEquals(runs, 1);
+});
+
+networkTest("a broker that lets go of claims early is asked to hold them in time", async () => {
+  const { broker, group } = await start(["slow", "next"]);
+  await using _broker = broker;
+  broker.memory.groups.visibilityMs = 2000;
+  await using client = await connectTo(broker);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  const options = { concurrency: 1, prefetch: 1 };
+  await using _worker = client.group("orders", "g").consume(() => released, options);
+  // The one that runs and the one that waits for its turn.
+  const isHeld = (offset: number): boolean =>
+    (group.standing.get(offset)?.untilMs ?? 0) > performance.now() + 10_000;
+  await until(() => isHeld(0) && isHeld(1));
+  assertEquals([...group.attempts.values()], [1, 1]);
+  release();
+  await until(() => group.committed === 2);
+});
+
+networkTest("a broker that grants less than was asked for is asked again in time", async () => {
+  const { broker, group } = await start(["slow"]);
+  await using _broker = broker;
+  broker.memory.groups.maxVisibilityMs = 1500;
+  await using client = await connectTo(broker);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  await using _worker = client.group("orders", "g").consume(() => released, {
+    visibilityMs: 3_600_000,
+  });
+  await until(() => broker.of("group_extend").length >= 5);
+  assertEquals(group.attempts.get(0), 1);
+  release();
+  await until(() => group.committed === 1);
+});
+
+networkTest("a clock that is set back keeps no claim from being extended", async () => {
+  const { broker, group } = await start(["slow"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
+  const { now } = Date;
+  try {
+    await using worker = client.group("orders", "g").consume(() => released, {
+      visibilityMs: 1500,
+    });
+    await until(() => worker.stats().running === 1);
+    Date.now = () => now() - 3_600_000;
+    await until(() => broker.of("group_extend").length >= 4);
+    assertEquals(group.attempts.get(0), 1);
+    release();
+    await until(() => group.committed === 1);
+  } finally {
+    Date.now = now;
+  }
+});
+
+networkTest("a lost claim aborts the handler's signal and settles nothing", async () => {
+  const { broker, group } = await start(["a"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  const reasons: unknown[] = [];
+  await using worker = client.group("orders", "g").consume(async (claim, { signal }) => {
+    if (claim.attempts > 1) return;
+    await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    reasons.push(signal.reason);
+  }, { visibilityMs: 600, concurrency: 2 });
+  await until(() => worker.stats().running === 1);
+  // Somebody else has it now, and drops it.
+  group.attempts.set(0, 2);
+  await until(() => group.committed === 1);
+  assertInstanceOf(reasons[0], StaleClaimError);
+  assertEquals([worker.stats().staleClaims, broker.of("group_ack").length], [1n, 1]);
+});
+
+networkTest("stop waits for handlers and gives back the rest", async () => {
+  const { broker, group } = await start(numbers(10));
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => release = resolve);
+  const abort = new AbortController();
+  const worker = client.group("orders", "g").consume(() => released, {
+    concurrency: 2,
+    prefetch: 3,
+    signal: abort.signal,
+  });
+  await until(() => worker.stats().held === 5 && worker.stats().running === 2);
+  abort.abort();
+  await until(() => broker.of("group_nack").length === 3);
+  release();
+  await worker.done;
+  assertEquals([group.committed, worker.stats().nacked], [2, 3n]);
+  const polled = await client.group("orders", "g").poll();
+  assertEquals(polled.map((claim) => claim.text()), numbers(10).slice(2));
+});
+
+networkTest("a handler that does not end is given up after drainMs", async () => {
+  const { broker } = await start(["a"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  let stopped: unknown;
+  const worker = client.group("orders", "g").consume((_claim, { signal }) => {
+    signal.addEventListener("abort", () => stopped = signal.reason);
+    return new Promise<void>(() => undefined);
+  }, { drainMs: 20 });
+  await until(() => worker.stats().running === 1);
+  await worker.stop();
+  assertInstanceOf(stopped, ClosedError);
+  assertEquals(broker.of("group_nack").length, 1);
+});
+
+networkTest("closing the client stops its workers and keeps what they did", async () => {
+  const { broker, group } = await start(["a"]);
+  await using _broker = broker;
+  const client = await connectTo(broker);
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => release = resolve);
+  const worker = client.group("orders", "g").consume(() => released);
+  await until(() => worker.stats().running === 1);
+  const closing = client.close();
+  release();
+  await closing;
+  await worker.done;
+  assertEquals(group.committed, 1);
+});
+
+networkTest("closing gives back what a handler does not finish in time", async () => {
+  const { broker } = await start(["a"]);
+  await using _broker = broker;
+  const client = await connectTo(broker);
+  const worker = client.group("orders", "g").consume(() => new Promise<void>(() => undefined));
+  await until(() => worker.stats().running === 1);
+  await client.close({ drainMs: 3000 });
+  await worker.done;
+  assertEquals(broker.of("group_nack").length, 1);
+});
+
+networkTest("what cannot go on says so by `done`", async () => {
+  const { broker } = await start([]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  broker.script.message = (stream, message) => {
+    if (message.type === "group_poll") stream.refuse("forbidden", "fatal");
+    return message.type === "group_poll";
+  };
+  const worker = client.group("orders", "g").consume(() => undefined);
+  await assertRejects(() => worker.done, AuthError);
+  await worker.stop();
+  const { broker: old } = await start([], { features: FEATURE_ERROR_CODES });
+  await using _old = old;
+  await using other = await connectTo(old);
+  const refused = other.group("orders", "g", { shards: 0 }).consume(() => undefined);
+  await assertRejects(() => refused.done, UnsupportedError);
+});
+
+networkTest("a group that is removed under its worker is not handled again", async () => {
+  const { broker, group } = await start(numbers(20));
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  const orders = client.group("orders", "g");
+  group.committed = 5;
+  let runs = 0;
+  const worker = orders.consume(() => void runs++);
+  await until(() => group.committed === 20 && broker.of("group_describe").length === 1);
+  await client.stream("orders").publish("more");
+  await until(() => group.committed === 21);
+  // Setting it back is no removal: that is how records are handled again.
+  await orders.seek(18n);
+  await until(() => group.committed === 21 && runs === 19);
+  const ended = assertRejects(() => worker.done, FelixError, "was deleted");
+  assertEquals(await orders.delete(), true);
+  assertEquals([(await ended).code, runs], ["group_removed", 19]);
+});
+
+networkTest("an older broker: plain nacks after a wait on this side", async () => {
+  const features = FEATURE_ERROR_CODES | FEATURE_CONSUMER_GROUP | FEATURE_STREAM_SHARDS;
+  const { broker, group } = await start(["a"], { features });
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  await using _worker = client.group("orders", "g").consume((claim) => {
+    if (claim.attempts < 3) throw new Error("not yet");
+  }, { retry: { baseMs: 5 } });
+  await until(() => group.committed === 1);
+  assertEquals(broker.of("group_nack").length, 2);
+});
+
+networkTest("a record that comes again while it is in hand is not run twice", async () => {
+  const { broker, group } = await start(["a"]);
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => release = resolve);
+  let runs = 0;
+  const named = client.group("orders", "g", { consumer: "me" });
+  await using worker = named.consume(async () => {
+    runs++;
+    await released;
+  });
+  await until(() => worker.stats().running === 1);
+  broker.drop();
+  // The new connection reclaims what the old one held.
+  await until(() => group.attempts.get(0) === 2);
+  release();
+  await until(() => group.committed === 1);
+  assertEquals(runs, 1);
+});
+
+networkTest("a connection that falls silent is left behind, its acks are sent again", async () => {
+  const { broker, group } = await start(numbers(40));
+  await using _broker = broker;
+  await using client = await connectTo(broker);
+  let silent: BrokerConnection | null = null;
+  broker.script.message = (stream, message) => {
+    // From the 10th ack on nothing on that connection is served, while QUIC keeps it alive.
+    if (message.type === "group_ack" && message.offset === 10n) silent ??= stream.connection;
+    return stream.connection === silent;
+  };
+  const seen: string[] = [];
+  await using worker = client.group("orders", "g").consume((claim) => {
+    seen.push(claim.text());
+  }, { concurrency: 2 });
+  await until(() => group.committed === 40);
+  assertEquals(new Set(seen).size, 40);
+  assert(worker.stats().reconnects > 0n);
+});

@@ -1,0 +1,58 @@
+// Checks the settings of a worker and fills in the defaults (spec/client.md §11).
+
+import { InvalidArgumentError } from "../../errors/classes.ts";
+import type { GroupWorkerOptions } from "./worker_types.ts";
+import type { ResolvedRetry } from "./worker_verdict.ts";
+
+/** Settings with their defaults; `visibilityMs` 0 = the broker's. */
+export interface WorkerSettings {
+  readonly concurrency: number;
+  /** `null`: as the pace of the handlers suggests. */
+  readonly prefetch: number | null;
+  readonly waitMs: number;
+  readonly visibilityMs: number;
+  readonly heartbeat: boolean;
+  readonly drainMs: number;
+  readonly retry: ResolvedRetry;
+}
+
+/** A number of at least `least`; whole where it counts things. @throws {InvalidArgumentError} */
+export function checkNumber(
+  value: number | undefined,
+  name: string,
+  fallback: number,
+  limits: { readonly least: number; readonly most?: number; readonly whole?: boolean },
+  operation = "group.consume",
+): number {
+  if (value === undefined) return fallback;
+  const { least, most = Infinity, whole = false } = limits;
+  if (value >= least && value <= most && (!whole || Number.isSafeInteger(value))) return value;
+  const range = most === Infinity ? `at least ${least}` : `${least} to ${most}`;
+  throw new InvalidArgumentError({ message: `${name} must be ${range}, not ${value}`, operation });
+}
+
+/** Checks settings. @throws {InvalidArgumentError} */
+export function resolveWorker(options: GroupWorkerOptions): WorkerSettings {
+  const count = { least: 1, whole: true };
+  const time = { least: 0, most: Number.MAX_SAFE_INTEGER };
+  const concurrency = checkNumber(options.concurrency, "concurrency", 8, count);
+  const { retry = {} } = options;
+  const baseMs = checkNumber(retry.baseMs, "retry.baseMs", 1000, time);
+  return {
+    concurrency,
+    prefetch: options.prefetch === undefined
+      ? null
+      : checkNumber(options.prefetch, "prefetch", 0, { least: 0, whole: true }),
+    waitMs: checkNumber(options.waitMs, "waitMs", 1000, time),
+    visibilityMs: checkNumber(options.visibilityMs, "visibilityMs", 0, { ...time, least: 1 }),
+    heartbeat: options.heartbeat ?? true,
+    drainMs: checkNumber(options.drainMs, "drainMs", 25_000, { least: 0 }),
+    retry: {
+      baseMs,
+      maxMs: checkNumber(retry.maxMs, "retry.maxMs", Math.max(baseMs, 300_000), time),
+      maxAttempts: retry.maxAttempts === undefined
+        ? Infinity
+        : checkNumber(retry.maxAttempts, "retry.maxAttempts", Infinity, count),
+    },
+  };
+}

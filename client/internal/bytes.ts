@@ -1,0 +1,70 @@
+// Turns what callers pass as bytes into a view, without a copy where there is one already. What is
+// neither bytes nor text is refused. So is a name or a key that UTF-8 cannot hold: half of a
+// character that is written as two, as cutting text by length leaves it, would be replaced, and two
+// different keys would become one.
+
+import type { BytesLike } from "../types.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+
+/** The bytes of `value`; a view for binary input, UTF-8 for a string. */
+export function toBytes(value: BytesLike, operation: string): Uint8Array {
+  if (value instanceof Uint8Array) return value;
+  if (typeof value === "string") return encoder.encode(value);
+  // By tag: under jsdom, Node's `Buffer` and `TextEncoder` belong to another realm.
+  const tag = Object.prototype.toString.call(value);
+  if (tag === "[object ArrayBuffer]") return new Uint8Array(value);
+  if (tag === "[object Uint8Array]") return value as unknown as Uint8Array;
+  throw new InvalidArgumentError({
+    message: "bytes must be a Uint8Array, an ArrayBuffer or a string",
+    operation,
+  });
+}
+
+/** Text of UTF-8 bytes. */
+export function fromUtf8(bytes: Uint8Array): string {
+  return decoder.decode(bytes);
+}
+
+/** Most bytes of a name: what the binary frames have room for. */
+const NAME_BYTES = 0xffff;
+
+/** Refuses text that would arrive as another one. @throws {InvalidArgumentError} */
+export function requireText(value: string, what: string, operation: string): string {
+  if (typeof value === "string" && value.isWellFormed()) return value;
+  const wrong = typeof value === "string" ? "a string with a lone surrogate" : `a ${typeof value}`;
+  throw new InvalidArgumentError({ message: `${what} must be text, not ${wrong}`, operation });
+}
+
+/** Refuses an empty key, and what `requireText` does. @throws {InvalidArgumentError} */
+export function requireKey(value: string, what: string, operation: string): string {
+  if (requireText(value, what, operation) !== "") return value;
+  throw new InvalidArgumentError({ message: `${what} must not be empty`, operation });
+}
+
+/** Refuses a name that is too long, and what `requireKey` does. @throws {InvalidArgumentError} */
+export function requireName(value: string, what: string, operation: string): string {
+  requireKey(value, what, operation);
+  const fits = value.length * 3 <= NAME_BYTES || encoder.encode(value).length <= NAME_BYTES;
+  if (fits) return value;
+  const message = `${what} is longer than ${NAME_BYTES} bytes`;
+  throw new InvalidArgumentError({ message, operation });
+}
+
+/** The bytes of a routing key; `null` = none. @throws {InvalidArgumentError} */
+export function routingKey(key: BytesLike | undefined, operation: string): Uint8Array | null {
+  if (key === undefined) return null;
+  const bytes = toBytes(
+    typeof key === "string" ? requireText(key, "key", operation) : key,
+    operation,
+  );
+  if (bytes.length <= NAME_BYTES) return bytes;
+  throw new InvalidArgumentError({ message: `key is longer than ${NAME_BYTES} bytes`, operation });
+}
+
+/** A time in microseconds since the epoch; 0 = not known. */
+export function timeOf(micros: bigint): Date | undefined {
+  return micros === 0n ? undefined : new Date(Number(micros / 1000n));
+}

@@ -1,0 +1,322 @@
+// A stream as the application holds it. Handles are cheap: they hold no connection, and a stream
+// that does not exist shows at the first operation.
+
+import { routingKey } from "../internal/bytes.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import type { GroupHandle, StreamGroupOptions, StreamGroupShard } from "../groups/group_types.ts";
+import { listGroups } from "../groups/list_groups.ts";
+import { publishDelayed } from "../jobs/delayed_publish.ts";
+import type { Jobs } from "../jobs/jobs.ts";
+import * as known from "../internal/known_options.ts";
+import type { ClientCore } from "../connection/client_core.ts";
+import type { Fleet } from "../connection/broker_set.ts";
+import { batcherWritable, RecordBatcher } from "../publish/batcher.ts";
+import type { Batcher, BatcherOptions, WritableRecord } from "../publish/batcher.ts";
+import { ACK_BYTE, checkPublishOptions } from "../publish/publish_options.ts";
+import type { PublishOptions, PublishResult } from "../publish/publish_options.ts";
+import { publishIf } from "../publish/publish_if.ts";
+import type { ConditionalPublish } from "../publish/publish_if.ts";
+import { commit, readState } from "../publish/commit.ts";
+import type { CommitOptions, CommitResult, StateOptions, StateValue } from "../publish/commit.ts";
+import { publishMany } from "../publish/publish_many.ts";
+import type { PublishManyOptions } from "../publish/publish_many.ts";
+import { blocksOf, payloadOf, refuseBlocks } from "../publish/record_blocks.ts";
+import type { KeyedRecord, RecordLike } from "../publish/record_blocks.ts";
+import { trim } from "../publish/trim.ts";
+import type { TrimOptions, TrimResult } from "../publish/trim.ts";
+import { offsetAt, readPage } from "./stream_page.ts";
+import type { ReadOptions, StreamPage } from "./stream_page.ts";
+import type { Producers } from "../publish/idempotent_producer.ts";
+import type { IdempotentProducer, ProducerOptions } from "../publish/producer_types.ts";
+import type { Publisher } from "../publish/publisher.ts";
+import type { PublishScope } from "../publish/publish_call.ts";
+import type { Queries } from "../routing/queries.ts";
+import type { Routes } from "../routing/routes.ts";
+import { namedShard } from "../routing/shard_choice.ts";
+import { askDurability, askRouting, shardOfKey } from "../routing/stream_routing.ts";
+import { openSharded } from "../subscribe/sharded_subscription.ts";
+import type { ShardedSubscribeOptions, ShardedSubscription } from "../subscribe/sharded_types.ts";
+import type { SubscribeOptions } from "../subscribe/subscribe_options.ts";
+import type { MoveListener } from "../subscribe/event_feed.ts";
+import type { Subscriptions } from "../subscribe/subscriptions.ts";
+import type { EventSubscription, Subscription } from "../subscribe/subscription.ts";
+import type {
+  AckDurability,
+  AckMode,
+  BytesLike,
+  CallOptions,
+  Offset,
+  StreamRouting,
+} from "../types.ts";
+
+/** A stream. */
+export interface StreamHandle {
+  /** Its namespace. */
+  readonly namespace: string;
+  /** Its name. */
+  readonly name: string;
+  /**
+   * Publishes one record. The bytes must not change until it is settled.
+   *
+   * @example
+   * ```ts
+   * import type { FelixClient } from "@felix/client";
+   *
+   * async function order(client: FelixClient): Promise<bigint | null> {
+   *   const result = await client.stream("orders").publish("hello", { key: "customer-7" });
+   *   return result.offset;
+   * }
+   * ```
+   * @throws {OutcomeUnknownError} it may have been written; it was not sent again
+   */
+  publish(payload: BytesLike, options?: PublishOptions): Promise<PublishResult>;
+  /**
+   * Reads a page of one shard of what a durable stream holds, and keeps nothing open.
+   * @throws {CursorError} `from` is no longer, or not yet, in the log
+   */
+  read(options?: ReadOptions): Promise<StreamPage>;
+  /** Offset of the first record that was appended at `time` or later; `null`: none yet. */
+  offsetAt(
+    time: Date,
+    options?: CallOptions & { readonly shard?: number },
+  ): Promise<Offset | null>;
+  /** Publishes records as one frame: they get offsets without a gap, or all fail. */
+  publishBatch(payloads: readonly RecordLike[], options?: PublishOptions): Promise<PublishResult>;
+  /**
+   * Publishes records that each have a routing key of their own. Those of one key keep their order
+   * and their fate; keys fail apart, so it tells of each record, as `Promise.allSettled` does.
+   */
+  publishMany(
+    records: readonly KeyedRecord[],
+    options?: PublishManyOptions,
+  ): Promise<PromiseSettledResult<PublishResult>[]>;
+  /**
+   * Writes an event and changes to the shard's state, both or neither; durable streams only.
+   * @throws {OffsetMismatchError} `expectedOffset` did not hold
+   * @throws {OutcomeUnknownError} it may have been written; it was not sent again
+   */
+  commit(event: BytesLike, options?: CommitOptions): Promise<CommitResult>;
+  /** Reads a value that commits wrote; `key` or `shard` as they had it. */
+  state(name: string, options?: StateOptions): Promise<StateValue>;
+  /**
+   * Gives up the records of a shard below `before`, for good; needs the right `stream.trim`.
+   * @throws {OffsetMismatchError} `expectedOffset` did not hold
+   */
+  trim(before: Offset, options: TrimOptions): Promise<TrimResult>;
+  /** Asks what an ack on this stream is worth. @throws {UnsupportedError} */
+  ackDurability(options?: CallOptions): Promise<AckDurability>;
+  /** A producer whose batches are written once, whatever fails. @throws {UnsupportedError} */
+  producer(options?: ProducerOptions): Promise<IdempotentProducer>;
+  /** Collects records into frames. */
+  batcher(options?: BatcherOptions): Batcher;
+  /** Publishes what is written to a web stream. */
+  writable(options?: BatcherOptions): WritableStream<WritableRecord>;
+  /**
+   * Subscribes to it: all shards, or the one that `shard` names.
+   *
+   * @example
+   * ```ts
+   * import type { FelixClient } from "@felix/client";
+   *
+   * async function follow(client: FelixClient): Promise<void> {
+   *   await using orders = await client.stream("orders").subscribe({ start: "earliest" });
+   *   for await (const event of orders) console.log(event.offset, event.text());
+   * }
+   * ```
+   */
+  subscribe(options?: SubscribeOptions): Promise<Subscription>;
+  /** Subscribes with what each shard does told, and where to go on: `resume`, `checkpoint`. */
+  subscribeSharded(options?: ShardedSubscribeOptions): Promise<ShardedSubscription>;
+  /** A consumer group on it: the stream as a queue. */
+  group(name: string, options?: StreamGroupOptions): GroupHandle;
+  /**
+   * Asks which groups there are, and how far each is on every shard: by name, then by shard. Groups
+   * that the token may not consume from are left out.
+   * @throws {UnsupportedError} the broker keeps no such list
+   */
+  groups(options?: CallOptions): Promise<StreamGroupShard[]>;
+  /** Asks how many shards there are and how keys map to them. */
+  routing(options?: CallOptions): Promise<StreamRouting>;
+}
+
+/** What handles need from their client. */
+export interface StreamParts {
+  readonly publisher: Publisher;
+  readonly producers: Producers;
+  readonly routes: Routes;
+  readonly queries: Queries;
+  readonly core: ClientCore;
+  readonly fleet: Fleet;
+  readonly subscriptions: Subscriptions;
+  readonly jobs: Jobs;
+  group(name: string, options: StreamGroupOptions): GroupHandle;
+}
+
+/** The handle behind the interface. */
+export class FelixStream implements StreamHandle {
+  readonly namespace: string;
+  readonly name: string;
+  readonly #parts: StreamParts;
+  readonly #scope: PublishScope;
+  readonly #ack: AckMode | undefined;
+
+  /** A handle for one stream; `ack` is the client's default. */
+  constructor(parts: StreamParts, scope: PublishScope, ack: AckMode | undefined) {
+    this.namespace = scope.namespace;
+    this.name = scope.stream;
+    this.#parts = parts;
+    this.#scope = scope;
+    this.#ack = ack;
+  }
+
+  publish(payload: BytesLike, options: PublishOptions = {}): Promise<PublishResult> {
+    this.#parts.core.hooks.optionNames.check("publish", options, known.PUBLISH);
+    try {
+      return this.#send("publish", [payload], options, options.ack ?? this.#ack ?? "perMessage");
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  publishBatch(
+    payloads: readonly RecordLike[],
+    options: PublishOptions = {},
+  ): Promise<PublishResult> {
+    this.#parts.core.hooks.optionNames.check("publishBatch", options, known.PUBLISH);
+    try {
+      if (payloads.length === 0) {
+        throw new InvalidArgumentError({
+          message: "a batch must not be empty",
+          operation: "publishBatch",
+        });
+      }
+      return this.#send("publishBatch", payloads, options, options.ack ?? this.#ack ?? "perBatch");
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  async publishMany(
+    records: readonly KeyedRecord[],
+    options: PublishManyOptions = {},
+  ): Promise<PromiseSettledResult<PublishResult>[]> {
+    return await publishMany(records, options, (batch, keyed) => this.publishBatch(batch, keyed));
+  }
+
+  async commit(event: BytesLike, options: CommitOptions = {}): Promise<CommitResult> {
+    this.#parts.core.hooks.optionNames.check("commit", options, known.COMMIT);
+    return await commit(this.#parts, this.#scope.route, event, options);
+  }
+
+  async state(name: string, options: StateOptions = {}): Promise<StateValue> {
+    this.#parts.core.hooks.optionNames.check("state", options, known.STATE);
+    return await readState(this.#parts, this.#scope.route, name, options);
+  }
+
+  async trim(before: Offset, options: TrimOptions): Promise<TrimResult> {
+    this.#parts.core.hooks.optionNames.check("trim", options, known.TRIM);
+    return await trim(this.#parts, this.#scope.route, before, options);
+  }
+
+  async ackDurability(options: CallOptions = {}): Promise<AckDurability> {
+    this.#parts.core.hooks.optionNames.check("ackDurability", options, known.CALL);
+    return await askDurability(this.#parts, this.#scope.route, options);
+  }
+
+  async read(options: ReadOptions = {}): Promise<StreamPage> {
+    this.#parts.core.hooks.optionNames.check("read", options, known.READ);
+    return await readPage(this.#parts, this.#scope.route, options);
+  }
+
+  async offsetAt(
+    time: Date,
+    options: CallOptions & { readonly shard?: number } = {},
+  ): Promise<Offset | null> {
+    this.#parts.core.hooks.optionNames.check("offsetAt", options, known.AT_SHARD);
+    return await offsetAt(this.#parts, this.#scope.route, time, options);
+  }
+
+  async producer(options: ProducerOptions = {}): Promise<IdempotentProducer> {
+    this.#parts.core.hooks.optionNames.check("producer", options, known.PRODUCER);
+    return await this.#parts.producers.open(this.#scope, options);
+  }
+
+  batcher(options: BatcherOptions = {}): Batcher {
+    this.#parts.core.hooks.optionNames.check("batcher", options, known.BATCHER);
+    return this.#batcher(options);
+  }
+
+  writable(options: BatcherOptions = {}): WritableStream<WritableRecord> {
+    this.#parts.core.hooks.optionNames.check("writable", options, known.BATCHER);
+    return batcherWritable(this.#batcher(options));
+  }
+
+  async subscribe(options: SubscribeOptions = {}): Promise<Subscription> {
+    this.#parts.core.hooks.optionNames.check("subscribe", options, known.SUBSCRIBE);
+    return await this.#parts.subscriptions.open(this.#scope.route, options);
+  }
+
+  async subscribeSharded(options: ShardedSubscribeOptions = {}): Promise<ShardedSubscription> {
+    this.#parts.core.hooks.optionNames.check("subscribeSharded", options, known.SHARDED);
+    const { core, subscriptions } = this.#parts;
+    const { route } = this.#scope;
+    const open = (one: SubscribeOptions, onMoved: MoveListener): Promise<EventSubscription> =>
+      subscriptions.open(route, one, onMoved);
+    const routing = (): Promise<StreamRouting> => askRouting(this.#parts, route, options);
+    return await openSharded({ core, stream: route.name, open, routing }, options);
+  }
+
+  group(name: string, options: StreamGroupOptions = {}): GroupHandle {
+    return this.#parts.group(name, options);
+  }
+
+  async groups(options: CallOptions = {}): Promise<StreamGroupShard[]> {
+    this.#parts.core.hooks.optionNames.check("groups", options, known.CALL);
+    return await listGroups(this.#parts, this.#scope.route, options);
+  }
+
+  async routing(options: CallOptions = {}): Promise<StreamRouting> {
+    this.#parts.core.hooks.optionNames.check("routing", options, known.CALL);
+    return await askRouting(this.#parts, this.#scope.route, options);
+  }
+
+  #batcher(options: BatcherOptions): RecordBatcher {
+    return new RecordBatcher(this.#parts.publisher, this.#scope, options);
+  }
+
+  #send(
+    operation: string,
+    records: readonly RecordLike[],
+    options: PublishOptions,
+    ack: AckMode,
+  ): Promise<PublishResult> {
+    checkPublishOptions(options, ack, operation);
+    const key = routingKey(options.key, operation);
+    const shard = namedShard(options, operation);
+    const payloads = records.map((record) => payloadOf(record, operation));
+    const blocks = blocksOf(records, options, this.#parts.publisher.tracing, operation);
+    const { expectedOffset, delayMs = 0 } = options;
+    const isDue = Number.isFinite(delayMs) && delayMs <= 0;
+    if (!isDue) {
+      const delayed = { operation, payloads, blocks, to: key ?? shard };
+      return publishDelayed(this.#parts.jobs, this.#scope.route, delayed, options);
+    }
+    if (expectedOffset !== undefined) {
+      refuseBlocks(blocks, "expectedOffset", operation);
+      return this.#sendIf({ operation, payloads, shard, expectedOffset }, key, options);
+    }
+    if (shard !== 0) refuseBlocks(blocks, "shard", operation);
+    const request = { operation, key, shard, blocks, ack: ACK_BYTE[ack] };
+    return this.#parts.publisher.publish(this.#scope, payloads, request, options);
+  }
+
+  async #sendIf(
+    publish: ConditionalPublish,
+    key: Uint8Array | null,
+    options: PublishOptions,
+  ): Promise<PublishResult> {
+    const { route } = this.#scope;
+    const shard = key === null ? publish.shard : await shardOfKey(this.#parts, route, key, options);
+    return await publishIf(this.#parts, route, { ...publish, shard }, options);
+  }
+}

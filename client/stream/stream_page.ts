@@ -1,0 +1,128 @@
+// What a stream holds, a page at a time, and where it was at a time. Reading so keeps nothing open;
+// a subscription is the way to everything that comes.
+
+import type { StreamRecord as WireRecord } from "@felix/wire";
+import { fromUtf8, timeOf } from "../internal/bytes.ts";
+import { CursorError, InvalidArgumentError } from "../errors/classes.ts";
+import type { LeaderContext } from "../routing/ask_leader.ts";
+import { askShard } from "../routing/ask_shard.ts";
+import type { Route } from "../routing/route.ts";
+import { namedShard } from "../routing/shard_choice.ts";
+import type { CallOptions, Offset } from "../types.ts";
+
+/** What to read. */
+export interface ReadOptions extends CallOptions {
+  /** Default 0. */
+  readonly shard?: number;
+  /** First offset wanted; default: that of the oldest record. */
+  readonly from?: Offset;
+  /** First offset not wanted. */
+  readonly end?: Offset;
+  /** Records at most; default: as many as the broker puts into a page. */
+  readonly maxRecords?: number;
+  /** Payload bytes at most; the first record comes whatever its size. */
+  readonly maxBytes?: number;
+}
+
+/** A record of a stream. */
+export interface StoredRecord {
+  /** Its position in the shard's log. */
+  readonly offset: Offset;
+  /** Its bytes. */
+  readonly payload: Uint8Array;
+  /** When it was appended, if the broker knows. */
+  readonly time?: Date | undefined;
+  /** Who published it, if the broker kept that. */
+  readonly publisher?: string;
+  /** The payload as UTF-8 text. */
+  text(): string;
+  /** The payload as JSON. @throws {SyntaxError} it is none */
+  json<T = unknown>(): T;
+}
+
+/** Records that follow each other. */
+export interface StreamPage {
+  /** Empty at the end of the log. */
+  readonly records: readonly StoredRecord[];
+  /** Where the next page begins. */
+  readonly next: Offset;
+}
+
+/**
+ * Reads a page.
+ * @throws {CursorError} `from` is no longer, or not yet, in the log
+ */
+export async function readPage(
+  context: LeaderContext,
+  route: Route,
+  options: ReadOptions,
+): Promise<StreamPage> {
+  const { from } = options;
+  try {
+    return await readFrom(context, route, from ?? 0n, options);
+  } catch (error) {
+    const isTrimmed = error instanceof CursorError && error.code === "cursor_too_old";
+    if (from !== undefined || !isTrimmed) throw error;
+    return await readFrom(context, route, error.available, options);
+  }
+}
+
+async function readFrom(
+  context: LeaderContext,
+  route: Route,
+  from: Offset,
+  options: ReadOptions,
+): Promise<StreamPage> {
+  const operation = "read";
+  const { end, maxRecords = 0, maxBytes = 0 } = options;
+  for (const [name, value] of Object.entries({ maxRecords, maxBytes })) {
+    if (Number.isSafeInteger(value) && value >= 0 && value < 2 ** 32) continue;
+    throw new InvalidArgumentError({ message: `${name} must not be ${value}`, operation });
+  }
+  const { answer } = await askShard(context, route, namedShard(options, operation), {
+    operation,
+    feature: "streamRead",
+    answers: ["stream_records"],
+    idempotent: true,
+    message: (fields) => ({
+      type: "stream_read",
+      ...fields,
+      from,
+      ...(end === undefined ? {} : { end }),
+      max_records: maxRecords,
+      max_bytes: BigInt(maxBytes),
+    }),
+  }, options);
+  return { records: answer.records.map(recordOf), next: answer.next_offset };
+}
+
+function recordOf({ offset, payload, publisher, timestamp_micros }: WireRecord): StoredRecord {
+  return {
+    offset,
+    payload,
+    time: timeOf(timestamp_micros),
+    ...(publisher === undefined ? {} : { publisher }),
+    text: () => fromUtf8(payload),
+    json: <T>() => JSON.parse(fromUtf8(payload)) as T,
+  };
+}
+
+/** The first record that was appended at `time` or later; `null`: there is none yet. */
+export async function offsetAt(
+  context: LeaderContext,
+  route: Route,
+  time: Date,
+  options: CallOptions & { readonly shard?: number },
+): Promise<Offset | null> {
+  const operation = "offsetAt";
+  const ms = time.getTime();
+  if (!(ms >= 0)) throw new InvalidArgumentError({ message: `no such time: ${time}`, operation });
+  const { answer } = await askShard(context, route, namedShard(options, operation), {
+    operation,
+    feature: "recordTimes",
+    answers: ["offset_value"],
+    idempotent: true,
+    message: (fields) => ({ type: "offset_for_time", ...fields, at_micros: BigInt(ms) * 1000n }),
+  }, options);
+  return answer.offset ?? null;
+}

@@ -1,0 +1,55 @@
+// The file in which `felix dev` says how to reach it (spec/client.md §17). It counts only for
+// addresses on this machine, so that a folder from elsewhere cannot send a token away.
+
+import { isLocal } from "../internal/address.ts";
+import { InvalidArgumentError } from "../errors/classes.ts";
+import { readLocalFile } from "../runtime/fetch.ts";
+import type { TokenProvider } from "./token_provider.ts";
+
+/** Where it is, unless `FELIX_DEV_FILE` names another place. */
+export const DEVELOPMENT_FILE = ".felix/dev.json";
+
+const MEMBERS = ["broker", "tenant", "namespace", "tokenFile", "caFile"] as const;
+
+/** Its contents. */
+export interface Development extends Readonly<Record<typeof MEMBERS[number], string>> {
+  /** The admin API; absent if the file has none on this machine. */
+  readonly admin?: { readonly urls: readonly string[]; readonly tokenFile: string };
+}
+
+/** Whether a URL leads to this machine. */
+export function isLocalUrl(url: string): boolean {
+  return URL.canParse(url) && isLocal(new URL(url).hostname.replace(/^\[|\]$/g, ""));
+}
+
+/** Parses its text. @throws {InvalidArgumentError} */
+export function parseDevelopment(text: string, path: string = DEVELOPMENT_FILE): Development {
+  let file: Partial<Record<string, unknown>> | null = null;
+  try {
+    file = JSON.parse(text);
+  } catch {
+    // Refused below.
+  }
+  if (!MEMBERS.every((name) => typeof file?.[name] === "string")) {
+    const message = `${path} is not what \`deno task dev\` writes: start it again`;
+    throw new InvalidArgumentError({ message, operation: "configure" });
+  }
+  const { controlplanes: urls, operatorTokenFile: tokenFile, admin: _, ...rest } = file!;
+  const hasAdmin = Array.isArray(urls) && urls.every(isLocalUrl) && typeof tokenFile === "string";
+  return { ...rest as unknown as Development, ...hasAdmin && { admin: { urls, tokenFile } } };
+}
+
+/** Reads it; `null` if it does not exist. @throws {InvalidArgumentError} */
+export function readDevelopment(path: string = DEVELOPMENT_FILE): Development | null {
+  try {
+    return parseDevelopment(readLocalFile(path), path);
+  } catch (error) {
+    if ((error as { code?: unknown }).code === "ENOENT") return null;
+    throw error;
+  }
+}
+
+/** A token that is read from its file for every request. */
+export function tokenInFile(path: string): TokenProvider {
+  return { token: () => Promise.resolve().then(() => readLocalFile(path).trim()) };
+}

@@ -1,0 +1,90 @@
+// Who serves which shard (spec/controlplane.md §4, §6). Rule: an assignment is served with the
+// routing of its stream, which is not stored with it.
+
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import { z } from "@hono/zod-openapi";
+import type { HaltedCopy, Routing, ShardAssignment } from "../../model/records.ts";
+import { shardKey } from "../../state/metadata.ts";
+import type { AssignmentChange, Metadata } from "../../state/metadata.ts";
+import { keyOf } from "../../state/table.ts";
+import type { ApiContext, ApiVariables } from "../api_context.ts";
+import { AssignmentBody } from "../../model/feed_schemas.ts";
+import { overCluster } from "../guards.ts";
+import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
+import { json, routesOf } from "../route.ts";
+
+/** An assignment as brokers get it. */
+export interface RoutedAssignment extends ShardAssignment {
+  /** Absent: `modulo`, or a cache. */
+  readonly routing?: Routing;
+  /** The leader came with another data directory than the one that holds its copy. */
+  readonly copy_missing?: true;
+  /** Each copy as the leader last reported it. Absent: there is no report of this assignment. */
+  readonly copies?: readonly CopyStanding[];
+}
+
+/** How far a copy is. */
+interface CopyStanding {
+  readonly node_id: string;
+  /** One past its last record on disk. Absent: its broker has not been reached. */
+  readonly durable_offset?: number;
+  readonly halted?: HaltedCopy["reason"];
+}
+
+/** `assignment` with its stream's routing. */
+export function routed(state: Metadata, assignment: ShardAssignment): RoutedAssignment {
+  const { kind, tenant_id, namespace, stream } = assignment;
+  if (kind === "cache") return assignment;
+  const routing = state.streams.get(keyOf(tenant_id, namespace, stream))?.routing;
+  return routing === undefined ? assignment : { ...assignment, routing };
+}
+
+/** `assignment`, and whether its leader has the copy that it is to serve. */
+function judged(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
+  const { leader, stores } = assignment;
+  const store = stores?.[leader];
+  const isMissing = store !== undefined && store !== state.nodes.get(leader)?.status.store_id;
+  return isMissing ? { ...assignment, copy_missing: true } : assignment;
+}
+
+/** `assignment`, and how far its copies are, the leader's first. */
+export function reported(state: Metadata, assignment: RoutedAssignment): RoutedAssignment {
+  const { leader, replicas, generation } = assignment;
+  const report = state.reports.get(shardKey(assignment));
+  if (report?.generation !== generation) return assignment;
+  // Of an only copy nothing is told but that it is damaged: that it is not is no news.
+  const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
+  if (replicas.length === 0 && isSilent) return assignment;
+  const copies = [leader, ...replicas].map((node_id): CopyStanding => {
+    const durable_offset = report.offsets[node_id];
+    const halted = report.halted[node_id]?.reason;
+    return {
+      node_id,
+      ...(durable_offset === undefined ? {} : { durable_offset }),
+      ...(halted === undefined ? {} : { halted }),
+    };
+  });
+  return { ...assignment, copies };
+}
+
+/** `change` with the routing of its stream as it is now. */
+export function routedChange(state: Metadata, change: AssignmentChange): AssignmentChange {
+  const { assignment } = change;
+  return assignment === null ? change : { ...change, assignment: routed(state, assignment) };
+}
+
+/** Adds the route. */
+export function addAssignmentRoute(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  routesOf(app, context, "Shards")("GET /v1/shard-assignments", {
+    summary: "List shard assignments",
+    guard: overCluster("node.view"),
+    query: PageQuery.extend({ leader: z.string().optional() }),
+    answers: { 200: json(pageOf(AssignmentBody), "Assignments by shard") },
+  }, ({ query }) => {
+    const { state } = context.store;
+    const rows = state.assignments.under([], afterOf(query))
+      .filter(({ leader }) => query.leader === undefined || leader === query.leader)
+      .map((assignment) => reported(state, judged(state, routed(state, assignment))));
+    return pageFrom(rows, query, shardKey);
+  });
+}

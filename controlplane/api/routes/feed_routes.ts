@@ -1,0 +1,123 @@
+// The feeds over HTTP (spec/controlplane.md §6). Rule: these paths are literals where others have a
+// name, so they are added before those.
+
+import { z } from "@hono/zod-openapi";
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import type { FeedItem } from "../../state/feed.ts";
+import type { Metadata } from "../../state/metadata.ts";
+import type { ApiContext, ApiVariables } from "../api_context.ts";
+import { reported, routed, routedChange } from "./assignment_routes.ts";
+import { AssignmentBody, CHANGES, RevocationBody } from "../../model/feed_schemas.ts";
+import { Feeds } from "../feeds.ts";
+import type { FeedOf } from "../feeds.ts";
+import { overCluster } from "../guards.ts";
+import { json, routesOf } from "../route.ts";
+import { CacheBody, NamespaceBody, StreamBody, TenantBody } from "../../model/schemas.ts";
+import { StateWaiters } from "../state_waiters.ts";
+
+/** Longest that a question for changes may wait. */
+const MAX_WAIT_MS = 25_000;
+
+/** A number that counts as 0 when it is missing or none. */
+const Count = z.string().optional()
+  .transform((text) => /^\d{1,15}$/.test(text ?? "") ? Number(text) : 0)
+  .openapi({ type: "integer" });
+
+/** One feed as it is served. */
+interface ServedFeed<Change extends FeedItem> {
+  /** The path behind `/v1/`. */
+  readonly name: string;
+  readonly item: z.ZodType;
+  readonly change: z.ZodType;
+  readonly rows: (state: Metadata) => Iterable<unknown>;
+  readonly feed: FeedOf<Change>;
+  /** What is served of a change; default: itself. */
+  readonly shown?: (state: Metadata, change: Change) => unknown;
+}
+
+/** Adds the routes. */
+export function addFeedRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  const feeds = new Feeds(context.store, new StateWaiters(context.store, context.closing));
+  const route = routesOf(app, context, "Feeds");
+  const add = <Change extends FeedItem>(served: ServedFeed<Change>): void =>
+    addFeed(route, context, feeds, served);
+  add({
+    name: "tenants",
+    item: TenantBody,
+    change: CHANGES.tenants,
+    rows: ({ tenants }) => tenants.values(),
+    feed: ({ tenantFeed }) => tenantFeed,
+  });
+  add({
+    name: "namespaces",
+    item: NamespaceBody,
+    change: CHANGES.namespaces,
+    rows: ({ namespaces }) => namespaces.values(),
+    feed: ({ namespaceFeed }) => namespaceFeed,
+  });
+  add({
+    name: "streams",
+    item: StreamBody,
+    change: CHANGES.streams,
+    rows: ({ streams }) => streams.values(),
+    feed: ({ streamFeed }) => streamFeed,
+  });
+  add({
+    name: "caches",
+    item: CacheBody,
+    change: CHANGES.caches,
+    rows: ({ caches }) => caches.values(),
+    feed: ({ cacheFeed }) => cacheFeed,
+  });
+  add({
+    name: "revocations",
+    item: RevocationBody,
+    change: CHANGES.revocations,
+    rows: ({ revocations }) => revocations.values().map(({ id }) => ({ id })),
+    feed: ({ revocationFeed }) => revocationFeed,
+  });
+  add({
+    name: "shard-assignments",
+    item: AssignmentBody,
+    change: CHANGES.assignments,
+    // A broker that starts learns here how far its replicas were, and so notices an old backup.
+    rows: (state) => state.assignments.values().map((each) => reported(state, routed(state, each))),
+    feed: ({ assignmentFeed }) => assignmentFeed,
+    shown: routedChange,
+  });
+}
+
+function addFeed<Change extends FeedItem>(
+  route: ReturnType<typeof routesOf<ApiContext>>,
+  { store, changesPerPage }: ApiContext,
+  feeds: Feeds,
+  { name, item, change, rows, feed, shown }: ServedFeed<Change>,
+): void {
+  const numbered = (items: z.ZodType) =>
+    z.object({ items: z.array(items), next_seq: z.number().int() });
+  route(`GET /v1/${name}/snapshot`, {
+    summary: `All ${name}, and the number of the next change`,
+    guard: overCluster("node.view"),
+    query: z.object({ min_seq: Count }),
+    answers: { 200: json(numbered(item), "The current snapshot") },
+  }, async ({ query: { min_seq }, request }) => {
+    if (min_seq > 0) await feeds.reach(feed, min_seq, request.req.raw.signal);
+    const { state } = store;
+    return { items: [...rows(state)], next_seq: feed(state).nextSeq };
+  });
+  route(`GET /v1/${name}/changes`, {
+    summary: `List changes to ${name} from a sequence number`,
+    guard: overCluster("node.view"),
+    query: z.object({ since: Count, wait_ms: Count }),
+    answers: { 200: json(numbered(change), "At most one page; ask again from `next_seq`") },
+  }, async ({ query: { since, wait_ms }, request }) => {
+    const { items, next_seq } = await feeds.changes(feed, {
+      since,
+      limit: changesPerPage,
+      waitMs: Math.min(wait_ms, MAX_WAIT_MS),
+      gone: request.req.raw.signal,
+    });
+    const { state } = store;
+    return { items: items.map((each) => shown?.(state, each) ?? each), next_seq };
+  });
+}

@@ -1,0 +1,61 @@
+// What the whole fleet can do (spec/controlplane.md §7.6). Rule: a feature is switched on once and
+// for good, when every serving node has it.
+
+import { z } from "@hono/zod-openapi";
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import type { Metadata } from "../../state/metadata.ts";
+import { isServing, supportedFeatures } from "../../state/node_commands.ts";
+import type { ApiContext, ApiVariables } from "../api_context.ts";
+import { overCluster } from "../guards.ts";
+import { json, routesOf } from "../route.ts";
+
+const Features = z.object({
+  supported: z.array(z.string()),
+  enabled: z.array(z.string()),
+  serving_nodes: z.number().int(),
+}).openapi("FleetFeatures");
+
+const Finalized = z.object({
+  feature: z.string(),
+  dry_run: z.boolean(),
+  enabled: z.boolean(),
+  would_enable: z.boolean(),
+  lacking: z.array(z.string()),
+  serving_nodes: z.number().int(),
+}).openapi("FinalizedFeature");
+
+/** Adds the routes. */
+export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  const { store } = context;
+  const route = routesOf(app, context, "Fleet");
+  route("GET /v1/fleet/features", {
+    summary: "List the supported and the enabled features",
+    guard: overCluster("node.view"),
+    answers: { 200: json(Features, "Names, sorted") },
+  }, () => {
+    const { state } = store;
+    const enabled = [...state.features.entries()].map(([name]) => name);
+    const serving_nodes = [...state.nodes.values()].filter(isServing).length;
+    return { supported: supportedFeatures(state), enabled, serving_nodes };
+  });
+  route("POST /v1/fleet/features/{feature}/finalize", {
+    summary: "Enable a feature permanently",
+    guard: overCluster("node.manage"),
+    audit: "fleet.finalize",
+    query: z.object({ dry_run: z.enum(["true", "false"]).default("false") }),
+    answers: { 200: json(Finalized, "Whether the feature is enabled, or would be in a dry run") },
+  }, async ({ path: { feature }, query }) => {
+    const dry_run = query.dry_run === "true";
+    if (!dry_run) await store.write({ op: "finalize_fleet_feature", feature });
+    return { feature, dry_run, ...standingOf(store.state, feature) };
+  });
+}
+
+function standingOf(state: Metadata, feature: string) {
+  const serving = [...state.nodes.values()].filter(isServing);
+  const lacking = serving.filter(({ status }) => !status.features?.includes(feature))
+    .map(({ node_id }) => node_id);
+  const enabled = state.features.has(feature);
+  const would_enable = !enabled && serving.length > 0 && lacking.length === 0;
+  return { enabled, would_enable, lacking, serving_nodes: serving.length };
+}

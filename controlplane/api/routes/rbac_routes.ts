@@ -1,0 +1,113 @@
+// Policies and groupings of a tenant (spec/auth.md §8.6). Rule: a caller sees and hands out what is
+// within his own scopes; the state machine judges a change at the moment it is made.
+
+import { z } from "@hono/zod-openapi";
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import { scopesOf, visibleGroupings, visiblePolicies } from "../../auth/rbac_administration.ts";
+import { formatObject } from "../../auth/rbac_object.ts";
+import type { RbacObject } from "../../auth/rbac_object.ts";
+import { groupingKey, policyKey } from "../../state/auth_commands.ts";
+import type { AuthCommand } from "../../state/command.ts";
+import type { ApiContext, ApiVariables } from "../api_context.ts";
+import { GroupingBody, PolicyBody } from "../auth_schemas.ts";
+import { withinTenant } from "../guards.ts";
+import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
+import type { Page, PageRequest } from "../paging.ts";
+import { json, routesOf } from "../route.ts";
+
+type Policy = z.infer<typeof PolicyBody>;
+type Grouping = z.infer<typeof GroupingBody>;
+
+/** What sets policies and groupings apart here. */
+interface Rules<Rule> {
+  readonly name: "policy" | "grouping";
+  readonly place: "policies" | "groupings";
+  readonly schema: typeof PolicyBody | typeof GroupingBody;
+  readonly manage: "rbac.policy.manage" | "rbac.assignment.manage";
+  /** Of listing, adding, and removing one. */
+  readonly summaries: readonly [string, string, string];
+  readonly keyOf: (tenant: string, rule: Rule) => string;
+  /** As the audit log has it. */
+  readonly textOf: (rule: Rule) => string;
+  readonly visible: (tenant: string, scopes: readonly RbacObject[]) => readonly Rule[];
+}
+
+/** Adds the routes. */
+export function addRbacRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  const rulesOf = (tenant: string) => ({
+    policies: [...context.store.state.policies.under([tenant])],
+    groupings: [...context.store.state.groupings.under([tenant])],
+  });
+  addRules<Policy>(app, context, {
+    name: "policy",
+    place: "policies",
+    schema: PolicyBody,
+    manage: "rbac.policy.manage",
+    summaries: [
+      "List the policies within the caller's scopes",
+      "Grant a permission to a subject",
+      "Revoke a permission",
+    ],
+    keyOf: policyKey,
+    textOf: ({ subject, action, object }) => `${subject} ${action}:${object}`,
+    visible: (tenant, scopes) =>
+      visiblePolicies(tenant, scopes, rulesOf(tenant).policies) as Policy[],
+  });
+  addRules<Grouping>(app, context, {
+    name: "grouping",
+    place: "groupings",
+    schema: GroupingBody,
+    manage: "rbac.assignment.manage",
+    summaries: [
+      "List the assignments of roles whose policies the caller can view",
+      "Assign a role",
+      "Remove a role assignment",
+    ],
+    keyOf: groupingKey,
+    textOf: ({ user, role }) => `${user} ${role}`,
+    visible: (tenant, scopes) => visibleGroupings(tenant, scopes, rulesOf(tenant)),
+  });
+}
+
+function addRules<Rule extends Policy | Grouping>(
+  app: OpenAPIHono<ApiVariables>,
+  context: ApiContext,
+  { name, place, schema, manage, summaries, keyOf, textOf, visible }: Rules<Rule>,
+): void {
+  const route = routesOf(app, context, "Rights");
+  const all = `/v1/tenants/{tenant}/rbac/${place}` as const;
+  const Listing = z.union([z.array(schema), pageOf(schema)]);
+  route(`GET ${all}`, {
+    summary: summaries[0],
+    guard: withinTenant("rbac.view"),
+    query: PageQuery,
+    answers: { 200: json(Listing, "All of them, or a page when one is asked for") },
+  }, ({ path: { tenant }, query, caller }) => {
+    const rules = visible(tenant, scopesOf(caller.permissions, "rbac.view"));
+    return allOrPage(rules, query, (rule) => keyOf(tenant, rule));
+  });
+  for (const [method, change, summary] of [["POST", "add", 1], ["DELETE", "remove", 2]] as const) {
+    route(`${method} ${all}`, {
+      summary: summaries[summary],
+      guard: withinTenant(manage),
+      audit: `rbac.${name}.${change}`,
+      body: schema,
+    }, async ({ path: { tenant: tenant_id }, body, caller, request }) => {
+      request.set("object", textOf(body as Rule));
+      const scopes = scopesOf(caller.permissions, manage).map(formatObject);
+      const command = { op: `${change}_rbac_${name}`, tenant_id, [name]: body, scopes };
+      await context.store.write(command as unknown as AuthCommand);
+    });
+  }
+}
+
+/** Everything when no page is asked for, as older clients expect it. */
+function allOrPage<Rule>(
+  rules: readonly Rule[],
+  query: PageRequest,
+  keyOf: (rule: Rule) => string,
+): readonly Rule[] | Page<Rule> {
+  if (query.limit === undefined && query.cursor === undefined) return rules;
+  const after = afterOf(query);
+  return pageFrom(rules.filter((rule) => after === null || keyOf(rule) > after), query, keyOf);
+}

@@ -1,0 +1,284 @@
+// Streams and caches, one by one and several at once (spec/controlplane.md §4.2, §4.3). Rule: a
+// caller sees and makes what his rights reach, and learns nothing of a namespace that they do not.
+
+import type { Context } from "@hono/hono";
+import { z } from "@hono/zod-openapi";
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import { scopesOf } from "../../auth/rbac_administration.ts";
+import { tenantObject, within } from "../../auth/rbac_object.ts";
+import type { Cache, Stream } from "../../model/records.ts";
+import type { CreatedResources } from "../../state/catalog_commands.ts";
+import type { CatalogCommand } from "../../state/command.ts";
+import { storedNumber } from "../../state/setting_commands.ts";
+import { keyOf } from "../../state/table.ts";
+import type { Table } from "../../state/table.ts";
+import type { ApiContext, ApiVariables } from "../api_context.ts";
+import { ApiError, found } from "../errors.ts";
+import { demand, overPath, SEEN_WITH, withinNamespace } from "../guards.ts";
+import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
+import { defaultConsistency, fixedFieldsIn, settingWarnings } from "../resource_settings.ts";
+import { json, routesOf } from "../route.ts";
+import { StateWaiters } from "../state_waiters.ts";
+import {
+  CacheBody,
+  CachePatch,
+  NewCache,
+  NewStream,
+  StreamBody,
+  StreamPatch,
+} from "../../model/schemas.ts";
+
+const NAMESPACE = "/v1/tenants/{tenant}/namespaces/{namespace}";
+/** Most streams and caches of one request. */
+const MAX_ITEMS = 256;
+
+/** Most warnings in one response, to keep its headers small. */
+const MAX_WARNINGS = 16;
+
+const CreateQuery = z.object({
+  consistency: z.enum(["auto"]).optional().openapi({
+    description: "Overrides the body: the existing resource's consistency, else Quorum for three " +
+      "or more durable replicas in a cluster that replicates, else Leader",
+  }),
+});
+
+/** What sets streams and caches apart here. */
+const KINDS = {
+  stream: {
+    tag: "Streams",
+    table: "streams",
+    created: NewStream,
+    kept: StreamBody,
+    patch: StreamPatch,
+    content: "records",
+  },
+  cache: {
+    tag: "Caches",
+    table: "caches",
+    created: NewCache,
+    kept: CacheBody,
+    patch: CachePatch,
+    content: "entries",
+  },
+} as const;
+
+/** Longest wait for a new cluster's brokers; below the admin client's timeout. */
+const INITIAL_BROKERS_MS = 8000;
+
+type NewResource = (Pick<Stream, "stream"> | Pick<Cache, "cache">) & {
+  readonly durable?: boolean;
+  readonly replication_factor?: number;
+};
+
+type Settings = readonly object[];
+
+const Status = z.enum(["created", "unchanged"]);
+
+const NewResources = z.object({
+  streams: z.array(NewStream).max(MAX_ITEMS).default([])
+    .refine((streams) => areUnique(streams.map(nameOf)), "a name appears twice"),
+  caches: z.array(NewCache).max(MAX_ITEMS).default([])
+    .refine((caches) => areUnique(caches.map(nameOf)), "a name appears twice"),
+}).refine(({ streams, caches }) => {
+  const count = streams.length + caches.length;
+  return count >= 1 && count <= MAX_ITEMS;
+}, `1 to ${MAX_ITEMS} streams and caches together`).openapi("NewResources");
+
+const Resources = z.object({
+  streams: z.array(z.object({ status: Status, stream: StreamBody })),
+  caches: z.array(z.object({ status: Status, cache: CacheBody })),
+}).openapi("Resources");
+
+/** Adds the routes. */
+export function addResourceRoutes(app: OpenAPIHono<ApiVariables>, context: ApiContext): void {
+  addKind(app, context, "stream");
+  addKind(app, context, "cache");
+  routesOf(app, context, "Streams", "Caches")(`POST ${NAMESPACE}/resources`, {
+    summary: "Create several streams and caches, all of them or none",
+    guard: withinNamespace("stream.manage", "cache.manage"),
+    audit: "resources.create",
+    body: NewResources,
+    answers: {
+      200: json(Resources, "All already exist with these settings"),
+      201: json(Resources, "The result for each, in request order"),
+    },
+  }, async ({ path, body: { streams, caches }, request }) => {
+    await awaitInitialBrokers(context, request);
+    const made = await create(context, request, path, {
+      streams: streams.map((stream) => withFactor(context, path, stream)),
+      caches: caches.map((cache) => withFactor(context, path, cache)),
+    });
+    return {
+      streams: made.streams.map(({ status, resource }) => ({ status, stream: resource })),
+      caches: made.caches.map(({ status, resource }) => ({ status, cache: resource })),
+    };
+  });
+}
+
+function addKind(
+  app: OpenAPIHono<ApiVariables>,
+  context: ApiContext,
+  kind: keyof typeof KINDS,
+): void {
+  const { store } = context;
+  const { tag, table, created, kept, patch, content } = KINDS[kind];
+  const route = routesOf(app, context, tag);
+  const keptOf = (): Table<Stream | Cache> => store.state[table];
+  const all = `${NAMESPACE}/${table}` as const;
+  const one = `${all}/{${kind}}` as const;
+  const guard = overPath(`${kind}.manage`, kind);
+  route(`GET ${all}`, {
+    summary: `List the ${table} that the caller may read or manage`,
+    guard: withinNamespace(...SEEN_WITH[kind]),
+    query: PageQuery,
+    answers: { 200: json(pageOf(kept), `${tag} by name`) },
+  }, ({ path: { tenant, namespace }, query, caller }) => {
+    found(store.state.namespaces.get(keyOf(tenant, namespace)), `namespace ${tenant}/${namespace}`);
+    const scopes = SEEN_WITH[kind].flatMap((action) => scopesOf(caller.permissions, action));
+    const isVisible = (resource: Stream | Cache): boolean => {
+      const object = tenantObject(kind, tenant, namespace, nameOf(resource));
+      return scopes.some((scope) => within(scope, object));
+    };
+    const rows = keptOf().under([tenant, namespace], afterOf(query)).filter(isVisible);
+    return pageFrom(rows, query, (resource) => keyOf(tenant, namespace, nameOf(resource)));
+  });
+  route(`POST ${all}`, {
+    summary: `Create a ${kind}; succeeds if it exists with the same settings`,
+    guard: withinNamespace(`${kind}.manage`),
+    audit: `${kind}.create`,
+    query: CreateQuery,
+    body: created,
+    answers: { 200: json(kept, `The ${kind} already exists`), 201: json(kept, `The ${kind}`) },
+  }, async ({ path, query, body: given, request }) => {
+    await awaitInitialBrokers(context, request);
+    const body = withFactor(context, path, given);
+    let { consistency } = body;
+    if (query.consistency === "auto") {
+      await store.barrier();
+      const existing = keptOf().get(keyOf(path.tenant, path.namespace, nameOf(body)));
+      consistency = existing?.consistency ??
+        defaultConsistency(store.state, body as Stream | Cache);
+    }
+    const made = await create(context, request, path, { [table]: [{ ...body, consistency }] });
+    return made[table][0]!.resource;
+  });
+  route(`GET ${one}`, {
+    summary: `Show a ${kind}`,
+    guard: overPath(SEEN_WITH[kind], kind),
+    answers: { 200: json(kept, `The ${kind}`) },
+  }, ({ path: { tenant, namespace, [kind]: name } }) => {
+    const resource = keptOf().get(keyOf(tenant, namespace, name));
+    return found(resource, `${kind} ${tenant}/${namespace}/${name}`);
+  });
+  route(`PATCH ${one}`, {
+    summary: `Change a ${kind}'s settings`,
+    guard,
+    audit: `${kind}.patch`,
+    body: patch,
+    answers: { 200: json(kept, `The ${kind}`) },
+  }, async ({ path: { tenant: tenant_id, ...names }, body, request }) => {
+    const { durable: _, ...patch } = body as { readonly durable?: boolean };
+    // Checked here: the state machine must replay the patches of earlier releases unchanged.
+    await store.barrier();
+    const current = keptOf().get(keyOf(tenant_id, names.namespace, names[kind]));
+    const asked = await request.req.json().catch(() => ({}));
+    const [fixed] = current === undefined ? [] : fixedFieldsIn(current, { ...asked });
+    if (fixed !== undefined) {
+      const advice = `create a new ${kind}, or delete this one first`;
+      throw new ApiError(409, "conflict", `${fixed} is fixed at creation: ${advice}`);
+    }
+    const command = { op: `patch_${kind}`, key: { tenant_id, ...names }, patch };
+    const resource = await store.write(command as CatalogCommand) as Stream | Cache;
+    warn(request, [resource], () => settingWarnings(store.state, resource));
+    return resource;
+  });
+  route(`DELETE ${one}`, {
+    summary: `Delete a ${kind} and its ${content}`,
+    guard,
+    audit: `${kind}.delete`,
+  }, async ({ path: { tenant: tenant_id, ...names } }) => {
+    await store.write({ op: `delete_${kind}`, key: { tenant_id, ...names } });
+  });
+}
+
+/** Settings with a replication factor: the requested one, else the cluster's default. */
+export function withFactor<Given extends NewResource>(
+  { store: { state }, defaultReplicationFactor }: ApiContext,
+  { tenant, namespace }: { readonly tenant: string; readonly namespace: string },
+  given: Given,
+): Given {
+  const table = "stream" in given ? state.streams : state.caches;
+  const existing = table.get(keyOf(tenant, namespace, nameOf(given)));
+  // Repeating a request from before the default was raised is no conflict.
+  const isSingle = given.durable === false || existing?.replication_factor === 1;
+  const usual = storedNumber(state, "default_replication_factor") ?? defaultReplicationFactor;
+  const factor = given.replication_factor ?? (isSingle ? 1 : usual);
+  return { ...given, replication_factor: factor };
+}
+
+/** The first shards of a cluster would otherwise start on whichever broker registered first. */
+export async function awaitInitialBrokers(
+  { store, closing, initialBrokers }: ApiContext,
+  request: Context<ApiVariables>,
+): Promise<void> {
+  const isComplete = () =>
+    store.state.nodes.size >= initialBrokers || store.state.generations.size > 0;
+  const { signal } = request.req.raw;
+  await new StateWaiters(store, closing).until(isComplete, INITIAL_BROKERS_MS, signal);
+  if (isComplete()) return;
+  const message = `only ${store.state.nodes.size} of the first ${initialBrokers} brokers have ` +
+    "registered: try again when `felix cluster status` shows them all";
+  throw new ApiError(503, "not_ready", message);
+}
+
+/** Creates what is not there; demands the right to each first. */
+async function create(
+  { store }: ApiContext,
+  request: Context<ApiVariables>,
+  { tenant: tenant_id, namespace }: { readonly tenant: string; readonly namespace: string },
+  { streams = [], caches = [] }: { readonly streams?: Settings; readonly caches?: Settings },
+): Promise<CreatedResources> {
+  const placed = <Kept extends Stream | Cache>(kind: keyof typeof KINDS, resources: Settings) =>
+    resources.map((settings) => {
+      const resource = { tenant_id, namespace, ...settings } as Kept;
+      demand(request, `${kind}.manage`, tenantObject(kind, tenant_id, namespace, nameOf(resource)));
+      return resource;
+    });
+  const made = await store.write({
+    op: "create_resources",
+    streams: placed<Stream>("stream", streams),
+    caches: placed<Cache>("cache", caches),
+    incarnation: randomIncarnation(),
+  }) as CreatedResources;
+  const isNew = [...made.streams, ...made.caches].some(({ status }) => status === "created");
+  if (isNew) request.status(201);
+  const resources = [...made.streams, ...made.caches].map(({ resource }) => resource);
+  warn(request, resources, (resource) => settingWarnings(store.state, resource));
+  return made;
+}
+
+/** Sends warnings in a header, which clients that do not know it ignore. */
+function warn(
+  request: Context<ApiVariables>,
+  resources: readonly (Stream | Cache)[],
+  warningsOf: (resource: Stream | Cache) => string[],
+): void {
+  const warnings = resources.flatMap((resource) =>
+    warningsOf(resource).map((warning) => `${nameOf(resource)}: ${warning}`)
+  ).slice(0, MAX_WARNINGS);
+  if (warnings.length > 0) request.header("x-felix-warnings", JSON.stringify(warnings));
+}
+
+/** From 1 to 2^53 - 1. */
+export function randomIncarnation(): number {
+  const [high, low] = crypto.getRandomValues(new Uint32Array(2)) as Uint32Array & [number, number];
+  return (high >>> 11) * 2 ** 32 + low || 1;
+}
+
+function nameOf(resource: Pick<Stream, "stream"> | Pick<Cache, "cache">): string {
+  return "stream" in resource ? resource.stream : resource.cache;
+}
+
+function areUnique(names: readonly string[]): boolean {
+  return new Set(names).size === names.length;
+}

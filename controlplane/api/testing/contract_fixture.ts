@@ -1,0 +1,104 @@
+// The contract of the API, for any store (spec/controlplane.md §17): each route without a token,
+// with one for somebody else, with the wrong right, for what is not there, and as it should be.
+// Used by tests only.
+
+import { assert, assertEquals } from "@std/assert";
+import { providerKey, ProviderLab, providerToken } from "../../auth/testing/provider_lab.ts";
+import type { MetadataStore } from "../../store/metadata_store.ts";
+import type { Answer } from "./api_fixture.ts";
+import { TestApi } from "./api_fixture.ts";
+import { CONSENSUS, NAMES, ROWS } from "./contract_rows_fixture.ts";
+import type { ContractRow } from "./contract_rows_fixture.ts";
+
+/** A right over nothing that any route is about. */
+const NOTHING = { ops: "cache.read:cache:ops/none/none", t1: "cache.read:cache:t1/none/none" };
+
+/**
+ * Holds the API on this store to its contract. The store is empty, and the caller's to close;
+ * `nowMs` is the time by its clock.
+ */
+export async function checkContract(store: MetadataStore, nowMs: number): Promise<void> {
+  const key = await providerKey("k1");
+  const api = await TestApi.open(store, new ProviderLab([key]));
+  api.nowMs = nowMs;
+  await store.write({
+    op: "register_node",
+    node_id: "n1",
+    features: ["jump_hash_routing"],
+    spec: {
+      advertise_addr: "10.0.0.1:5001",
+      region: "local",
+      labels: {},
+      capacity: { max_shards: null, weight: 1 },
+    },
+  });
+  const rows = store.consensus === null ? ROWS : [...ROWS, CONSENSUS];
+  await checkCoverage(api);
+  const answers = new Map<string, Answer>();
+  const openToken = await providerToken(key);
+  for (const row of rows) answers.set(row.route, await checkRow(api, row, answers, openToken));
+  assertEquals(api.failures, []);
+}
+
+async function checkRow(
+  api: TestApi,
+  row: ContractRow,
+  answers: ReadonlyMap<string, Answer>,
+  openToken: string,
+): Promise<Answer> {
+  const { route, rights } = row;
+  const given = typeof row.names === "function" ? row.names(answers) : row.names;
+  const names = { ...NAMES, ...given };
+  const body = typeof row.body === "function" ? await row.body(answers, api) : row.body;
+  const request = requestOf(row, names);
+  if (rights !== null) await checkRefusals(api, row, request, body);
+  const token = rights === null ? openToken : await api.token(...rights);
+  if (row.missing !== undefined) {
+    const { status, body: answer } = await api.ask(
+      requestOf(row, { ...names, ...row.missing }),
+      token,
+      body,
+    );
+    assertEquals([status, answer?.code], [404, "not_found"], `${route}: missing`);
+  }
+  const answer = await api.ask(request, token, body);
+  assertEquals(answer.status, row.status, `${route}: ${JSON.stringify(answer.body)}`);
+  return answer;
+}
+
+async function checkRefusals(
+  api: TestApi,
+  { route, rights }: ContractRow,
+  request: string,
+  body: unknown,
+): Promise<void> {
+  const [tenant, ...permissions] = rights!;
+  const callers = [
+    ["no token", 401, null],
+    ["another audience", 401, await api.tokenFor("felix-broker", tenant, ...permissions)],
+    ["another right", 403, await api.token(tenant, NOTHING[tenant as keyof typeof NOTHING])],
+  ] as const;
+  for (const [what, expected, token] of callers) {
+    const { status, body: answer } = await api.ask(request, token, body);
+    const code = expected === 401 ? "unauthorized" : "forbidden";
+    assertEquals([status, answer.code], [expected, code], `${route}: ${what}`);
+  }
+  // Who may not call learns nothing of what is wrong with the call.
+  const nonsense = body === undefined ? undefined : "nonsense";
+  assertEquals((await api.ask(`${request}?limit=x`, null, nonsense)).status, 401, route);
+}
+
+function requestOf({ route, query = "" }: ContractRow, names: Record<string, string>): string {
+  return route.replace(/{(\w+)}/g, (_, name) => encodeURIComponent(names[name]!)) + query;
+}
+
+/** Every route that the document names is in the table, and the other way round. */
+async function checkCoverage(api: TestApi): Promise<void> {
+  const { body } = await api.ask("GET /v1/openapi.json", null);
+  const described = Object.entries<object>(body.paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`)
+  );
+  const tested = new Set([...ROWS, CONSENSUS].map(({ route }) => route));
+  assertEquals(described.toSorted(), [...tested].toSorted());
+  assert(described.length > 50);
+}

@@ -1,0 +1,67 @@
+// Which changes of an identity provider a tenant's administrator makes alone, and that whoever may
+// add something may remove it.
+
+import { assertEquals } from "@std/assert";
+import { TestApi } from "../../api/testing/api_fixture.ts";
+import { ROWS } from "../../api/testing/contract_rows_fixture.ts";
+import { needsClusterRight } from "./issuer_administration.ts";
+import { ISSUER, labIssuer } from "../testing/provider_lab.ts";
+
+Deno.test("an issuer that is trusted already is not taken over by a tenant's administrator", () => {
+  const current = labIssuer({ audiences: ["a", "b"] });
+  assertEquals(needsClusterRight(current, null, false), false);
+  assertEquals(needsClusterRight(current, null, true), true);
+  assertEquals(needsClusterRight(labIssuer({ audiences: ["b", "a"] }), current, true), false);
+  const changes = [
+    { jwks_url: "https://evil.example/keys" },
+    { discovery_url: "https://evil.example/" },
+    { audiences: ["a", "b", "c"] },
+    { claim_mappings: { subject_claim: "email", groups_claim: "groups" } },
+    { claim_mappings: { subject_claim: "sub", groups_claim: null } },
+  ];
+  for (const change of changes) {
+    assertEquals(needsClusterRight({ ...current, ...change }, current, false), true);
+  }
+});
+
+Deno.test("an administrator removes what he added unless he gains by it", async () => {
+  const api = await TestApi.open();
+  const actions = ["tenant.manage", "rbac.policy.manage"];
+  const admin = await api.token("t1", ...actions.map((action) => `${action}:tenant:t1`));
+  const manager = await api.token("t1", "tenant.manage:tenant:t1");
+  const operator = await api.token("t1", "tenant.manage:tenant:t1", "tenant.manage:cluster:*");
+  const issuers = "/v1/tenants/t1/idp-issuers";
+  const add = async () => (await api.ask(`POST ${issuers}`, admin, labIssuer())).status;
+  const remove = async (token: string) =>
+    (await api.ask(`DELETE ${issuers}/${encodeURIComponent(ISSUER)}`, token)).status;
+  const allow = (object: string, action: string) => {
+    const policy = { subject: "role:app", object, action };
+    return api.store.write({ op: "add_rbac_policy", tenant_id: "t1", policy, scopes: [object] });
+  };
+  await allow("stream:t1/ns/*", "stream.publish");
+  assertEquals([await add(), await remove(manager), await remove(admin)], [204, 403, 204]);
+  await allow("cluster:*", "node.view");
+  assertEquals([await add(), await remove(admin), await remove(operator)], [204, 403, 204]);
+});
+
+/** Where removing takes more than adding, and why. */
+const UNEQUAL: Readonly<Record<string, string>> = {
+  "/v1/nodes/{node}": "a broker registers itself; that it is gone for good is an operator's word",
+  "/v1/system/members/{member}": "a member joins through Raft; no route adds one",
+  "/v1/tenants/{tenant}/idp-issuers/{issuer}": "as the test above has it",
+};
+
+Deno.test("the same right adds and removes", () => {
+  const rightsOf = (route: string) => ROWS.find((row) => row.route === route)?.rights;
+  const removals = ROWS.filter(({ route }) => route.startsWith("DELETE "));
+  const unequal = removals.flatMap(({ route, rights }) => {
+    const path = route.replace("DELETE ", "");
+    // What is added is named in the body, by one name or by several.
+    const places = path.split("/").map((_, at, parts) => parts.slice(0, at + 1).join("/"));
+    const added = places.findLast((place) => rightsOf(`POST ${place}`) !== undefined)!;
+    const isEqual = JSON.stringify(rightsOf(`POST ${added}`)) === JSON.stringify(rights);
+    return isEqual ? [] : [path];
+  });
+  assertEquals(unequal.toSorted(), Object.keys(UNEQUAL).toSorted());
+  assertEquals(rightsOf("POST /v1/placement/pause"), rightsOf("POST /v1/placement/resume"));
+});

@@ -1,0 +1,68 @@
+// What the verified token of an identity provider says about a person (spec/auth.md §5). Rule: a
+// claim of another type than expected is no claim; nothing is converted.
+
+import type { IdpIssuer } from "../../model/records.ts";
+import { Refused } from "../refusal.ts";
+
+/** Somebody, as an identity provider knows him. */
+export interface ProviderIdentity {
+  readonly issuer: string;
+  readonly subject: string;
+  /** Groups as the provider names them. */
+  readonly groups: readonly string[];
+}
+
+const SKEW_SECONDS = 60;
+
+/**
+ * Who `payload` is about.
+ *
+ * @throws {Refused} `invalid_token`
+ */
+export function checkProviderClaims(
+  payload: Readonly<Record<string, unknown>>,
+  issuer: IdpIssuer,
+  nowSeconds: number,
+): ProviderIdentity {
+  const { aud, azp, exp, nbf, iat } = payload;
+  const audiences = Array.isArray(aud) ? aud : [aud];
+  if (!issuer.audiences.some((each) => audiences.includes(each))) {
+    throw invalid("it is for another audience");
+  }
+  // Whoever else it is for may have been the one who asked for it (OpenID Connect Core §3.1.3.7).
+  const isShared = audiences.some((each) => !issuer.audiences.includes(each));
+  if (isShared && !issuer.audiences.some((each) => each === azp)) {
+    throw invalid("it was issued to another party (`azp`)");
+  }
+  if (!isTime(exp)) throw invalid("it has no expiry");
+  if (nowSeconds > exp + SKEW_SECONDS) throw invalid("it has expired");
+  if (!isTime(iat)) throw invalid("it has no issue time");
+  if (iat > nowSeconds + SKEW_SECONDS) throw invalid("it was issued in the future");
+  if (nbf !== undefined && !(isTime(nbf) && nbf <= nowSeconds + SKEW_SECONDS)) {
+    throw invalid("it is not valid yet");
+  }
+  const { subject_claim, groups_claim } = issuer.claim_mappings;
+  const subject = own(payload, subject_claim);
+  if (typeof subject !== "string" || subject === "") throw invalid("it does not name its subject");
+  const groups = groups_claim === null ? [] : groupsOf(own(payload, groups_claim));
+  return { issuer: issuer.issuer, subject, groups };
+}
+
+function groupsOf(claim: unknown): string[] {
+  if (typeof claim === "string") return [claim];
+  const named = Array.isArray(claim) && claim.every((group) => typeof group === "string");
+  return named ? claim : [];
+}
+
+function own(payload: Readonly<Record<string, unknown>>, claim: string): unknown {
+  return Object.hasOwn(payload, claim) ? payload[claim] : undefined;
+}
+
+/** Providers may write fractions of seconds (RFC 7519 §2). */
+function isTime(value: unknown): value is number {
+  return typeof value === "number" && Number.isFinite(value);
+}
+
+function invalid(what: string): Refused {
+  return new Refused("invalid_token", `the identity provider's token is invalid: ${what}`);
+}

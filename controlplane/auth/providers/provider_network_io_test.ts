@@ -1,0 +1,48 @@
+// The real network, on loopback: a request goes to the address that was checked, whatever the name
+// means to the system.
+
+import { assertEquals, assertRejects } from "@std/assert";
+import { IdentityProvider } from "../../../tests/support/identity_provider.ts";
+import { ProviderDocumentError, ProviderDocuments } from "./provider_documents.ts";
+import { providerNetwork } from "./provider_network.ts";
+
+Deno.test("a request goes to the given address under the name of the URL", async () => {
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
+    const { pathname, search } = new URL(request.url);
+    if (pathname === "/moved") return Response.redirect("http://127.0.0.1:1/");
+    return Response.json({ host: request.headers.get("host"), path: pathname + search });
+  });
+  const host = `idp.invalid:${server.addr.port}`;
+  const signal = providerNetwork.timeout(10_000);
+  const get = (path: string) =>
+    providerNetwork.fetch(new URL(`http://${host}${path}`), ["127.0.0.1"], signal);
+  try {
+    assertEquals(await (await get("/keys?a=b")).json(), { host, path: "/keys?a=b" });
+    assertEquals((await get("/moved")).status, 302);
+    const policy = { allowInsecureHttp: false, allowPrivate: false };
+    const documents = new ProviderDocuments(providerNetwork, policy);
+    const address = `http://localhost:${server.addr.port}`;
+    assertEquals((await documents.get(`${address}/x`))["path"], "/x");
+    await assertRejects(() => documents.get(`${address}/moved`), ProviderDocumentError, "302");
+    await assertRejects(() => documents.get("http://localhost:1/"), ProviderDocumentError);
+  } finally {
+    await server.shutdown();
+  }
+});
+
+Deno.test("a provider that is not reached: the message names the cause", async () => {
+  const policy = { allowPrivate: true, allowInsecureHttp: false };
+  const fails = (url: string, said: string) =>
+    assertRejects(
+      () => new ProviderDocuments(providerNetwork, policy).get(url),
+      ProviderDocumentError,
+      said,
+    );
+  const provider = await IdentityProvider.start();
+  const url = `${provider.issuer}/keys`;
+  {
+    await using _ = provider;
+    await fails(url, "NODE_EXTRA_CA_CERTS");
+  }
+  await fails(url, "ECONNREFUSED");
+});

@@ -1,0 +1,186 @@
+// Starts changes of a durable shard's followers (spec/controlplane.md §9.6 `reseat`, `restore`,
+// spec/replication.md §13). Rule: one change at a time, and a newcomer copies before it counts and
+// before anybody goes; a set that is short is filled before a member is replaced.
+
+import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
+import { chooseNext, favourite, hasRoom } from "../choose.ts";
+import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
+import { currentReport, isHalted, mayReceive, members } from "../evidence.ts";
+import type { Broker } from "../fleet.ts";
+import type { Pass } from "../pass.ts";
+import { canDrop, isSettled } from "../settled.ts";
+import type { Shard } from "../shard.ts";
+
+/** Wait before a damaged replica is rebuilt: unlike a missing volume, it will not come back. */
+const DAMAGED_MS = 5000;
+
+/** A newcomer, or a member whose copy is lost, and the follower that goes for it. */
+interface SetChange {
+  readonly newcomer: string;
+  readonly replacing?: string;
+  readonly reason: MoveReason;
+}
+
+/** Whether a copy has been missed for so long that another takes its place. */
+export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolean {
+  const { restoreAfterMs } = input.policy;
+  if (restoreAfterMs === 0) return false;
+  if (fleet.standing(shard, id) === "gone") {
+    return (fleet.broker(id)?.silentMs ?? Infinity) >= restoreAfterMs;
+  }
+  if (!isHalted(shard, id)) return false;
+  // A broker that is back with another data directory has nothing to wait for.
+  const store = shard.assignment?.stores?.[id];
+  const current = fleet.broker(id)?.storeId;
+  if (store !== undefined && current !== undefined && current !== store) return true;
+  const { reason, since_millis } = shard.report!.halted[id]!;
+  const waitMs = reason === "diverged" ? Math.min(DAMAGED_MS, restoreAfterMs) : restoreAfterMs;
+  return input.nowMillis - since_millis >= waitMs;
+}
+
+function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
+  return pass.fleet.eligible(shard).filter((broker) =>
+    hasRoom(broker) && broker.id !== current.leader && !current.replicas.includes(broker.id)
+  );
+}
+
+/** A follower that shares its zone with another copy, and a broker in a zone of its own. */
+function findBetterZone(
+  { fleet }: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  candidates: readonly Broker[],
+): SetChange | null {
+  const set = [current.leader, ...current.replicas];
+  if (fleet.spread(set) === set.length) return null;
+  const taken = new Set(set.map((id) => fleet.domain(id)));
+  const newcomer = favourite(fleet, shard, candidates.filter(({ domain }) => !taken.has(domain)));
+  const crowded = current.replicas.filter((id) =>
+    set.some((other) => other !== id && fleet.domain(other) === fleet.domain(id))
+  );
+  if (newcomer === undefined || crowded.length === 0) return null;
+  const replacing = crowded.reduce((worst, id) =>
+    fleet.score(shard, id) < fleet.score(shard, worst) ? id : worst
+  );
+  return { newcomer: newcomer.id, replacing, reason: "replace" };
+}
+
+function findChange(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): SetChange | Decision | null {
+  const { fleet } = pass;
+  const { leader, replicas } = current;
+  const draining = replicas.find((id) => fleet.standing(shard, id) === "draining");
+  const lost = replicas.find((id) => isLost(pass, shard, id));
+  const isShort = replicas.length < shard.owner.factor - 1;
+  const isCrowded = fleet.spread([leader, ...replicas]) <= replicas.length;
+  if (!isShort && draining === undefined && lost === undefined && !isCrowded) return null;
+
+  const free = newcomers(pass, shard, current);
+  const sound = free.filter(({ id }) => !isHalted(shard, id));
+  const pick = (candidates: readonly Broker[], leaving?: string) =>
+    chooseNext(fleet, shard, [leader, ...replicas].filter((id) => id !== leaving), candidates)?.id;
+  if (isShort) {
+    const returning = free.filter(({ id }) => mayReceive(pass, shard, current, id));
+    const newcomer = pick(sound) ?? pick(returning);
+    if (newcomer !== undefined) return { newcomer, reason: "restore" };
+  }
+  if (draining !== undefined) {
+    const newcomer = pick(sound, draining);
+    if (newcomer === undefined) return waiting(WAITING.noDestination);
+    return { newcomer, replacing: draining, reason: "replace" };
+  }
+  if (lost !== undefined) {
+    const newcomer = pick(sound, lost);
+    if (newcomer !== undefined) return { newcomer, replacing: lost, reason: "restore" };
+    // Nobody else can take its place: where its broker serves, it copies anew.
+    const canReturn = fleet.standing(shard, lost) === "live" && canDrop(pass, shard, current, lost);
+    return canReturn ? { newcomer: lost, reason: "restore" } : null;
+  }
+  return findBetterZone(pass, shard, current, sound);
+}
+
+/**
+ * A set that is too large, after a failover or because fewer copies are wanted, loses one: who is
+ * lost, or who lags, or who scores worst; never one that a majority of the others would miss.
+ */
+function planTrim(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  report: ReplicaReport | undefined,
+): Decision | null {
+  const { fleet } = pass;
+  const { replicas } = current;
+  if (report === undefined || !isSettled(shard)) return null;
+  const worth = (id: string): number => {
+    if (fleet.standing(shard, id) !== "live" || isHalted(shard, id)) return 0;
+    return report.caught_up.includes(id) ? 2 : 1;
+  };
+  const least = Math.min(...replicas.map(worth));
+  const extra = replicas.filter((id) => worth(id) === least).reduce((worst, id) =>
+    fleet.score(shard, id) < fleet.score(shard, worst) ? id : worst
+  );
+  if (!canDrop(pass, shard, current, extra)) return null;
+  const rest = without(members(current), extra);
+  const holders = rest.filter((id) => id === current.leader || report.caught_up.includes(id));
+  if (2 * holders.length <= rest.length) return waiting(WAITING.settling);
+  const assignment = revise(current, without(replicas, extra), current.state);
+  return { action: "seat", assignment };
+}
+
+/**
+ * What to do about a pair of which one is lost, while the other cannot open without it: what was
+ * acknowledged is on both, so that the one that is left may go on alone.
+ */
+function planHalfPair(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const [other, ...more] = current.replicas;
+  if (other === undefined || more.length > 0 || isHalted(shard, current.leader)) return null;
+  const isHalf = shard.owner.isQuorum
+    ? isLost(pass, shard, other) && isSettled(shard)
+    : isLost(pass, shard, other) || pass.fleet.standing(shard, other) === "gone";
+  if (!isHalf) return null;
+  const assignment = revise(current, [], current.state);
+  return { action: "halted", assignment };
+}
+
+/** Fills, replaces and spreads the followers of a shard whose leader stays. */
+export function planSetChange(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const { slots, input } = pass;
+  const report = currentReport(input, shard);
+  const half = report === undefined ? planHalfPair(pass, shard, current) : null;
+  if (half !== null) return half;
+  if (current.replicas.length >= shard.owner.factor && current.replicas.length > 0) {
+    return planTrim(pass, shard, current, report);
+  }
+  const change = findChange(pass, shard, current);
+  if (change === null) return null;
+  // No change begins inside a promotion: the leader's report is the sign that it has opened.
+  if (report === undefined && current.replicas.length > 0) return waiting(WAITING.noReport);
+  if (!isSettled(shard)) return waiting(WAITING.settling);
+  if (input.paused) return waiting(WAITING.paused);
+  if ("action" in change) return change;
+  const { newcomer, replacing, reason } = change;
+  const refusal = slots.refusal(current.leader, newcomer);
+  if (refusal !== null) return waiting(refusal);
+  slots.take(current.leader, newcomer);
+  const replicas = [...without(current.replicas, newcomer), newcomer];
+  const assignment = revise(current, replicas, current.state, {
+    joining: newcomer,
+    joining_is_learner: true,
+    replacing,
+    move_started_at_millis: input.nowMillis,
+    move_reason: reason,
+  });
+  return { action: reason === "restore" ? "restore" : "reseat", assignment };
+}

@@ -1,0 +1,71 @@
+// The write that gives a stopped shard to its next leader (spec/controlplane.md §9.6 `cut_over`,
+// spec/replication.md §12.1). Rule: the set changes by one member at most, so that every majority
+// of the new set meets every one of the old.
+
+import type { ReplicaReport, ShardAssignment } from "../../model/records.ts";
+import { furthest } from "../choose.ts";
+import { assign, type Decision, WAITING, waiting } from "../decision.ts";
+import { isHalted, learnerOf, members } from "../evidence.ts";
+import type { Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
+
+/** Who makes room for a newcomer: who goes anyway, who is lost, then who is missed least. */
+function leavingMember(
+  { fleet }: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  newcomer: string,
+): string {
+  const old = members(current);
+  const isLive = (id: string) => fleet.standing(shard, id) === "live" && !isHalted(shard, id);
+  if (!isLive(current.leader)) return current.leader;
+  const lost = old.find((id) => fleet.standing(shard, id) !== "draining" && !isLive(id)) ??
+    old.find((id) => !isLive(id));
+  if (lost !== undefined) return lost;
+  const ranked = old.map((id) => ({
+    id,
+    spread: fleet.spread([newcomer, ...old.filter((other) => other !== id)]),
+    score: fleet.score(shard, id),
+  }));
+  return ranked.reduce((worst, next) =>
+    next.spread > worst.spread || (next.spread === worst.spread && next.score < worst.score)
+      ? next
+      : worst
+  ).id;
+}
+
+/** Followers of a durable shard once it is led by `leader`, who may be new to it. */
+export function followersUnder(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  leader: string,
+): string[] {
+  const old = members(current);
+  const leaving = old.includes(leader) ? leader : leavingMember(pass, shard, current, leader);
+  return old.filter((id) => id !== leaving);
+}
+
+/** Names the next leader of a shard whose old one has stopped and shipped everything. */
+export function planCutOver(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  drained: ReplicaReport,
+): Decision {
+  const learner = learnerOf(current);
+  const standing = (id: string) => pass.fleet.standing(shard, id);
+  const level = current.replicas.filter((id) =>
+    drained.caught_up.includes(id) && standing(id) === "live" && !isHalted(shard, id)
+  );
+  const { successor } = current;
+  const leader = successor !== undefined && level.includes(successor)
+    ? successor
+    : furthest(pass.fleet, shard, level.filter((id) => id !== learner)) ?? current.leader;
+  if (leader === current.leader && standing(leader) === "leaving") {
+    return waiting(WAITING.leaderStopping);
+  }
+  const followers = followersUnder(pass, shard, current, leader);
+  const assignment = assign(shard.key, current.generation, leader, followers);
+  return { action: "cut_over", assignment };
+}

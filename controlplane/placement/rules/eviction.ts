@@ -1,0 +1,76 @@
+// Takes a broker that is being removed out of every replica set (spec/controlplane.md §9.8).
+// Placement moves what a draining broker has; this drops the followers that placement would wait
+// for. Rule: a follower is dropped only if a majority of the remaining set is in sync.
+
+import type { ShardAssignment, ShardKey } from "../../model/records.ts";
+import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
+import { currentReport, isHalted, members } from "../evidence.ts";
+import type { PlacementInput, PlannedStep } from "../input.ts";
+import { isMoving, openPass, type Pass } from "../pass.ts";
+import { decide, toStep } from "../plan.ts";
+import { remedyFor } from "../remedy.ts";
+import { canDrop, isSettled } from "../settled.ts";
+import type { Shard } from "../shard.ts";
+
+/** A shard that names the broker. */
+export interface HeldShard extends ShardKey {
+  /** What it waits for, or the step that comes next. */
+  readonly reason: string;
+  /** What an operator has to do; absent: it leaves the broker without help. */
+  readonly remedy?: string;
+}
+
+/** What can be written now, and every shard that names the broker before that. */
+export interface EvictionPlan {
+  readonly steps: readonly PlannedStep[];
+  readonly shards: readonly HeldShard[];
+}
+
+/** The next steps that take `node` out of its shards; none while it is live. */
+export function planEviction(input: PlacementInput, node: string): EvictionPlan {
+  const pass = openPass(input);
+  const steps: PlannedStep[] = [];
+  const shards: HeldShard[] = [];
+  for (const shard of pass.shards) {
+    const current = shard.assignment;
+    if (current === undefined || ![current.leader, ...current.replicas].includes(node)) continue;
+    const own = dropFollower(pass, shard, current, node);
+    if (own?.assignment !== undefined) steps.push(toStep(shard, own));
+    const next = own ?? decide(pass, shard);
+    const remedy = own?.assignment === undefined ? remedyFor(pass, shard) : undefined;
+    const reason = next?.reason ?? next?.action ?? "drain";
+    shards.push({ ...shard.key, reason, ...(remedy === undefined ? {} : { remedy }) });
+  }
+  return { steps, shards };
+}
+
+/** `null`: the shard is left to placement. */
+function dropFollower(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  node: string,
+): Decision | null {
+  const { fleet, input } = pass;
+  const standing = fleet.standing(shard, node);
+  const isLed = fleet.standing(shard, current.leader) === "live";
+  if (standing === "live" || !isLed || isMoving(current) || !shard.owner.durable) return null;
+  // A broker that serves keeps its replica until the replacement has caught up, if there is one.
+  const hasReplacement = fleet.eligible(shard).some(({ id, roles, maxRoles }) =>
+    !members(current).includes(id) && roles < maxRoles && !isHalted(shard, id)
+  );
+  if (standing === "draining" && hasReplacement) return null;
+  const rest = without(members(current), node);
+  const report = currentReport(input, shard);
+  // The survivor of a pair cannot be elected, so it cannot report; it has what was committed.
+  const isHalfPair = rest.length === 1 && standing === "gone" && !isHalted(shard, current.leader);
+  if (report === undefined && !isHalfPair) return waiting(WAITING.noReport);
+  const holders = rest.filter((id) =>
+    id === current.leader ? !isHalted(shard, id) : report?.caught_up.includes(id)
+  );
+  const isSafe = isSettled(shard) && canDrop(pass, shard, current, node) &&
+    2 * holders.length > rest.length;
+  if (!isSafe) return waiting(WAITING.settling);
+  const assignment = revise(current, without(current.replicas, node), current.state);
+  return { action: "seat", assignment };
+}

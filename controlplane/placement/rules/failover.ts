@@ -1,0 +1,123 @@
+// Chooses who leads a durable shard whose leader is gone or has resigned (spec/controlplane.md
+// §9.5). Rule: the set of voters stays as it was, because the new leader has to find the last
+// records among them. Only a pair with `Leader` consistency goes on with the replica that is left.
+
+import type { ShardAssignment } from "../../model/records.ts";
+import { furthest } from "../choose.ts";
+import { assign, type Decision, UNPLACEABLE, unplaceable } from "../decision.ts";
+import {
+  currentReport,
+  isHalted,
+  isHaltedNow,
+  isRestart,
+  isSuspected,
+  members,
+} from "../evidence.ts";
+import type { Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
+
+const isServing = ({ fleet }: Pass, shard: Shard, id: string): boolean => {
+  const standing = fleet.standing(shard, id);
+  return standing === "live" || standing === "draining";
+};
+
+/**
+ * Who votes: the seated set, and a copy that was joining if the set was even.
+ * Beside an odd set its word made no majority, so that it may be dropped.
+ */
+function voters(current: ShardAssignment): string[] {
+  const all = members(current);
+  const seated = all.filter((id) => id !== current.joining);
+  return seated.length % 2 === 1 ? seated : all;
+}
+
+/** Whether one of two replicas may go on alone, at the price of the newest acknowledged records. */
+function isLeaderPair(shard: Shard, current: ShardAssignment): boolean {
+  return !shard.owner.isQuorum && voters(current).length === 2;
+}
+
+/** Whether the leader is healthy, but has restarted and must not continue its generation. */
+function hasRestarted({ report }: Shard, { leader, generation }: ShardAssignment): boolean {
+  return report?.generation === generation && isRestart(report, leader);
+}
+
+/** Replicas that may lead after the leader, best or not. */
+function heirs(pass: Pass, shard: Shard, current: ShardAssignment): string[] {
+  const report = currentReport(pass.input, shard);
+  // A leader that has resigned names no replica as caught up.
+  const needsReport = (isLeaderPair(shard, current) || pass.input.policy.promoteRequireReport) &&
+    !isHaltedNow(shard, current.leader);
+  const serving = voters(current).filter((id) =>
+    id !== current.leader && isServing(pass, shard, id) &&
+    !isUnreachable(pass, shard, current, id) &&
+    (!needsReport || report?.caught_up.includes(id))
+  );
+  const well = serving.filter((id) => !isHalted(shard, id));
+  if (well.length > 0) return well;
+  // A copy that could not go on may do so in the next generation, which compares it anew.
+  return serving.filter((id) => !isHaltedNow(shard, id) && hasItsDisk(pass, current, id));
+}
+
+/** Whether a broker runs on the data directory that holds its replica. */
+export function hasItsDisk({ fleet }: Pass, { stores }: ShardAssignment, id: string): boolean {
+  return stores?.[id] === undefined || stores[id] === fleet.broker(id)?.storeId;
+}
+
+/** Whether a majority of the set says that it cannot reach a leader that still serves. */
+function isDeposed(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  return isUnreachable(pass, shard, current, current.leader) &&
+    heirs(pass, shard, current).length > 0;
+}
+
+function isUnreachable(pass: Pass, shard: Shard, current: ShardAssignment, id: string): boolean {
+  const set = members(current);
+  const naming = set.filter((by) =>
+    by !== id && isServing(pass, shard, by) && isSuspected(pass.input, id, by)
+  );
+  return 2 * naming.length > set.length;
+}
+
+/**
+ * Whether a leader said that it goes. Where a majority decides nobody waits for the end of its
+ * lease; one that has handed everything on is followed by whom it was handed to.
+ */
+function hasLeft(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { report } = shard;
+  const isHandedOn = report?.drained === true && report.generation === current.generation;
+  return !isLeaderPair(shard, current) && !isHandedOn &&
+    pass.fleet.standing(shard, current.leader) === "leaving" &&
+    heirs(pass, shard, current).length > 0;
+}
+
+/** Whether the successor has everything, so that the move can end without the leader. */
+function isHandedOver({ fleet }: Pass, shard: Shard, current: ShardAssignment): boolean {
+  const { report } = shard;
+  const { successor, generation } = current;
+  return successor !== undefined && report?.generation === generation && report.drained &&
+    report.caught_up.includes(successor) && fleet.standing(shard, successor) === "live";
+}
+
+/** Whether a durable shard needs another leader at once. */
+export function hasLostLeader(pass: Pass, shard: Shard, current: ShardAssignment): boolean {
+  if (isHandedOver(pass, shard, current)) return false;
+  return pass.fleet.standing(shard, current.leader) === "gone" ||
+    isHaltedNow(shard, current.leader) || hasLeft(pass, shard, current) ||
+    hasRestarted(shard, current) || isDeposed(pass, shard, current);
+}
+
+/** Gives a durable shard that lost its leader the best copy there is. */
+export function planFailover(pass: Pass, shard: Shard, current: ShardAssignment): Decision {
+  const { leader } = current;
+  // A restarted leader has the furthest log, with records that it may not have shipped yet.
+  const heir = hasRestarted(shard, current) && isServing(pass, shard, leader)
+    ? leader
+    : furthest(pass.fleet, shard, heirs(pass, shard, current));
+  if (heir === undefined) {
+    const isOnly = members(current).length === 1;
+    return unplaceable(isOnly ? UNPLACEABLE.ownerGone : UNPLACEABLE.noCaughtUp);
+  }
+  const isAlone = isLeaderPair(shard, current) && !isServing(pass, shard, leader);
+  const replicas = isAlone ? [] : voters(current);
+  const assignment = assign(shard.key, current.generation, heir, replicas);
+  return { action: "place", assignment };
+}

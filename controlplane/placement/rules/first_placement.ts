@@ -1,0 +1,31 @@
+// Places a shard that nobody holds: a new one, one that lived in the memory of a lost broker, one
+// that an operator gave up (spec/controlplane.md §9.4). Rule: a set is as large as it can be made,
+// and for a new `Quorum` shard a broker that is down counts, so that an outage shrinks no quorum.
+
+import { chooseFollowers, chooseLeader, hasRoom } from "../choose.ts";
+import { assign, type Decision, UNPLACEABLE, unplaceable } from "../decision.ts";
+import type { Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
+
+function whyNoPlace({ fleet }: Pass, shard: Shard): string {
+  if (!fleet.hasEligible) return UNPLACEABLE.noNode;
+  if (fleet.eligible(shard).length > 0) return UNPLACEABLE.allFull;
+  const { region } = shard.owner;
+  return fleet.reaches(region) ? UNPLACEABLE.noStorage : `no node in region ${region}`;
+}
+
+/** Chooses leader and followers as if the shard were new. */
+export function placeAnew(pass: Pass, shard: Shard): Decision {
+  const { fleet } = pass;
+  const leader = chooseLeader(fleet, shard);
+  if (leader === undefined) return unplaceable(whyNoPlace(pass, shard));
+  const followers = chooseFollowers(fleet, shard, leader.id, shard.owner.factor - 1);
+  const live = followers.length + 1;
+  if (shard.owner.isQuorum && shard.assignment === undefined && live < shard.owner.factor) {
+    const absent = fleet.absent(shard).filter(hasRoom).slice(0, shard.owner.factor - live);
+    if (absent.length >= live) return unplaceable(UNPLACEABLE.noMajority);
+    followers.push(...absent.map(({ id }) => id));
+  }
+  const generation = shard.assignment?.generation ?? 0;
+  return { action: "place", assignment: assign(shard.key, generation, leader.id, followers) };
+}

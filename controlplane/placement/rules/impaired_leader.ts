@@ -1,0 +1,29 @@
+// Hands a durable shard over when its leader's disk is full or its clock is wrong
+// (spec/controlplane.md §9.6). Rule: only a healthy broker takes it, so that a cluster whose disks
+// are all full comes to rest and serves reads.
+
+import type { ShardAssignment } from "../../model/records.ts";
+import { furthest } from "../choose.ts";
+import type { Decision } from "../decision.ts";
+import { currentReport, isHalted, isNear, isSuspected } from "../evidence.ts";
+import type { Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
+import { beginMove } from "./start_move.ts";
+
+/** Moves the leadership to an in-sync follower. Nothing is copied, so it waits for no slot. */
+export function planImpairedLeader(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const { fleet, input } = pass;
+  const { leader, replicas } = current;
+  if (fleet.isHealthy(leader) || input.paused || input.movesLeaders === false) return null;
+  const report = currentReport(input, shard);
+  const followers = replicas.filter((id) =>
+    fleet.standing(shard, id) === "live" && fleet.isHealthy(id) && !isHalted(shard, id) &&
+    !isSuspected(input, id, leader) && isNear(report, id, input.policy.fenceMaxLagRecords)
+  );
+  const successor = furthest(fleet, shard, followers);
+  return successor === undefined ? null : beginMove(pass, shard, current, successor, "drain");
+}

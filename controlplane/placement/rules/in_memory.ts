@@ -1,0 +1,73 @@
+// Shards of streams that live in memory (spec/controlplane.md §9.5, item 4). Rule: there is nothing
+// to copy, so one write moves such a shard; as its recent records go with that, it is moved only
+// off a broker that goes, and for balance one slot at a time.
+
+import type { ShardAssignment } from "../../model/records.ts";
+import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
+import { chooseFollowers, favourite, hasRoom } from "../choose.ts";
+import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
+import { placeAnew } from "./first_placement.ts";
+import { moveRefusal, type Pass } from "../pass.ts";
+import type { Shard } from "../shard.ts";
+
+/** The shard under another leader, by one write. */
+export function handOver(
+  { fleet }: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  leader: string,
+): ShardAssignment {
+  const old = [current.leader, ...current.replicas];
+  const live = old.filter((id) => id !== leader && fleet.standing(shard, id) === "live");
+  const followers = chooseFollowers(fleet, shard, leader, shard.owner.factor - 1, live);
+  return assign(shard.key, current.generation, leader, followers);
+}
+
+function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
+  const { fleet, slots, input } = pass;
+  if (!isOverShare(pass, current.leader)) return null;
+  const isMember = (id: string) => current.replicas.includes(id);
+  const destination = favourite(
+    fleet,
+    shard,
+    fleet.eligible(shard).filter((broker) =>
+      (isMember(broker.id) || hasRoom(broker)) && isUnderShare(pass, broker.id)
+    ),
+  );
+  if (destination === undefined) return null;
+  const refusal = input.paused ? WAITING.paused : moveRefusal(pass, current.leader, destination.id);
+  if (refusal !== null) {
+    queueMove(pass, current.leader, destination.id);
+    return waiting(refusal);
+  }
+  slots.take(current.leader, destination.id);
+  return { action: "place", assignment: handOver(pass, shard, current, destination.id) };
+}
+
+/** Followers of such a shard hold nothing: those that went are simply named anew. */
+function planFollowers(pass: Pass, shard: Shard, current: ShardAssignment): Decision | null {
+  const { fleet, input } = pass;
+  const wanted = shard.owner.factor - 1;
+  const live = current.replicas.filter((id) => fleet.standing(shard, id) === "live");
+  if (input.paused || (live.length === wanted && current.replicas.length === wanted)) return null;
+  const followers = chooseFollowers(fleet, shard, current.leader, wanted, live);
+  const isSame = followers.length === current.replicas.length &&
+    followers.every((id) => current.replicas.includes(id));
+  return isSame ? null : { action: "place", assignment: revise(current, followers, "assigning") };
+}
+
+/** What to do about an in-memory shard that has been placed. */
+export function planInMemory(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const standing = pass.fleet.standing(shard, current.leader);
+  if (standing === "live") {
+    return planBalance(pass, shard, current) ?? planFollowers(pass, shard, current);
+  }
+  if (standing !== "draining") return placeAnew(pass, shard);
+  if (pass.input.paused) return waiting(WAITING.paused);
+  const decision = placeAnew(pass, shard);
+  return decision.assignment === undefined ? waiting(WAITING.noDestination) : decision;
+}

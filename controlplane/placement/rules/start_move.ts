@@ -1,0 +1,108 @@
+// Starts the move of a durable shard to another leader (spec/controlplane.md §9.6 `stage`,
+// `fence`). Rule: a copy that is level already is the first choice, for it costs no copying; a move
+// that is only for balance never gives up a zone.
+
+import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
+import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
+import { furthest, hasRoom } from "../choose.ts";
+import { followersUnder } from "./cut_over.ts";
+import { type Decision, revise, WAITING, waiting } from "../decision.ts";
+import { currentReport, isHalted, isNear, isSuspected, mayReceive } from "../evidence.ts";
+import { moveRefusal, type Pass } from "../pass.ts";
+import { isSettled } from "../settled.ts";
+import type { Shard } from "../shard.ts";
+
+/** The first write of a move: `fence` when the destination is a near copy already. */
+export function beginMove(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  destination: string,
+  reason: MoveReason,
+): Decision {
+  const { input } = pass;
+  const isMember = current.replicas.includes(destination);
+  const report = currentReport(input, shard);
+  const isReady = isMember && isNear(report, destination, input.policy.fenceMaxLagRecords);
+  const replicas = isMember ? current.replicas : [...current.replicas, destination];
+  const assignment = revise(current, replicas, isReady ? "draining" : current.state, {
+    successor: destination,
+    successor_is_learner: !isMember,
+    move_started_at_millis: input.nowMillis,
+    move_reason: reason,
+  });
+  return { action: isReady ? "fence" : "stage", assignment };
+}
+
+/** Separate domains of the set once a broker leads it. */
+function spreadUnder(pass: Pass, shard: Shard, current: ShardAssignment, leader: string): number {
+  return pass.fleet.spread([leader, ...followersUnder(pass, shard, current, leader)]);
+}
+
+function chooseDestination(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+  report: ReplicaReport | undefined,
+  reason: "drain" | "balance",
+): string | undefined {
+  const { fleet } = pass;
+  // A broker that has just died is still live and leads nothing, so balancing would choose it.
+  const isReached = (id: string): boolean =>
+    ![current.leader, ...current.replicas].some((by) => isSuspected(pass.input, id, by));
+  const copies = current.replicas.filter((id) =>
+    fleet.standing(shard, id) === "live" && !isHalted(shard, id) && isReached(id)
+  );
+  const level = copies.filter((id) => report?.caught_up.includes(id) && isUnderShare(pass, id));
+  if (level.length > 0) return furthest(fleet, shard, level);
+  const fresh = fleet.eligible(shard).filter((broker) =>
+    broker.id !== current.leader && !current.replicas.includes(broker.id) && hasRoom(broker) &&
+    fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
+    isReached(broker.id)
+  );
+  const isBalance = reason === "balance";
+  const least = isBalance ? fleet.spread([current.leader, ...current.replicas]) : 0;
+  return [...copies, ...fresh.map(({ id }) => id)]
+    .filter((id) => !isBalance || isUnderShare(pass, id))
+    .map((id) => ({
+      id,
+      spread: spreadUnder(pass, shard, current, id),
+      share: isUnderShare(pass, id) ? 1 : 0,
+      score: fleet.score(shard, id),
+    }))
+    .filter(({ spread }) => spread >= least)
+    .sort((a, b) => b.spread - a.spread || b.share - a.share || (a.score < b.score ? 1 : -1))[0]
+    ?.id;
+}
+
+/** Moves a shard off a leader that goes or that leads too many. */
+export function planLeaderMove(
+  pass: Pass,
+  shard: Shard,
+  current: ShardAssignment,
+): Decision | null {
+  const { fleet, slots, input } = pass;
+  const { leader } = current;
+  // Nobody else can fire the timers of a shard that has no follower.
+  const isStuck = fleet.broker(leader)?.impairment === "clock" && current.replicas.length === 0;
+  const reason = fleet.standing(shard, leader) === "live" && !isStuck ? "balance" : "drain";
+  const isBalance = reason === "balance";
+  if (isBalance && !isOverShare(pass, leader)) return null;
+  // A leader with followers may still be opening; only its report says that it has the records.
+  const report = currentReport(input, shard);
+  if (report === undefined && current.replicas.length > 0) {
+    return isBalance ? null : waiting(WAITING.noReport);
+  }
+  const destination = chooseDestination(pass, shard, current, report, reason);
+  if (destination === undefined) return isBalance ? null : waiting(WAITING.noDestination);
+  if (!current.replicas.includes(destination) && !isSettled(shard)) {
+    return isBalance ? null : waiting(WAITING.settling);
+  }
+  const refusal = input.paused ? WAITING.paused : moveRefusal(pass, leader, destination);
+  if (refusal !== null) {
+    queueMove(pass, leader, destination);
+    return waiting(refusal);
+  }
+  slots.take(leader, destination);
+  return beginMove(pass, shard, current, destination, reason);
+}

@@ -1,0 +1,243 @@
+// A small cluster for tests of placement: records by short names, an applier that numbers and
+// checks what it writes as the state machine does, and leaders that report what they would see when
+// every live copy keeps up. It holds no rule of placement.
+
+import { assert, assertEquals } from "@std/assert";
+import type {
+  Cache,
+  Lifecycle,
+  Node,
+  ReplicaReport,
+  ShardAssignment,
+  Stream,
+} from "../../model/records.ts";
+import {
+  DEFAULT_PLACEMENT_POLICY,
+  type PlacementInput,
+  type PlacementPolicy,
+  type PlannedStep,
+} from "../input.ts";
+import { keepReport } from "../stored_report.ts";
+import { plan } from "../plan.ts";
+import { carrySettled } from "../settled.ts";
+import { keyText } from "../shard.ts";
+
+/** What a test says of a broker. */
+export interface BrokerOptions {
+  readonly zone?: string;
+  readonly region?: string;
+  readonly maxShards?: number;
+  readonly weight?: number;
+  /** Default true. */
+  readonly hasStorage?: boolean;
+}
+
+/** A durable stream of one shard and one copy, but for what is given. */
+export function streamOf(name: string, changes: Partial<Stream> = {}): Stream {
+  return {
+    tenant_id: "t1",
+    namespace: "ns",
+    stream: name,
+    kind: "Stream",
+    shards: 1,
+    replication_factor: 1,
+    retention: { max_age_seconds: null, max_size_bytes: null },
+    consistency: "Leader",
+    delivery: "AtLeastOnce",
+    durable: true,
+    ...changes,
+  };
+}
+
+/** A cache of one shard and one copy, but for what is given. */
+export function cacheOf(name: string, changes: Partial<Cache> = {}): Cache {
+  return {
+    tenant_id: "t1",
+    namespace: "ns",
+    cache: name,
+    display_name: name,
+    shards: 1,
+    replication_factor: 1,
+    consistency: "Leader",
+    ...changes,
+  };
+}
+
+/** The cluster; tests change it between passes. */
+export class Cluster {
+  nowMillis = 1_000_000_000;
+  paused = false;
+  policy: PlacementPolicy = { ...DEFAULT_PLACEMENT_POLICY };
+  suspects: Record<string, string[]> = {};
+  streams: Stream[] = [];
+  caches: Cache[] = [];
+  readonly nodes = new Map<string, Node>();
+  readonly assignments = new Map<string, ShardAssignment>();
+  readonly reports = new Map<string, ReplicaReport>();
+
+  constructor(brokers: readonly string[] = []) {
+    for (const id of brokers) this.join(id);
+  }
+
+  /** A broker registers, for the first time or again. */
+  join(id: string, options: BrokerOptions = {}): void {
+    const { zone, region = "local", maxShards, weight = 1, hasStorage = true } = options;
+    this.nodes.set(id, {
+      node_id: id,
+      spec: {
+        advertise_addr: "10.0.0.1:5001",
+        region,
+        ...(zone === undefined ? {} : { zone }),
+        labels: {},
+        capacity: { max_shards: maxShards ?? null, weight },
+      },
+      status: {
+        lifecycle: "live",
+        last_heartbeat_at_millis: this.nowMillis,
+        registered_at_millis: this.nowMillis,
+        incarnation: 1,
+        ...(hasStorage ? { store_id: id } : {}),
+      },
+    });
+  }
+
+  /** Changes where brokers are in their life; `silentMs` since their last heartbeat. */
+  set(lifecycle: Lifecycle, ids: readonly string[], silentMs = 0): void {
+    for (const id of ids) {
+      const node = this.nodes.get(id)!;
+      const last_heartbeat_at_millis = this.nowMillis - silentMs;
+      const status = { ...node.status, lifecycle, last_heartbeat_at_millis };
+      this.nodes.set(id, { ...node, status });
+    }
+  }
+
+  /** Brokers die and are found to be dead. */
+  kill(...ids: string[]): void {
+    this.set("down", ids, 20_000);
+  }
+
+  /** Time passes; who serves sends heartbeats. */
+  wait(ms: number): void {
+    this.nowMillis += ms;
+    for (const [id, { status }] of this.nodes) {
+      if (["live", "draining"].includes(status.lifecycle)) this.set(status.lifecycle, [id]);
+    }
+  }
+
+  /** What a pass reads. */
+  input(): PlacementInput {
+    return {
+      streams: this.streams,
+      caches: this.caches,
+      nodes: [...this.nodes.values()],
+      assignments: [...this.assignments.values()],
+      reports: [...this.reports.values()],
+      policy: this.policy,
+      paused: this.paused,
+      nowMillis: this.nowMillis,
+      suspects: this.suspects,
+    };
+  }
+
+  /** Writes steps, each on the generation that it was planned from. */
+  apply(steps: readonly PlannedStep[]): void {
+    for (const { key, assignment, expected_generation } of steps) {
+      if (assignment === undefined) continue;
+      const before = this.assignments.get(keyText(key));
+      assertEquals(expected_generation, before?.generation ?? null);
+      assertEquals(assignment.generation, (before?.generation ?? 0) + 1);
+      checkShape(assignment);
+      this.assignments.set(keyText(key), assignment);
+      const report = this.reports.get(keyText(key));
+      if (before === undefined || report === undefined) continue;
+      this.reports.set(keyText(key), carrySettled(report, before, assignment));
+    }
+  }
+
+  /** One pass: plans and writes. The labels of its steps, by name and shard. */
+  pass(): Record<string, string> {
+    const steps = plan(this.input());
+    this.apply(steps);
+    return Object.fromEntries(
+      steps.map(({ key, action, reason }) => [
+        `${key.stream}/${key.shard}`,
+        reason === undefined ? action : `${action}: ${reason}`,
+      ]),
+    );
+  }
+
+  /** A leader reports; by default that live copies are level and, if told to stop, that it did. */
+  report(name: string, changes: Partial<ReplicaReport> = {}): void {
+    for (const [text, assignment] of this.assignments) {
+      const { leader, replicas, generation, state, ...rest } = assignment;
+      if (rest.stream !== name) continue;
+      const { tenant_id, namespace, stream, shard, kind } = rest;
+      const isLive = (id: string) =>
+        ["live", "draining"].includes(this.nodes.get(id)?.status.lifecycle ?? "left");
+      if (!isLive(leader)) continue;
+      const caught_up = replicas.filter(isLive).sort();
+      const report: ReplicaReport = {
+        key: { tenant_id, namespace, stream, shard, kind },
+        generation,
+        caught_up,
+        offsets: Object.fromEntries(caught_up.map((id) => [id, 5000])),
+        leader_offset: 5000,
+        drained: state === "draining",
+        halted: {},
+        reported_at_millis: this.nowMillis,
+        ...changes,
+      };
+      this.reports.set(text, keepReport(this.reports.get(text), report, assignment));
+    }
+  }
+
+  /** Passes with reports in between until nothing is written any more. Answers how many wrote. */
+  settle(mostPasses = 1000): number {
+    for (let passes = 0; passes < mostPasses; passes++) {
+      const steps = plan(this.input());
+      if (steps.every(({ assignment }) => assignment === undefined)) return passes;
+      this.apply(steps);
+      this.wait(1000);
+      for (const { stream } of this.streams) this.report(stream);
+      for (const { cache } of this.caches) this.report(cache);
+    }
+    throw new Error(`no rest after ${mostPasses} passes`);
+  }
+
+  /** The assignment of a shard. */
+  at(name: string, shard = 0): ShardAssignment {
+    const found = [...this.assignments.values()].find((entry) =>
+      entry.stream === name && entry.shard === shard
+    );
+    assert(found !== undefined, `${name}/${shard} has no assignment`);
+    return found;
+  }
+
+  /** How many shards each broker leads. */
+  leads(): Record<string, number> {
+    const counts = Object.fromEntries([...this.nodes.keys()].map((id) => [id, 0]));
+    for (const { leader } of this.assignments.values()) counts[leader]!++;
+    return counts;
+  }
+
+  /** How many shards each broker leads or follows. */
+  roles(): Record<string, number> {
+    const counts = Object.fromEntries([...this.nodes.keys()].map((id) => [id, 0]));
+    for (const { leader, replicas } of this.assignments.values()) {
+      for (const id of [leader, ...replicas]) counts[id]!++;
+    }
+    return counts;
+  }
+}
+
+/** The shape that the state machine asks of an assignment (spec/controlplane.md §3). */
+export function checkShape(assignment: ShardAssignment): void {
+  const { leader, replicas, successor, joining, replacing } = assignment;
+  const about = JSON.stringify(assignment);
+  assertEquals(new Set([leader, ...replicas]).size, replicas.length + 1, about);
+  for (const id of [successor, joining, replacing]) {
+    assert(id === undefined || replicas.includes(id), about);
+  }
+  assert(successor === undefined || joining === undefined, about);
+  assert(replacing === undefined || joining !== undefined, about);
+}

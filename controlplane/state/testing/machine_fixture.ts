@@ -1,0 +1,116 @@
+// A metadata machine that is told commands as objects and answers with values. Used by tests only.
+
+import type { ShardKey, SigningKey, Stream } from "../../model/records.ts";
+import type { Command } from "../command.ts";
+import type { RefusalCode } from "../command_refused.ts";
+import type { WriteOutcome } from "../shard_commands.ts";
+import type { Metadata } from "../metadata.ts";
+import { decodeAnswer, encodeCommand, MetadataMachine } from "../metadata_machine.ts";
+
+/** A machine with a clock that the test moves. */
+export class TestMachine {
+  readonly machine = new MetadataMachine();
+  nowMs = 1_000_000;
+  /** What the whole group understands. */
+  level = 3;
+  #index = 0;
+
+  /** What has been applied. */
+  get state(): Metadata {
+    return this.machine.state;
+  }
+
+  /** Carries out a command; a refusal comes back as its code. */
+  run(command: Command): unknown {
+    const context = { index: ++this.#index, nowMs: this.nowMs, level: this.level };
+    const answer = decodeAnswer(this.machine.apply(encodeCommand(command), context));
+    return "ok" in answer ? answer.ok : answer.err.code satisfies RefusalCode;
+  }
+
+  /** The whole state as text. */
+  text(): string {
+    const decoder = new TextDecoder();
+    return [...this.machine.save()].map((piece) => decoder.decode(piece)).join("");
+  }
+
+  /** With tenant `t1`, its namespace `ns` and live brokers `n1` to `n3`. */
+  static withBasics(): TestMachine {
+    const machine = new TestMachine();
+    machine.run({
+      op: "create_tenant",
+      tenant: { tenant_id: "t1", display_name: "One" },
+      signing_key: keyOf("k1"),
+    });
+    machine.run({
+      op: "create_namespace",
+      namespace: { tenant_id: "t1", namespace: "ns", display_name: "" },
+    });
+    for (const node_id of ["n1", "n2", "n3"]) machine.register(node_id);
+    return machine;
+  }
+
+  /** Registers a broker. */
+  register(node_id: string, features: readonly string[] = [], store_id?: string): unknown {
+    return this.run({
+      op: "register_node",
+      node_id,
+      features,
+      ...(store_id === undefined ? {} : { store_id }),
+      spec: {
+        advertise_addr: `10.0.0.${node_id.slice(1)}:5001`,
+        region: "local",
+        labels: {},
+        capacity: { max_shards: null, weight: 1 },
+      },
+    });
+  }
+
+  /** Creates streams. */
+  create(...streams: readonly Stream[]): unknown {
+    return this.run({ op: "create_resources", streams, caches: [] });
+  }
+
+  /** Assigns a shard as placement would, with its newest token. */
+  assign(key: ShardKey, leader: string, replicas: readonly string[] = []): unknown {
+    const held = [...this.state.assignments.values()].find((each) =>
+      each.stream === key.stream && each.shard === key.shard && each.kind === key.kind
+    );
+    const outcome = this.run({
+      op: "put_shard_assignments",
+      writes: [{
+        assignment: { ...key, leader, replicas, state: "assigning" },
+        expected_generation: held?.generation ?? null,
+      }],
+      fence: this.state.placement.token,
+    });
+    const [first] = outcome as WriteOutcome[];
+    return "code" in first! ? first.code : first;
+  }
+}
+
+/** A key that signs nothing. */
+export function keyOf(kid: string): SigningKey {
+  return { kid, private_key: "private", public_key: "public" };
+}
+
+/** A stream of `t1/ns`. */
+export function streamOf(stream: string, more: Partial<Stream> = {}): Stream {
+  return {
+    tenant_id: "t1",
+    namespace: "ns",
+    stream,
+    kind: "Stream",
+    shards: 1,
+    replication_factor: 1,
+    retention: { max_age_seconds: null, max_size_bytes: null },
+    consistency: "Leader",
+    delivery: "AtLeastOnce",
+    durable: true,
+    ...more,
+  };
+}
+
+/** A shard of a stream of `t1/ns`. */
+export function shardOf(stream: string, shard = 0): ShardKey {
+  return { tenant_id: "t1", namespace: "ns", stream, shard, kind: "stream" };
+}

@@ -1,0 +1,60 @@
+// Certificates for tests of connections between members, valid for a hundred years: that of the
+// member is signed by the group's authority, that of the stranger by another one. Rule: nothing but
+// tests uses them.
+
+import type { PeerTls } from "../peer_link.ts";
+
+const GROUP_CA = `-----BEGIN CERTIFICATE-----
+MIIBSTCB8KADAgECAgEBMAoGCCqGSM49BAMCMBsxGTAXBgNVBAMTEEZlbGl4IHRl
+c3QgZ3JvdXAwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMBsxGTAX
+BgNVBAMTEEZlbGl4IHRlc3QgZ3JvdXAwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNC
+AATcpMGCVhQyeBKMDRgykgxpeetGGnghz/kAkXkMzFyCQ0kmt3Dgu7n8XHoXAdmm
+gnMEyY506UwMPdQw38F3DWWFoyMwITAPBgNVHRMBAf8EBTADAQH/MA4GA1UdDwEB
+/wQEAwIBBjAKBggqhkjOPQQDAgNIADBFAiB6ayhLqK6hn4uqabgUql+7IevO4cIf
+ZJ8Pq3TR0tyyogIhAP25S/xtJaHCilFh/nJLaQBG3RCk1Tb5srF32Fn4NjVO
+-----END CERTIFICATE-----
+`;
+
+/** A member of the group, at `localhost` and 127.0.0.1. */
+export const MEMBER_TLS: PeerTls = {
+  ca: GROUP_CA,
+  cert: `-----BEGIN CERTIFICATE-----
+MIIBWjCCAQCgAwIBAgIBAjAKBggqhkjOPQQDAjAbMRkwFwYDVQQDExBGZWxpeCB0
+ZXN0IGdyb3VwMCAXDTIwMDEwMTAwMDAwMFoYDzIxMjAwMTAxMDAwMDAwWjARMQ8w
+DQYDVQQDEwZtZW1iZXIwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARHYzYnsAck
++BaXiYbxnqTo89WuDr3z8EfneChbW/D4slIh/8PgnNxFAW+jMW9VIn56Wh/Rhho0
+N9kCQkpxyuf6oz0wOzAdBgNVHSUEFjAUBggrBgEFBQcDAQYIKwYBBQUHAwIwGgYD
+VR0RBBMwEYIJbG9jYWxob3N0hwR/AAABMAoGCCqGSM49BAMCA0gAMEUCIQD2d1Vv
+IXzAveWslTQYtmlioOd6RGXsoo1MB/ZMPvlo2wIgRopnNVjU1krzwuIVqIYb00TQ
+SzK0c1utN6M7HUum9zo=
+-----END CERTIFICATE-----
+`,
+  key: `-----BEGIN PRIVATE KEY-----
+MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgyFW89JOne0ZqU28x
+95qbCXngRuyQuMdjc94F1mTQtsChRANCAARHYzYnsAck+BaXiYbxnqTo89WuDr3z
+8EfneChbW/D4slIh/8PgnNxFAW+jMW9VIn56Wh/Rhho0N9kCQkpxyuf6
+-----END PRIVATE KEY-----
+`,
+};
+
+/** Trusts the group, but has its certificate from somebody else. */
+export const STRANGER_TLS: PeerTls = {
+  ca: GROUP_CA,
+  cert: `-----BEGIN CERTIFICATE-----
+MIIBYTCCAQagAwIBAgIBAjAKBggqhkjOPQQDAjAfMR0wGwYDVQQDExRGZWxpeCB0
+ZXN0IHN0cmFuZ2VyczAgFw0yMDAxMDEwMDAwMDBaGA8yMTIwMDEwMTAwMDAwMFow
+EzERMA8GA1UEAxMIc3RyYW5nZXIwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAR0
+w0jV2u2BCK/WKRAE5jBMDYQ4872xhhCgKaSf6dsVQr7w473thVx8ect4IbhIuBtC
+pacJb1P7XyyLesgkvzpOoz0wOzAdBgNVHSUEFjAUBggrBgEFBQcDAQYIKwYBBQUH
+AwIwGgYDVR0RBBMwEYIJbG9jYWxob3N0hwR/AAABMAoGCCqGSM49BAMCA0kAMEYC
+IQCRT604vsv7qp0o6li3cPrUaxo9urw3LRtQt2lWdLT3/gIhAIGeTd+6qoiLwoj8
+ioTIswISDMf2oEXps/cj80uaiYRC
+-----END CERTIFICATE-----
+`,
+  key: `-----BEGIN PRIVATE KEY-----
+MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgwvn/ETMFBztIFIZL
+1e0pZzkTs0o4jWvK/dYGIRBL/cWhRANCAAR0w0jV2u2BCK/WKRAE5jBMDYQ4872x
+hhCgKaSf6dsVQr7w473thVx8ect4IbhIuBtCpacJb1P7XyyLesgkvzpO
+-----END PRIVATE KEY-----
+`,
+};

@@ -1,0 +1,28 @@
+// The recorded base of a replicated log: an empty file `base.OFFSET` (spec/storage.md §5.8). It
+// tells a lost first segment from one that retention removed. Rule: it is never below the base that
+// a restart finds. The offset is in the name, so it moves atomically and needs no free space.
+
+import type { Disk } from "../../disk/disk.ts";
+
+const NAME = /^base\.(\d+)$/;
+
+/** The base recorded in a log's directory; `null`: none is. */
+export function recordedBase(disk: Disk, directory: string): number | null {
+  const name = disk.list(directory)?.find((each) => NAME.test(each));
+  return name === undefined ? null : Number(NAME.exec(name)![1]);
+}
+
+/** Path of the file that records `base`. */
+export function baseMarkerPath(directory: string, base: number): string {
+  return `${directory}/base.${base}`;
+}
+
+/** Durably moves the recorded base, if the log has one. @throws {StorageError} */
+export async function moveRecordedBase(disk: Disk, directory: string, base: number): Promise<void> {
+  const recorded = recordedBase(disk, directory);
+  if (recorded === null) return;
+  if (recorded !== base) {
+    disk.rename(baseMarkerPath(directory, recorded), baseMarkerPath(directory, base));
+  }
+  await disk.syncDirectory(directory);
+}

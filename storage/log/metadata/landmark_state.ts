@@ -1,0 +1,91 @@
+// The landmarks of an open log: found when it opens, saved when a segment is left (spec/storage.md
+// §5.7). Rules: a log whose segments are too old to hold any is not looked at; a file that speaks
+// of records which the log has not got is removed before any can take their offsets.
+
+import { decodeLandmarks, encodeLandmarks } from "../../format/landmarks.ts";
+import { type LogRecord, RecordKind, versionFor } from "../../format/record.ts";
+import { CorruptionError } from "../../storage_error.ts";
+import { readDerived, removeDerived, saveDerived } from "./derived_file.ts";
+import { isControl, Landmarks } from "./landmarks.ts";
+import { observeLog } from "../log_read.ts";
+import type { LogState } from "../log_state.ts";
+
+/** Name of the file. */
+export const LANDMARKS_FILE = "landmarks";
+const MAX_STEP_RECORDS = 64;
+
+/** Makes `state.landmarks` what the records lead to. `firstMark`: as for `openProducers`. */
+export async function openLandmarks(state: LogState, firstMark: number | null): Promise<void> {
+  state.landmarks = new Landmarks();
+  await findTrimAndCommit(state, firstMark);
+  state.landmarks.controlRun = { from: await findEventsEnd(state), to: state.tail };
+}
+
+/** Reads backwards from the tail, in growing steps, to the offset after the last event. */
+async function findEventsEnd(state: LogState): Promise<number> {
+  const oldest = versionFor(RecordKind.generationStart);
+  let end = state.tail;
+  for (let step = 1; end > state.base && state.segmentOf(end - 1).version >= oldest; step *= 2) {
+    const from = Math.max(state.base, end - Math.min(step, MAX_STEP_RECORDS));
+    let found = from;
+    const observe = (offset: number, { kind }: LogRecord): void => {
+      if (!isControl(kind)) found = offset + 1;
+    };
+    try {
+      await observeLog(state, { observe }, from, end);
+    } catch (error) {
+      // Damage in a sealed segment fails its readers, not the opening of the log.
+      if (error instanceof CorruptionError) return end;
+      throw error;
+    }
+    if (found > from) return found;
+    end = from;
+  }
+  return end;
+}
+
+async function findTrimAndCommit(state: LogState, firstMark: number | null): Promise<void> {
+  const { active, base, landmarks } = state;
+  let from = firstPossible(state);
+  if (from === null) return;
+  const saved = await readUpTo(state, active.base);
+  if (saved !== null) {
+    const { asOf, commit, trim } = saved;
+    from = Math.max(from, asOf);
+    if (commit >= base) landmarks.commit = commit;
+    if (trim >= base) await observeLog(state, landmarks, trim, trim + 1);
+  }
+  if (from < active.base) {
+    await observeLog(state, landmarks, from, active.base);
+    await saveLandmarks(state);
+  }
+  if (firstMark !== null) await observeLog(state, landmarks, firstMark, active.next);
+}
+
+/** Saves what is known when nothing of the active segment is among it. */
+export async function saveLandmarks(state: LogState): Promise<void> {
+  const { landmarks: { trim, commit }, active: { base: asOf } } = state;
+  if ((firstPossible(state) ?? asOf) >= asOf) return;
+  const bytes = encodeLandmarks({ asOf, trim: trim?.offset ?? -1, commit });
+  await saveDerived(state, LANDMARKS_FILE, bytes);
+}
+
+/** Removes the file, durably, when it covers records from offset `cut` on, which are to go. */
+export async function removeLandmarksAfter(state: LogState, cut: number): Promise<void> {
+  await readUpTo(state, cut);
+}
+
+/** What the file says, if that is of records below `end` alone; else it is removed. */
+async function readUpTo(state: LogState, end: number) {
+  const bytes = await readDerived(state, LANDMARKS_FILE);
+  const saved = bytes === null ? null : decodeLandmarks(bytes);
+  if (saved !== null && saved.asOf <= end) return saved;
+  await removeDerived(state, LANDMARKS_FILE);
+  return null;
+}
+
+/** Where the first segment begins that may hold a commit or a trim; `null`: none may. */
+function firstPossible({ sealed, active }: LogState): number | null {
+  const oldest = versionFor(RecordKind.commit);
+  return [...sealed, active].find(({ version }) => version >= oldest)?.base ?? null;
+}

@@ -1,0 +1,85 @@
+// The file with a cache's index, beside its log (spec/storage.md §13.8). Rule: a snapshot is handed
+// out only if the log still holds exactly the records that it stands for (README S18).
+
+import { readWhole } from "../../disk/whole_file.ts";
+import { crc32 } from "../../format/crc32.ts";
+import { KeySnapshot, MAX_SNAPSHOT_BYTES, type SnapshotRange } from "../../format/key_snapshot.ts";
+import { StorageError } from "../../storage_error.ts";
+import { readLog } from "../log_read.ts";
+import type { LogState } from "../log_state.ts";
+import { writeFileSynced } from "../segment.ts";
+
+/** Name of the file in a log's directory. */
+export const SNAPSHOT_FILE = "keys.snapshot";
+
+/** The snapshot file of one open log. */
+export class SnapshotFile {
+  readonly #state: LogState;
+  readonly #path: string;
+
+  constructor(state: LogState) {
+    this.#state = state;
+    this.#path = `${state.directory}/${SNAPSHOT_FILE}`;
+  }
+
+  /** Changes when a truncation or reset starts, and when it ends. */
+  get cuts(): number {
+    return this.#state.cuts;
+  }
+
+  /** The snapshot, if it matches the log and ends at or before `until`; otherwise `null`. */
+  async load(until: number): Promise<KeySnapshot | null> {
+    const { environment: { disk }, cuts } = this.#state;
+    try {
+      if ((disk.fileSize(this.#path) ?? Infinity) > MAX_SNAPSHOT_BYTES) return null;
+      const file = await readWhole(disk, this.#path);
+      const snapshot = file && KeySnapshot.decode(file);
+      if (snapshot === null || snapshot.range.next > until) return null;
+      const stored = snapshot.range;
+      const held = await this.#rangeUntil(stored.next);
+      const isMatch = held !== null && this.#state.cuts === cuts &&
+        (Object.keys(held) as (keyof SnapshotRange)[]).every((name) => held[name] === stored[name]);
+      return isMatch ? snapshot : null;
+    } catch (error) {
+      if (error instanceof StorageError) return null;
+      throw error;
+    }
+  }
+
+  /**
+   * Replaces the snapshot with what `encode` makes for the records below `next`, which are durable.
+   * Does nothing if the log was ever cut after `cuts` was read, or if `encode` returns `null`.
+   * @throws {StorageError}
+   */
+  async save(
+    next: number,
+    cuts: number,
+    encode: (range: SnapshotRange) => Promise<Uint8Array | null>,
+  ): Promise<void> {
+    const state = this.#state;
+    const { disk } = state.environment;
+    const range = await this.#rangeUntil(next);
+    const file = range && await encode(range);
+    if (file === null || state.closed) return;
+    const draft = `${this.#path}.tmp`;
+    try {
+      await writeFileSynced(disk, draft, file);
+      // No directory fsync: if the rename is lost, the older snapshot is checked like any other.
+      if (state.cuts === cuts && !state.closed) disk.rename(draft, this.#path);
+    } finally {
+      if (disk.fileSize(draft) !== null) disk.unlink(draft);
+    }
+  }
+
+  /** What identifies the records below `next`; `null`: the log does not hold the last of them. */
+  async #rangeUntil(next: number): Promise<SnapshotRange | null> {
+    const state = this.#state;
+    if (next <= state.base || next > state.readable) return null;
+    const { records: [last] } = await readLog(state, next - 1, { maxRecords: 1 });
+    if (last === undefined) return null;
+    const { payload, timestampMicros } = last;
+    const generation = state.generations.history.findLast(({ start }) => start < next)?.generation;
+    const payloadCrc = crc32(payload, 0, payload.length);
+    return { base: state.base, next, generation: generation ?? 0, timestampMicros, payloadCrc };
+  }
+}

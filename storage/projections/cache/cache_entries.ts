@@ -1,0 +1,241 @@
+// The entries of a cache log by key, in a `KeyTable`. After a start most of them are still rows of
+// a snapshot; such a row moves to the table when it is first needed. Rules: a key is in the table
+// or in an unused row of the snapshot, never in both; every lookup makes a new `CacheEntry`, so
+// entries are compared by their offsets.
+
+import type { KeySnapshot, SnapshotRow, SnapshotRows } from "../../format/key_snapshot.ts";
+import { CacheEntry } from "./cache_entry.ts";
+import { ALL_KEYS, type KeyRange } from "./key_bytes.ts";
+import { type KeyRows, KeyTable } from "./key_table.ts";
+import type { ValueMemory } from "./value_memory.ts";
+
+/** The columns. `EXPIRY` is negated once `findExpired` has reported the entry. */
+const [OFFSET, VERSION, EXPIRY, BYTES] = [0, 1, 2, 3];
+const COLUMNS = 4;
+/** Rows that share a lower bound of their expiries. */
+const BLOCK_ROWS = 64;
+/** Once half of a snapshot is used, each lookup in it moves this many more rows, to free it. */
+const DRAIN_ROWS = 4;
+
+/** A map of entries that can start from a snapshot. */
+export class CacheEntries {
+  readonly #values: ValueMemory;
+  readonly #table: KeyTable;
+  /** By block of the table: no unreported entry in it expires before this. */
+  readonly #blockExpiriesMs: number[] = [];
+  /** Where `findExpired` goes on. */
+  #nextBlock = 0;
+  /** `null` once every row is used. */
+  #snapshot: KeySnapshot | null = null;
+  #isUsed = new Uint8Array(0);
+  #unused = 0;
+  /** Every row of the snapshot below this is used. */
+  #firstUnused = 0;
+  /** No unused row expires before this. */
+  #nextExpiryMs = 0;
+
+  /** `values` holds the values of the entries. */
+  constructor(values: ValueMemory) {
+    this.#values = values;
+    this.#table = new KeyTable(COLUMNS, values.held, (row) => this.#table.drop(row));
+  }
+
+  /** Keys, in the table or in the snapshot. */
+  get size(): number {
+    return this.#table.size + this.#unused;
+  }
+
+  /** Forgets everything, and starts from `snapshot` if there is one. */
+  reset(snapshot: KeySnapshot | null = null): void {
+    this.#table.clear();
+    this.#blockExpiriesMs.length = 0;
+    this.#unused = snapshot?.rows ?? 0;
+    this.#snapshot = this.#unused === 0 ? null : snapshot;
+    this.#isUsed = new Uint8Array(this.#unused);
+    this.#firstUnused = this.#nextExpiryMs = 0;
+  }
+
+  /** The entry of a key, with its value if memory holds it. */
+  get(key: string): CacheEntry | undefined {
+    const row = this.#find(key);
+    if (row === -1) return undefined;
+    const entry = entryAt(this.#table, row, key);
+    entry.value = this.#table.valueAt(row);
+    return entry;
+  }
+
+  /** Makes this the entry of its key. Returns the `bytes` of the one that it replaces, or 0. */
+  set(entry: SnapshotRow): number {
+    const known = this.#find(entry.key);
+    const row = known === -1 ? this.#table.add(entry.key) : known;
+    const replacedBytes = this.#table.get(row, BYTES);
+    this.#table.drop(row);
+    this.#write(row, entry);
+    return replacedBytes;
+  }
+
+  /** Removes and returns the entry of a key. */
+  take(key: string): CacheEntry | undefined {
+    const row = this.#find(key);
+    if (row === -1) return undefined;
+    const entry = entryAt(this.#table, row, key);
+    this.#table.remove(row);
+    if (row < this.#table.size) this.#boundExpiry(row);
+    return entry;
+  }
+
+  /** Holds the value of an entry in memory, if the entry is current and the value fits. */
+  hold(entry: CacheEntry, value: Uint8Array): void {
+    const row = this.#rowOf(entry);
+    if (row === -1) return;
+    this.#table.drop(row);
+    const cost = this.#values.makeRoom(entry.key, value);
+    if (cost !== null) this.#table.hold(row, value, cost);
+  }
+
+  /** The value of an entry, which becomes the one used last; `null` if memory does not hold it. */
+  use(entry: CacheEntry): Uint8Array | null {
+    const row = this.#rowOf(entry);
+    if (row === -1) return entry.value;
+    this.#table.use(row);
+    return entry.value ?? this.#table.valueAt(row);
+  }
+
+  /** Frees every value. */
+  dropValues(): void {
+    this.#table.dropAll();
+  }
+
+  /** The entries whose keys are in `range`, without values. Nothing may change meanwhile. */
+  *all(range: KeyRange = ALL_KEYS): Generator<CacheEntry> {
+    this.loadRows(Infinity);
+    const table = this.#table;
+    for (let row = 0; row < table.size; row++) {
+      if (table.isIn(row, range)) yield entryAt(table, row);
+    }
+  }
+
+  /** Whether the record of an entry lies below `offset`. */
+  holdsBelow(offset: number): boolean {
+    this.loadRows(Infinity);
+    for (let row = 0; row < this.#table.size; row++) {
+      if (this.#table.get(row, OFFSET) < offset) return true;
+    }
+    return false;
+  }
+
+  /** Every entry as it is now, for a new snapshot. */
+  capture(): SnapshotRows {
+    this.loadRows(Infinity);
+    const rows = this.#table.copyRows();
+    return { length: rows.size, at: (row) => entryAt(rows, row) };
+  }
+
+  /** Moves up to `max` rows of the snapshot to the table; returns whether rows are left. */
+  loadRows(max: number): boolean {
+    for (let count = 0; count < max && this.#snapshot !== null; count++) {
+      while (this.#isUsed[this.#firstUnused]) this.#firstUnused++;
+      this.#load(this.#firstUnused);
+    }
+    return this.#snapshot !== null;
+  }
+
+  /** Up to `max` entries that have expired at `nowMs`. Each is reported once. */
+  findExpired(nowMs: number, max: number): CacheEntry[] {
+    this.#loadExpired(nowMs, max);
+    const table = this.#table;
+    const bounds = this.#blockExpiriesMs;
+    const found: CacheEntry[] = [];
+    for (let left = bounds.length; left > 0 && found.length < max; left--) {
+      const block = this.#nextBlock++ % bounds.length;
+      if (bounds[block]! > nowMs) continue;
+      bounds[block] = Infinity;
+      const end = Math.min((block + 1) * BLOCK_ROWS, table.size);
+      for (let row = block * BLOCK_ROWS; row < end; row++) {
+        const expiresAtMs = table.get(row, EXPIRY);
+        if (expiresAtMs > 0 && expiresAtMs <= nowMs && found.length < max) {
+          found.push(entryAt(table, row));
+          table.set(row, EXPIRY, -expiresAtMs);
+        } else this.#boundExpiry(row);
+      }
+    }
+    this.#nextBlock %= bounds.length || 1;
+    return found;
+  }
+
+  /** The row of a key in the table, after moving it there from the snapshot; -1: it has none. */
+  #find(key: string): number {
+    const known = this.#table.find(key);
+    const snapshot = this.#snapshot;
+    if (known !== -1 || snapshot === null) return known;
+    const stored = snapshot.find(key);
+    if (stored === -1 || this.#isUsed[stored]) return -1;
+    const row = this.#load(stored, key);
+    if (2 * this.#unused < snapshot.rows) this.loadRows(DRAIN_ROWS);
+    return row;
+  }
+
+  #rowOf({ key, offset }: CacheEntry): number {
+    const row = this.#table.find(key);
+    return row !== -1 && this.#table.get(row, OFFSET) === offset ? row : -1;
+  }
+
+  #write(row: number, { offset, version, expiresAtMs, bytes }: SnapshotRow): void {
+    const table = this.#table;
+    table.set(row, OFFSET, offset);
+    table.set(row, VERSION, version);
+    table.set(row, EXPIRY, expiresAtMs);
+    table.set(row, BYTES, bytes);
+    this.#boundExpiry(row);
+  }
+
+  #boundExpiry(row: number): void {
+    const expiresAtMs = this.#table.get(row, EXPIRY);
+    if (expiresAtMs <= 0) return;
+    const bounds = this.#blockExpiriesMs;
+    const block = Math.floor(row / BLOCK_ROWS);
+    while (bounds.length <= block) bounds.push(Infinity);
+    bounds[block] = Math.min(bounds[block]!, expiresAtMs);
+  }
+
+  /** Moves up to `max` rows that have expired at `nowMs` to the table. */
+  #loadExpired(nowMs: number, max: number): void {
+    const snapshot = this.#snapshot;
+    if (snapshot === null || nowMs < this.#nextExpiryMs) return;
+    let nextMs = Infinity;
+    for (let row = this.#firstUnused, count = 0; row < snapshot.rows; row++) {
+      const expiresAtMs = this.#isUsed[row] ? 0 : snapshot.expiryAt(row);
+      if (expiresAtMs === 0) continue;
+      if (expiresAtMs > nowMs) nextMs = Math.min(nextMs, expiresAtMs);
+      else if (count++ < max) this.#load(row);
+      else return;
+    }
+    this.#nextExpiryMs = nextMs;
+  }
+
+  /** Moves a row of the snapshot to the table, and returns its row there. */
+  #load(stored: number, key: string = this.#snapshot!.keyAt(stored)): number {
+    const snapshot = this.#snapshot!;
+    const row = this.#table.add(key);
+    this.#write(row, {
+      key,
+      offset: snapshot.offsetAt(stored),
+      version: snapshot.versionAt(stored),
+      expiresAtMs: snapshot.expiryAt(stored),
+      bytes: snapshot.bytesAt(stored),
+    });
+    this.#isUsed[stored] = 1;
+    if (--this.#unused === 0) this.#snapshot = null;
+    return row;
+  }
+}
+
+function entryAt(rows: KeyRows, row: number, key: string = rows.keyAt(row)): CacheEntry {
+  return new CacheEntry(
+    key,
+    rows.get(row, OFFSET),
+    rows.get(row, VERSION),
+    Math.abs(rows.get(row, EXPIRY)),
+    rows.get(row, BYTES),
+  );
+}

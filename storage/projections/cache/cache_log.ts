@@ -1,0 +1,506 @@
+// One shard of a cache read from its log (spec/storage.md §13, spec/semantics.md §6): an index of
+// where each key's newest value lies, built by replaying the log and kept in step with it. Rules:
+// reads and watches see what is kept and nothing else, in offset order; a compaction changes
+// neither a value nor a version, and no watch sees it.
+
+import type { Allocate } from "../../format/cache_record.ts";
+import type { LogRecord } from "../../format/record.ts";
+import type { SegmentLog } from "../../log/segment_log.ts";
+import { StorageError, TrimmedError } from "../../storage_error.ts";
+import { decodeChange } from "./cache_change.ts";
+import type { Replayed } from "./cache_change.ts";
+import { CacheEntries } from "./cache_entries.ts";
+import { CacheEntry } from "./cache_entry.ts";
+import { CacheWatchers } from "./cache_watchers.ts";
+import type { CacheChange, KeyFilter, WatchResult, WatchStart } from "./cache_watchers.ts";
+import { CacheWrite } from "./cache_writes.ts";
+import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./cache_writes.ts";
+import type { Compactable, CompactionEnvironment } from "../compactor.ts";
+import { ExpiryQueue } from "./expiry_queue.ts";
+import { IndexSnapshots } from "./index_snapshots.ts";
+import type { LogKeeper } from "../ordered_writes.ts";
+import type { KeyRange } from "./key_bytes.ts";
+import { PackedEntries } from "./packed_entries.ts";
+import { Projection } from "../projection.ts";
+import type { ValueMemory } from "./value_memory.ts";
+
+/** A smaller log is not compacted (spec/storage.md §14.1). */
+const FLOOR_BYTES = 1024 * 1024;
+/** Copies that one step of a compaction makes. */
+const COPIES_PER_STEP = 64;
+/** Values at most this many records apart share a read, of at most `RUN_BYTES`. */
+const NEAR_RECORDS = 16;
+const RUN_BYTES = 1024 * 1024;
+
+/** What the cache logs of one broker share. */
+export interface CacheEnvironment extends CompactionEnvironment {
+  /** Holds the values used most recently. */
+  readonly values: ValueMemory;
+  /** Milliseconds since the Unix epoch. */
+  readonly nowMs: () => number;
+  /**
+   * For a log with many keys whose values are rarely read: it holds none in memory, packs its
+   * index, and encodes records in memory from `allocate`.
+   */
+  readonly packed?: { readonly allocate: Allocate };
+  /** Logs with fewer records get no index snapshot; default 65 536. */
+  readonly snapshotFloorRecords?: number;
+}
+
+/** What a key holds. */
+export interface VersionedValue {
+  /** Not to be changed. */
+  readonly value: Uint8Array;
+  /** Offset of the put that wrote it. */
+  readonly version: number;
+}
+
+/** A cache shard on a log; made by `CacheLog.open`. */
+export class CacheLog implements CacheIndex, Compactable {
+  readonly #log: SegmentLog;
+  readonly #environment: CacheEnvironment;
+  readonly #entries: CacheEntries | PackedEntries;
+  /** `#entries`, unless they are packed. */
+  readonly #table: CacheEntries | null;
+  /** `null` where the opener is told every change, which takes the whole log. */
+  readonly snapshots: IndexSnapshots | null;
+  /** Of a packed log every entry that expires; otherwise only those whose time has passed. */
+  readonly #expiry: ExpiryQueue;
+  /** How it stands to its log. */
+  readonly projection: Projection;
+  readonly #watchers: CacheWatchers;
+  #observer: Replayed | null = null;
+  readonly #reads = new Set<Promise<unknown>>();
+  /** Newest write of each key that is in the log and not applied. */
+  readonly staged: Map<string, CacheWrite> = new Map();
+
+  private constructor(log: SegmentLog, environment: CacheEnvironment, replayed?: Replayed) {
+    this.#log = log;
+    this.#environment = environment;
+    this.#table = environment.packed ? null : new CacheEntries(environment.values);
+    this.#entries = this.#table ?? new PackedEntries();
+    this.#expiry = new ExpiryQueue((entry) => this.isCurrent(entry));
+    this.#watchers = new CacheWatchers(this);
+    this.snapshots = replayed === undefined && this.#table !== null
+      ? new IndexSnapshots(log, this.#table, environment.snapshotFloorRecords)
+      : null;
+    this.projection = new Projection(log, FLOOR_BYTES, environment, this, {
+      replay: (record) => this.#take(record, replayed),
+      clear: () => this.#clear(),
+      restore: (until) => this.#restore(until),
+    });
+  }
+
+  /**
+   * Builds the index of an open log, to which nobody else appends. `CorruptionError` when a record
+   * is no cache record. `replayed` is told each change on the way. `keeper` commits its writes.
+   */
+  static async open(
+    log: SegmentLog,
+    environment: CacheEnvironment,
+    replayed?: Replayed,
+    keeper?: LogKeeper,
+  ): Promise<CacheLog> {
+    const cache = new CacheLog(log, environment, replayed);
+    await cache.projection.begin(keeper);
+    return cache;
+  }
+
+  /** The same of a log that another broker writes: it answers nothing before `projection.begin`. */
+  static follow(log: SegmentLog, environment: CacheEnvironment): CacheLog {
+    return new CacheLog(log, environment);
+  }
+
+  /** Keys with an entry, expired ones that nobody has removed yet included. */
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** What the log is called in errors. */
+  get label(): string {
+    return this.#log.label;
+  }
+
+  /** Which leader generation wrote which records. */
+  get generations(): SegmentLog["generations"] {
+    return this.#log.generations;
+  }
+
+  /** Every change below is visible. */
+  get frontier(): number {
+    return this.projection.writes.applied;
+  }
+
+  /** The oldest change that can be replayed. */
+  get base(): number {
+    return this.#log.base;
+  }
+
+  /** Watches that are open. */
+  get watches(): number {
+    return this.#watchers.size;
+  }
+
+  /** Compactions that removed something. */
+  get compactions(): number {
+    return this.projection.compactor.passes;
+  }
+
+  /** Payload bytes of the log, and of its live records. */
+  get sizes(): { readonly logBytes: number; readonly liveBytes: number } {
+    const { logBytes, liveBytes } = this.projection.compactor;
+    return { logBytes, liveBytes };
+  }
+
+  /** The live entry of a key at `nowMs`; `null` when it is missing or expired. */
+  find(key: string, nowMs: number): CacheEntry | null {
+    const entry = this.#entries.get(key);
+    return entry === undefined || entry.expired(nowMs) ? null : entry;
+  }
+
+  /** The entry of a key, expired or not. */
+  entryOf(key: string): CacheEntry | undefined {
+    return this.#entries.get(key);
+  }
+
+  /** Whether an entry is still that of its key. */
+  isCurrent({ key, offset }: CacheEntry): boolean {
+    return this.#entries.get(key)?.offset === offset;
+  }
+
+  /** Finds the entries of a packed log by version; `null` if it is not packed. */
+  get versions(): Pick<PackedEntries, "withVersion" | "hasVersion"> | null {
+    return this.#entries instanceof PackedEntries ? this.#entries : null;
+  }
+
+  /**
+   * The entries whose keys are in `range`, in no particular order. Iterate without awaiting:
+   * a write may reorder them.
+   */
+  entries(range?: KeyRange): IterableIterator<CacheEntry> {
+    return this.#entries.all(range);
+  }
+
+  /** The value of an entry, at once when memory holds it. Not to be changed. */
+  valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array> {
+    return this.#table?.use(entry) ?? this.#reading(this.#readNow(entry));
+  }
+
+  /**
+   * The live value of a key. Rejects with a `StorageError` when it cannot be read: never a miss.
+   */
+  async get(key: string, nowMs: number): Promise<VersionedValue | null> {
+    for (;;) {
+      const entry = this.find(key, nowMs);
+      if (entry === null) return null;
+      try {
+        return { value: await this.valueOf(entry), version: entry.version };
+      } catch (error) {
+        // A compaction moved the record while it was looked for.
+        if (error instanceof TrimmedError && !this.isCurrent(entry)) continue;
+        throw error;
+      }
+    }
+  }
+
+  /**
+   * The values of many keys, expired or not, with one read for those that lie close together in the
+   * log. Not to be changed. @throws {StorageError}
+   */
+  valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
+    return this.valuesAt(keys.flatMap((key) => this.#entries.get(key) ?? []));
+  }
+
+  /** Like `valuesOf`, for entries that were looked up in this turn. @throws {StorageError} */
+  valuesAt(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
+    const sorted = entries.toSorted((one, other) => one.offset - other.offset);
+    return this.#reading(this.#readRuns(sorted));
+  }
+
+  /**
+   * What a key holds after every write that was asked for before, and before every later one:
+   * waits until that is kept.
+   */
+  async getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {
+    const { value, version } = await this.#write({ op: "read", key, nowMs });
+    return value === null ? null : { value, version: version! };
+  }
+
+  /**
+   * Stores a copy of `value`. `ttlMs`: life in milliseconds, `null` = no end. Resolves to the
+   * version when it is kept; rejects with a `StorageError`.
+   */
+  async put(key: string, value: Uint8Array, ttlMs: number | null, nowMs: number): Promise<number> {
+    return (await this.putIf(key, value, ttlMs, null, nowMs)).version!;
+  }
+
+  /**
+   * Stores a value if the condition holds, `null` = always, when its turn in the log has come.
+   */
+  putIf(
+    key: string,
+    value: Uint8Array,
+    ttlMs: number | null,
+    condition: CacheCondition | null,
+    nowMs: number,
+  ): Promise<WriteResult> {
+    try {
+      this.#log.checkSpace(value.length);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    // 0 in a record means never, so a life that ended at once ends a millisecond after the epoch.
+    const expiresAtMs = ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
+    return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });
+  }
+
+  /** Removes a key. Resolves to the value that it had; `null` if it was missing or expired. */
+  async delete(key: string, nowMs: number): Promise<Uint8Array | null> {
+    return (await this.#write({ op: "delete", key, nowMs, condition: null })).value;
+  }
+
+  /** Removes a key without reading its value. */
+  erase(key: string): Promise<WriteResult> {
+    return this.#write({ op: "erase", key });
+  }
+
+  /** For the writes. */
+  get allocate(): Allocate | undefined {
+    return this.#environment.packed?.allocate;
+  }
+
+  /** Calls `observer` with every later change, as it is committed and before its write resolves. */
+  observe(observer: Replayed): void {
+    this.#observer = observer;
+  }
+
+  /** Removes a key if its live value has this version. */
+  deleteIf(key: string, version: number, nowMs: number): Promise<WriteResult> {
+    return this.#write({ op: "delete", key, nowMs, condition: { version } });
+  }
+
+  /** Writes the deletes of up to `max` entries whose time has passed; answers how many. */
+  sweep(nowMs: number, max: number): number {
+    for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
+    let found = 0;
+    for (; found < max; found++) {
+      const entry = this.#expiry.takeExpired(nowMs);
+      if (entry === null) break;
+      this.#expire(entry);
+    }
+    return found;
+  }
+
+  /** Follows the changes of a key or prefix: see `CacheWatchers.watch`. */
+  watch(filter: KeyFilter, start: WatchStart, budgetBytes: number): WatchResult {
+    return this.#watchers.watch(filter, start, budgetBytes);
+  }
+
+  /** Changes of the log from `from` to before `until`, a page of them. */
+  async changes(
+    from: number,
+    until: number,
+  ): Promise<{ readonly changes: CacheChange[]; readonly next: number }> {
+    const { records, next } = await this.#log.read(from, { until });
+    const changes: CacheChange[] = [];
+    for (const record of records) {
+      const change = decodeChange(record, this.label);
+      // A copy that a compaction made is no change.
+      if (change === null || (change.op === "put" && change.version !== null)) continue;
+      const { offset } = record;
+      const { key } = change;
+      changes.push(
+        change.op === "put"
+          ? { key, value: change.value, offset, expiresAtMs: change.expiresAtMs }
+          : { key, value: null, offset, expiresAtMs: change.expiresAtMs ?? 0 },
+      );
+    }
+    return { changes, next };
+  }
+
+  /** Resolves when everything below `target` is visible; rejects when that can no more happen. */
+  applied(target: number): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.projection.writes.whenApplied(
+        target,
+        (error) => error === null ? resolve() : reject(error),
+      );
+    });
+  }
+
+  /** Resolves when no compaction runs. */
+  compacted(): Promise<void> {
+    return this.projection.compactor.idle();
+  }
+
+  /** Ends watches and compaction; the log is closed by whoever opened it. */
+  async close(): Promise<void> {
+    this.#watchers.close();
+    await this.projection.compactor.stop();
+    this.#table?.dropValues();
+  }
+
+  /** Lets `entry`, whose put is kept, take its key's place; for the writes. */
+  replace(entry: CacheEntry, value: Uint8Array): void {
+    this.projection.compactor.logBytes += entry.bytes;
+    this.#index(entry);
+    this.#table?.hold(entry, value);
+  }
+
+  /** Takes a key out; its delete, of `bytes`, is kept; for the writes. */
+  remove(key: string, bytes: number): void {
+    this.#forget(key);
+    this.projection.compactor.logBytes += bytes;
+  }
+
+  /** Tells the watches; for the writes. */
+  notify(change: CacheChange): void {
+    this.#observer?.(change.key, change.value, change.offset);
+    this.#watchers.notify(change);
+  }
+
+  /** For compactions: the live puts below `cut` again, in the order of the log. */
+  async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
+    for (let from = this.#log.base; from < cut;) {
+      const { records, next } = await this.#log.readSome(from, { until: cut });
+      let bytes = 0;
+      for (let at = 0; at < records.length; at += COPIES_PER_STEP) {
+        bytes += await this.#copy(records.slice(at, at + COPIES_PER_STEP));
+      }
+      for (const { payload } of records) bytes += payload.length;
+      from = next;
+      await spend(bytes);
+    }
+  }
+
+  /** For compactions. */
+  holdsBelow(cut: number): boolean {
+    if (this.#table !== null) return this.#table.holdsBelow(cut);
+    for (const { offset } of this.#entries.all()) if (offset < cut) return true;
+    return false;
+  }
+
+  /** For compactions. */
+  readersGone(): Promise<unknown> {
+    return Promise.allSettled(this.#reads);
+  }
+
+  /** Resolves to the bytes that were written again. */
+  async #copy(records: readonly LogRecord[]): Promise<number> {
+    const nowMs = this.#environment.nowMs();
+    let bytes = 0;
+    const writes: Promise<unknown>[] = [];
+    for (const record of records) {
+      const put = decodeChange(record, this.label);
+      const entry = put === null ? undefined : this.#entries.get(put.key);
+      if (put?.op !== "put" || entry?.offset !== record.offset) continue;
+      const { key, value } = put;
+      if (entry.expired(nowMs)) writes.push(this.#expire(entry));
+      else writes.push(this.#write({ op: "copy", key, value, entry }));
+      bytes += entry.bytes;
+    }
+    await Promise.all(writes);
+    return bytes;
+  }
+
+  /** Ends an entry whose time has passed; what fails is tried again by a later sweep. */
+  #expire(entry: CacheEntry): Promise<unknown> {
+    return this.#write({ op: "expire", key: entry.key, entry }).catch(() => {
+      if (this.isCurrent(entry)) this.#expiry.add(entry);
+    });
+  }
+
+  #write(request: CacheRequest): Promise<WriteResult> {
+    return new Promise((resolve, reject) => {
+      this.projection.writes.submit(new CacheWrite(this, request, resolve, reject));
+    });
+  }
+
+  #clear(): void {
+    this.#entries.reset();
+    this.projection.compactor.logBytes = 0;
+    this.projection.compactor.liveBytes = 0;
+  }
+
+  async #restore(until: number): Promise<number | null> {
+    const snapshot = await this.snapshots?.restore(until);
+    if (!snapshot) return null;
+    this.projection.compactor.logBytes = snapshot.logBytes;
+    this.projection.compactor.liveBytes = snapshot.liveBytes;
+    return snapshot.range.next;
+  }
+
+  #take(
+    record: LogRecord,
+    replayed: Replayed | undefined,
+  ): void {
+    const change = decodeChange(record, this.label);
+    this.projection.compactor.logBytes += record.payload.length;
+    if (change === null) return;
+    if (change.op === "delete") replayed?.(change.key, null, record.offset);
+    else if (change.version === null) replayed?.(change.key, change.value, record.offset);
+    // A compaction's copy is no change if its original is still in the log.
+    else if (this.#entries.get(change.key)?.version !== change.version) {
+      replayed?.(change.key, change.value, change.version);
+    }
+    if (change.op === "delete") return this.#forget(change.key);
+    const { key, version, expiresAtMs } = change;
+    const { offset, payload } = record;
+    this.#index(new CacheEntry(key, offset, version ?? offset, expiresAtMs, payload.length));
+  }
+
+  #index(entry: CacheEntry): void {
+    this.projection.compactor.liveBytes += entry.bytes - this.#entries.set(entry);
+    if (this.#table === null && entry.expiresAtMs !== 0) this.#expiry.add(entry);
+  }
+
+  #forget(key: string): void {
+    this.projection.compactor.liveBytes -= this.#entries.take(key)?.bytes ?? 0;
+  }
+
+  async #readRuns(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
+    const values = new Map<string, Uint8Array>();
+    for (let at = 0; at < entries.length;) {
+      const { offset: first, bytes } = entries[at]!;
+      let last = first;
+      for (let next = at; (entries[next]?.offset ?? Infinity) <= last + NEAR_RECORDS; next++) {
+        last = entries[next]!.offset;
+      }
+      const maxBytes = Math.min(bytes * (last - first + 1), RUN_BYTES);
+      const { records, next } = await this.#log.read(first, { until: last + 1, maxBytes });
+      do {
+        const entry = entries[at++]!;
+        values.set(entry.key, this.#valueIn(records[entry.offset - first], entry));
+      } while ((entries[at]?.offset ?? Infinity) < next);
+    }
+    return values;
+  }
+
+  /** Makes compaction wait for a read. */
+  #reading<Result>(read: Promise<Result>): Promise<Result> {
+    this.#reads.add(read);
+    const done = (): void => void this.#reads.delete(read);
+    read.then(done, done);
+    return read;
+  }
+
+  async #readNow(entry: CacheEntry): Promise<Uint8Array> {
+    const { offset, bytes } = entry;
+    const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: bytes });
+    // A copy: the view would keep the whole page that was read.
+    const value = this.#valueIn(records[0], entry).slice();
+    this.#table?.hold(entry, value);
+    return value;
+  }
+
+  #valueIn(record: LogRecord | undefined, { offset, key }: CacheEntry): Uint8Array {
+    const put = record === undefined ? null : decodeChange(record, this.label);
+    if (put?.op !== "put" || put.key !== key || record!.offset !== offset) {
+      throw new StorageError("io", `${this.label}: no value can be read at offset ${offset}`);
+    }
+    return put.value;
+  }
+}
+
+/** Latest expiry that a record can hold exactly. */
+const LAST_MS = Number.MAX_SAFE_INTEGER;

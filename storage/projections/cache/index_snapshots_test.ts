@@ -1,0 +1,195 @@
+// An index snapshot only ever saves time: with it, an index is what a replay makes (README S18).
+
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { SimulatedDisk } from "../../disk/simulated_disk.ts";
+import { encodeCacheRecord } from "../../format/cache_record.ts";
+import { writeFileSynced } from "../../log/segment.ts";
+import type { SegmentLog } from "../../log/segment_log.ts";
+import { SNAPSHOT_FILE } from "../../log/metadata/snapshot_file.ts";
+import { StorageError } from "../../storage_error.ts";
+import { LogStore } from "../../store.ts";
+import type { Replayed } from "./cache_change.ts";
+import { type CacheEnvironment, CacheLog } from "./cache_log.ts";
+import type { LogKeeper } from "../ordered_writes.ts";
+import { Pace } from "../throttle.ts";
+import { ValueMemory } from "./value_memory.ts";
+
+const KEYS = ["", "a", "ab", "b", "\uFEFFa", "äö", "日本", "a😀", "long".repeat(20)];
+const VALUE = new Uint8Array(8);
+
+/** A cache shard whose log and files a test can change between two starts. */
+class Shard {
+  readonly disk = new SimulatedDisk();
+  now = 1_000_000;
+  store!: LogStore;
+  log!: SegmentLog;
+  cache!: CacheLog;
+  readonly environment: CacheEnvironment = {
+    values: new ValueMemory(0),
+    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    nowMs: () => this.now,
+    onCompactionFailed: () => {},
+    compactionFloorBytes: 600,
+    snapshotFloorRecords: 4,
+  };
+
+  static async open(keeper?: LogKeeper, replayed?: Replayed): Promise<Shard> {
+    const shard = new Shard();
+    shard.store = await LogStore.open({
+      disk: shard.disk,
+      root: "/data",
+      settings: { segmentBytes: 1024 },
+      nowMicros: () => shard.now * 1000,
+      owner: "test",
+    });
+    const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
+    shard.log = await shard.store.openLog("caches", key);
+    shard.cache = await CacheLog.open(shard.log, shard.environment, replayed, keeper);
+    return shard;
+  }
+
+  get path(): string {
+    return `/data/caches/${this.disk.list("/data/caches")![0]}/${SNAPSHOT_FILE}`;
+  }
+
+  get file(): Uint8Array | null {
+    return this.disk.fileSize(this.path) === null ? null : this.disk.bytes(this.path).slice();
+  }
+
+  async fill(keys: readonly string[], ttlMs: number | null = null): Promise<void> {
+    await Promise.allSettled(keys.map((key) => this.cache.put(key, VALUE, ttlMs, this.now)));
+    await this.cache.compacted();
+  }
+
+  /** Starts again after `change`, and compares with a replay; returns the keys restored. */
+  async restart(change: () => Promise<unknown> = () => Promise.resolve()): Promise<number> {
+    await this.cache.close();
+    await change();
+    const environment = { ...this.environment, compactionFloorBytes: Infinity };
+    const replayed = await CacheLog.open(this.log, environment, () => {});
+    const restored = CacheLog.follow(this.log, environment);
+    await restored.projection.catchUp(this.log.tail);
+    const summary = (cache: CacheLog) => [
+      cache.size,
+      cache.sizes.liveBytes,
+      KEYS.slice(0, 6).map((key) => cache.entryOf(key)),
+      [...cache.entries()].sort((one, other) => one.offset - other.offset),
+    ];
+    assertEquals(summary(restored), summary(replayed));
+    this.cache = await CacheLog.open(this.log, this.environment);
+    return restored.snapshots!.restoredKeys;
+  }
+
+  /** Records of a new leader. */
+  async follow(keys: readonly string[]): Promise<void> {
+    await this.log.beginGeneration(this.log.generations.accepted + 1);
+    for (const key of keys) {
+      const put = { op: "put", key, value: VALUE, expiresAtMs: 0, version: null } as const;
+      await this.log.append([{ payload: encodeCacheRecord(put) }]);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.cache.close();
+    await this.store.close();
+  }
+}
+
+Deno.test("S18: cuts, old files and damage never make an index differ from a replay", async () => {
+  const kinds = ["put", "expiring", "delete", "sweep", "truncate", "reset", "old", "flip", "tear"];
+  const step = fc.record({
+    kind: fc.constantFrom("put", "put", "put", "restart", ...kinds),
+    keys: fc.array(fc.constantFrom(...KEYS), { minLength: 1, maxLength: 8 }),
+    pick: fc.nat(),
+  });
+  let restored = 0;
+  const property = fc.asyncProperty(fc.array(step, { minLength: 25 }), async (steps) => {
+    await using shard = await Shard.open();
+    const { log, disk } = shard;
+    const files: Uint8Array[] = [];
+    for (const { kind, keys, pick } of steps) {
+      const { file } = shard;
+      if (file !== null) files.push(file);
+      const old = files[pick % files.length]?.slice();
+      if (kind === "put" || kind === "expiring") await shard.fill(keys, kind === "put" ? null : 50);
+      else if (kind === "delete") await shard.cache.delete(keys[0]!, shard.now);
+      else if (kind === "sweep") {
+        shard.cache.sweep(shard.now += 60, 3);
+        await shard.cache.projection.writes.settled();
+      } else {
+        restored += await shard.restart(async () => {
+          if (kind === "truncate") await log.truncate(log.base + pick % (log.tail - log.base + 1));
+          if (kind === "reset") await log.reset(pick % 2 === 0 ? log.base : log.tail);
+          if (kind === "truncate" || kind === "reset") await shard.follow(keys);
+          if (old === undefined || kind === "restart") return;
+          // After a cut too: an earlier release leaves the file where it is.
+          if (kind === "flip") old[pick % old.length]! ^= 1 << pick % 8;
+          const bytes = kind === "tear" ? old.subarray(0, pick % old.length) : old;
+          await writeFileSynced(disk, shard.path, bytes);
+        });
+      }
+    }
+  });
+  await fc.assert(property, { numRuns: 60 });
+  assert(restored > 0);
+});
+
+Deno.test("S18: the same last record from another leader does not revive a snapshot", async () => {
+  await using shard = await Shard.open();
+  await shard.fill(["a", "b", "ab", "äö"]);
+  const file = shard.file!;
+  assertEquals(await shard.restart(), 4);
+  const restored = await shard.restart(async () => {
+    await shard.log.truncate(1);
+    assertEquals(shard.file, null);
+    await shard.follow(["", "äö"]);
+    await writeFileSynced(shard.disk, shard.path, file);
+  });
+  assertEquals(restored, 0);
+});
+
+Deno.test("a compaction is followed by a snapshot", async () => {
+  await using shard = await Shard.open();
+  while (shard.cache.compactions === 0) await shard.fill(KEYS);
+  assertEquals(await shard.restart(), KEYS.length);
+});
+
+Deno.test("keys that nobody has read since the start expire", async () => {
+  await using shard = await Shard.open();
+  await shard.fill(KEYS, 50);
+  assertEquals(await shard.restart(), KEYS.length);
+  const sweeps = [49, 50, 50, 50].map((ms) => shard.cache.sweep(shard.now + ms, 5));
+  assertEquals(sweeps, [0, 5, 4, 0]);
+});
+
+Deno.test("a follower takes no snapshot that reaches past the commit offset", async () => {
+  await using shard = await Shard.open();
+  await shard.fill(KEYS);
+  const follower = CacheLog.follow(shard.log, shard.environment);
+  await follower.projection.catchUp(3);
+  assertEquals(follower.size, 3);
+});
+
+Deno.test("an opener that is told every change neither writes nor reads snapshots", async () => {
+  await using journal = await Shard.open(undefined, () => {});
+  await journal.fill(KEYS);
+  assertEquals(journal.file, null);
+  await using shard = await Shard.open();
+  await shard.fill(KEYS);
+  const told: string[] = [];
+  await CacheLog.open(shard.log, shard.environment, (key) => told.push(key));
+  assertEquals(told, KEYS);
+});
+
+Deno.test("S18: an index that missed a write of unknown outcome is not saved", async () => {
+  let commits = 0;
+  await using shard = await Shard.open({
+    commit: () =>
+      commits++ === 0 ? Promise.reject(new StorageError("busy", "")) : Promise.resolve(),
+    secure: () => Promise.resolve(),
+  });
+  await shard.fill(["lost"]);
+  await shard.fill(KEYS);
+  assertEquals(await shard.restart(), 0);
+});

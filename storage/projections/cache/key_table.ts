@@ -1,0 +1,273 @@
+// The keys of one cache shard outside the JavaScript heap: for each a row of numbers and, while
+// memory holds it, a value. A hash table with linear probing finds the row. Rule: the rows are 0 to
+// `size - 1`, without gaps, so removing one moves the last row into its place.
+
+import { StorageError } from "../../storage_error.ts";
+import { type Evict, type HeldValues, NO_HANDLE } from "./held_values.ts";
+import {
+  isKeyIn,
+  keyHash,
+  type KeyRange,
+  matchKey,
+  MAX_UNIT_BYTES,
+  readKey,
+  writeKey,
+} from "./key_bytes.ts";
+
+/** A row is these 32-bit words, then one double for each column. */
+const [HASH, KEY_START, KEY_END, HANDLE] = [0, 1, 2, 3];
+const FIRST_COLUMN = 2;
+const MIN_ROWS = 8;
+const MIN_KEY_BYTES = 128;
+const MAX_KEY_BYTES = 2 ** 32 - 1;
+/** Unused capacity counts for every key, so buffers grow in small steps. */
+const GROWTH = 1.25;
+
+/** The keys and numbers of a `KeyTable` at one moment. */
+export type KeyRows = Pick<KeyTable, "size" | "keyAt" | "get">;
+
+/** A map from keys to rows. */
+export class KeyTable {
+  /** Number of rows. */
+  size = 0;
+  readonly #values: HeldValues;
+  readonly #evict: Evict;
+  /** Doubles in a row, its words included. */
+  readonly #width: number;
+  #doubles: Float64Array<ArrayBuffer>;
+  #words: Uint32Array;
+  /** A row plus one, or 0. At least half of them are 0. */
+  #slots = new Uint32Array(2 * MIN_ROWS);
+  #keys = new Uint8Array(MIN_KEY_BYTES);
+  #keysEnd = 0;
+  /** Those before `#keysEnd` that belong to a row. */
+  #keyBytes = 0;
+  /** The latest lookup: one request asks for its key several times. */
+  #lastKey: string | null = null;
+  #lastHash = 0;
+  #lastRow = -1;
+
+  /** `evict` must `drop` the value of its row, or `remove` the row. */
+  constructor(columns: number, values: HeldValues, evict: Evict) {
+    this.#values = values;
+    this.#evict = evict;
+    this.#width = FIRST_COLUMN + columns;
+    this.#doubles = new Float64Array(MIN_ROWS * this.#width);
+    this.#words = new Uint32Array(this.#doubles.buffer);
+  }
+
+  /** The row of a key; -1 if it has none. */
+  find(key: string): number {
+    if (key === this.#lastKey) return this.#lastRow;
+    const words = this.#words;
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    const hash = this.#lastHash = keyHash(key) >>> 1;
+    this.#lastKey = key;
+    for (let slot = hash & mask; slots[slot] !== 0; slot = slot + 1 & mask) {
+      const row = slots[slot]! - 1;
+      const at = this.#wordsAt(row);
+      if (words[at + HASH] !== hash) continue;
+      const end = words[at + KEY_END]!;
+      if (matchKey(this.#keys, words[at + KEY_START]!, end, key) !== end) continue;
+      return this.#lastRow = row;
+    }
+    return this.#lastRow = -1;
+  }
+
+  /**
+   * The row of a key. A new row has zeros and no value.
+   *
+   * @throws {StorageError} `io` when the keys would exceed 4 GiB.
+   */
+  add(key: string): number {
+    const known = this.find(key);
+    if (known !== -1) return known;
+    const row = this.size;
+    this.#reserveKey(MAX_UNIT_BYTES * key.length);
+    if (row * this.#width === this.#doubles.length) this.#resizeRows();
+    if (2 * row === this.#slots.length) this.#rehash(2 * this.#slots.length);
+    const start = this.#keysEnd;
+    const at = this.#wordsAt(row);
+    this.#words[at + HASH] = this.#lastHash;
+    this.#words[at + KEY_START] = start;
+    this.#words[at + KEY_END] = this.#keysEnd = writeKey(this.#keys, start, key);
+    this.#keyBytes += this.#keysEnd - start;
+    this.#slots[this.#slotWith(this.#lastHash, 0)] = ++this.size;
+    return this.#lastRow = row;
+  }
+
+  /** Removes a row and its value. The last row takes its number. */
+  remove(row: number): void {
+    this.drop(row);
+    const words = this.#words;
+    const at = this.#wordsAt(row);
+    this.#lastKey = null;
+    this.#keyBytes -= words[at + KEY_END]! - words[at + KEY_START]!;
+    this.#vacate(this.#slotWith(words[at + HASH]!, row + 1));
+    const last = --this.size;
+    const lastAt = this.#wordsAt(last);
+    for (let word = 0; word < 2 * this.#width; word++) {
+      words[at + word] = words[lastAt + word]!;
+      words[lastAt + word] = 0;
+    }
+    if (row !== last) this.#slots[this.#slotWith(words[at + HASH]!, last + 1)] = row + 1;
+    if (words[at + HANDLE] !== NO_HANDLE) this.#values.move(words[at + HANDLE]!, row);
+    if (2 * (last + MIN_ROWS) * this.#width < this.#doubles.length) this.#shrink();
+  }
+
+  /** Removes every row. */
+  clear(): void {
+    this.dropAll();
+    this.#words.fill(0);
+    this.size = this.#keyBytes = 0;
+    this.#lastKey = null;
+    this.#shrink();
+  }
+
+  /** The key of a row. */
+  keyAt(row: number): string {
+    const at = this.#wordsAt(row);
+    return readKey(this.#keys, this.#words[at + KEY_START]!, this.#words[at + KEY_END]!);
+  }
+
+  /** Whether the key of a row is in `range`. */
+  isIn(row: number, range: KeyRange): boolean {
+    const words = this.#words;
+    const at = this.#wordsAt(row);
+    return isKeyIn(this.#keys, words[at + KEY_START]!, words[at + KEY_END]!, range);
+  }
+
+  /** One number of a row. */
+  get(row: number, column: number): number {
+    return this.#doubles[row * this.#width + FIRST_COLUMN + column]!;
+  }
+
+  /** Changes one number of a row. */
+  set(row: number, column: number, number: number): void {
+    this.#doubles[row * this.#width + FIRST_COLUMN + column] = number;
+  }
+
+  /** The value of a row; `null` if memory does not hold it. */
+  valueAt(row: number): Uint8Array | null {
+    const handle = this.#handleAt(row);
+    return handle === NO_HANDLE ? null : this.#values.get(handle);
+  }
+
+  /** Gives a value to a row that has none; see `HeldValues.add`. */
+  hold(row: number, value: Uint8Array, costBytes: number): void {
+    this.#words[this.#wordsAt(row) + HANDLE] = this.#values.add(value, costBytes, this.#evict, row);
+  }
+
+  /** Makes the value of a row, if it has one, the one used last. */
+  use(row: number): void {
+    const handle = this.#handleAt(row);
+    if (handle !== NO_HANDLE) this.#values.use(handle);
+  }
+
+  /** Frees the value of a row, if it has one. */
+  drop(row: number): void {
+    const handle = this.#handleAt(row);
+    if (handle === NO_HANDLE) return;
+    this.#words[this.#wordsAt(row) + HANDLE] = NO_HANDLE;
+    this.#values.remove(handle);
+  }
+
+  /** Frees every value. */
+  dropAll(): void {
+    for (let row = 0; row < this.size; row++) this.drop(row);
+  }
+
+  /** A copy that later changes do not affect. */
+  copyRows(): KeyRows {
+    const copy = new KeyTable(this.#width - FIRST_COLUMN, this.#values, this.#evict);
+    copy.size = this.size;
+    copy.#doubles = this.#doubles.slice(0, this.size * this.#width);
+    copy.#words = new Uint32Array(copy.#doubles.buffer);
+    copy.#keys = this.#keys.slice(0, this.#keysEnd);
+    return copy;
+  }
+
+  #wordsAt(row: number): number {
+    return 2 * this.#width * row;
+  }
+
+  #handleAt(row: number): number {
+    return this.#words[this.#wordsAt(row) + HANDLE]!;
+  }
+
+  /** The first slot from the place of `hash` that has this content. */
+  #slotWith(hash: number, content: number): number {
+    const mask = this.#slots.length - 1;
+    let slot = hash & mask;
+    while (this.#slots[slot] !== content) slot = slot + 1 & mask;
+    return slot;
+  }
+
+  /** Later slots of the run move up, unless that would put them before their own place. */
+  #vacate(hole: number): void {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    for (let slot = hole + 1 & mask; slots[slot] !== 0; slot = slot + 1 & mask) {
+      const hash = this.#words[this.#wordsAt(slots[slot]! - 1) + HASH]!;
+      if ((slot - hash & mask) < (slot - hole & mask)) continue;
+      slots[hole] = slots[slot]!;
+      hole = slot;
+    }
+    slots[hole] = 0;
+  }
+
+  #shrink(): void {
+    let slots = 2 * MIN_ROWS;
+    while (slots < 2 * GROWTH * this.size) slots *= 2;
+    this.#resizeRows();
+    this.#rehash(slots);
+    this.#packKeys(0);
+  }
+
+  #rehash(slots: number): void {
+    this.#slots = new Uint32Array(slots);
+    for (let row = 0; row < this.size; row++) {
+      this.#slots[this.#slotWith(this.#words[this.#wordsAt(row) + HASH]!, 0)] = row + 1;
+    }
+  }
+
+  #resizeRows(): void {
+    const rows = Math.ceil(GROWTH * this.size) + MIN_ROWS;
+    // A transfer frees the old buffer now; the collector would wait until the heap has grown.
+    const buffer = this.#doubles.buffer.transferToFixedLength(8 * this.#width * rows);
+    this.#doubles = new Float64Array(buffer);
+    this.#words = new Uint32Array(buffer);
+  }
+
+  #reserveKey(bytes: number): void {
+    if (this.#keysEnd + bytes <= this.#keys.length) return;
+    if (this.#keyBytes + bytes > MAX_KEY_BYTES) {
+      throw new StorageError("io", "the keys of a cache shard exceed 4 GiB");
+    }
+    if (this.#keyBytes < this.#keysEnd) return this.#packKeys(bytes);
+    this.#keys = new Uint8Array(this.#keys.buffer.transferToFixedLength(this.#keyCapacity(bytes)));
+  }
+
+  #keyCapacity(moreBytes: number): number {
+    const bytes = Math.ceil(GROWTH * (this.#keyBytes + moreBytes)) + MIN_KEY_BYTES;
+    return Math.min(bytes, MAX_KEY_BYTES);
+  }
+
+  /** Copies the keys into a buffer without gaps. */
+  #packKeys(moreBytes: number): void {
+    const [old, words] = [this.#keys, this.#words];
+    const keys = this.#keys = new Uint8Array(this.#keyCapacity(moreBytes));
+    let end = 0;
+    for (let row = 0; row < this.size; row++) {
+      const at = this.#wordsAt(row);
+      const oldEnd = words[at + KEY_END]!;
+      let from = words[at + KEY_START]!;
+      words[at + KEY_START] = end;
+      while (from < oldEnd) keys[end++] = old[from++]!;
+      words[at + KEY_END] = end;
+    }
+    this.#keysEnd = end;
+    old.buffer.transfer(0);
+  }
+}

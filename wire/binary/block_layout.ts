@@ -1,0 +1,123 @@
+// What extended publishes and event batches have in common (spec/wire-next.md §2.1, §4.1): the
+// extension word, and a block before every payload. Decoders copy the two apart, so that whoever
+// reads payloads knows one layout only.
+
+import { read16, read32 } from "../big_endian.ts";
+import { EXTENSION_RECORD_HEADERS } from "../flags.ts";
+import { WireError } from "../wire_error.ts";
+
+const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** Bytes of the word in front of an extended frame's payload. */
+export const EXTENSION_WORD_BYTES = 4;
+
+/** Refuses an extended frame whose layout this version does not know. */
+export function checkExtensionWord(payload: Uint8Array): void {
+  if (payload.length < EXTENSION_WORD_BYTES) {
+    throw new WireError("incomplete", "the extension word is truncated");
+  }
+  const word = read32(payload, 0);
+  if (word !== EXTENSION_RECORD_HEADERS) {
+    throw new WireError("malformed", `unknown extension word 0x${word.toString(16)}`);
+  }
+}
+
+/**
+ * The blocks that an encoder has to write; `undefined` where the plain frame says the same.
+ * @throws {RangeError} they are not one for each of `count` payloads
+ */
+export function blocksToWrite(
+  blocks: readonly Uint8Array[] | undefined,
+  count: number,
+): readonly Uint8Array[] | undefined {
+  if (blocks === undefined) return undefined;
+  if (blocks.length !== count) throw new RangeError("one block per payload");
+  return blocks.some((block) => block.length > 0) ? blocks : undefined;
+}
+
+/** Refuses a name that is not UTF-8; plain ASCII, the usual case, needs no decoding to know. */
+export function checkName(bytes: Uint8Array, start: number, end: number): void {
+  for (let index = start; index < end; index++) {
+    if (bytes[index]! < 0x80) continue;
+    try {
+      strictUtf8.decode(bytes.subarray(start, end));
+    } catch {
+      throw new WireError("malformed", "a name is not UTF-8");
+    }
+    return;
+  }
+}
+
+/**
+ * Checks the block from `start` to `end` and tells `visit` where each header lies; a value begins
+ * four bytes behind its name.
+ */
+export function walkBlock(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  visit?: (nameStart: number, nameEnd: number, valueEnd: number) => void,
+): void {
+  if (end > bytes.length) throw badBlock("is truncated");
+  if (start === end) return;
+  const flags = bytes[start]!;
+  if (flags > 1) throw badBlock("has unknown flags");
+  // A length that is read beyond `end` leads beyond it too, so one check after each step is enough.
+  let at = start + 1;
+  if (flags === 1) at += 4 + read32(bytes, at);
+  if (at + 4 > end) throw badBlock("is truncated");
+  const count = read32(bytes, at);
+  at += 4;
+  if (flags === 0 && count === 0) throw badBlock("has neither key nor header");
+  for (let left = count; left > 0; left--) {
+    const nameStart = at + 2;
+    const nameEnd = nameStart + read16(bytes, at);
+    at = nameEnd + 4 + read32(bytes, nameEnd);
+    if (at > end) throw badBlock("is truncated");
+    if (nameEnd === nameStart) throw badBlock("has a header without a name");
+    checkName(bytes, nameStart, nameEnd);
+    visit?.(nameStart, nameEnd, at);
+  }
+  if (at !== end) throw badBlock("has bytes left over");
+}
+
+/**
+ * Checks the `count` records of an extended frame that begin at `start`, each with `timeBytes` in
+ * front, and copies them into the plain layout and a run of blocks (`null` if all are empty).
+ */
+export function splitRecords(
+  payload: Uint8Array,
+  start: number,
+  count: number,
+  timeBytes: 0 | 8,
+): { records: Uint8Array; blocks: Uint8Array | null } {
+  let end = start;
+  let blockBytes = 0;
+  for (let left = count; left > 0; left--) {
+    const block = end + timeBytes;
+    const record = block + 4 + read32(payload, block);
+    end = record + 4 + read32(payload, record);
+    if (end > payload.length) throw new WireError("incomplete", "the record is truncated");
+    walkBlock(payload, block + 4, record);
+    blockBytes += record - block;
+  }
+  const apart = new Uint8Array(end - start);
+  const recordBytes = apart.length - blockBytes;
+  for (let at = start, toRecords = 0, toBlocks = recordBytes; at < end;) {
+    for (let left = timeBytes; left > 0; left--) apart[toRecords++] = payload[at++]!;
+    const record = at + 4 + read32(payload, at);
+    apart.set(payload.subarray(at, record), toBlocks);
+    toBlocks += record - at;
+    at = record + 4 + read32(payload, record);
+    apart.set(payload.subarray(record, at), toRecords);
+    toRecords += at - record;
+  }
+  return {
+    records: apart.subarray(0, recordBytes),
+    blocks: blockBytes === 4 * count ? null : apart.subarray(recordBytes),
+  };
+}
+
+function badBlock(what: string): WireError {
+  return new WireError("malformed", `a record block ${what}`);
+}

@@ -1,0 +1,88 @@
+// The key and the headers of one record, as the block that stands before its payload in an
+// extended frame (spec/wire-next.md §4.2). No bytes at all are the block of a record with neither.
+
+import { walkBlock } from "./block_layout.ts";
+import { ByteWriter } from "../byte_writer.ts";
+import { read32 } from "../big_endian.ts";
+
+/** One header of a record. */
+export interface RecordHeader {
+  /** 1 to 65,535 bytes of UTF-8; a name may come more than once. */
+  readonly name: string;
+  /** Any bytes. */
+  readonly value: Uint8Array;
+}
+
+/** What a record carries besides its payload. */
+export interface RecordBlock {
+  /** Data only, it chooses no shard. The empty key is a key. */
+  readonly key?: Uint8Array | undefined;
+  /** In their order. */
+  readonly headers: readonly RecordHeader[];
+}
+
+/** Header names that begin so are the broker's; it refuses them on a publish. */
+export const RESERVED_HEADER_PREFIX = "felix.";
+
+const RESERVED = new TextEncoder().encode(RESERVED_HEADER_PREFIX);
+const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/**
+ * The bytes of a block; none where there is neither key nor header.
+ * @throws {RangeError} a name is empty or longer than 65,535 bytes
+ */
+export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
+  if (key === undefined && headers.length === 0) return new Uint8Array(0);
+  let mostBytes = 9 + (key?.length ?? 0);
+  for (const { name, value } of headers) mostBytes += 6 + 3 * name.length + value.length;
+  const out = new ByteWriter(mostBytes);
+  out.u8(key === undefined ? 0 : 1);
+  if (key !== undefined) {
+    out.u32(key.length);
+    out.bytes(key);
+  }
+  out.u32(headers.length);
+  for (const { name, value } of headers) {
+    const at = out.length;
+    out.u16(0);
+    const bytes = out.utf8(name);
+    if (bytes === 0 || bytes > 0xffff) throw new RangeError("a header name has 1 to 65,535 bytes");
+    out.buffer[at] = bytes >> 8;
+    out.buffer[at + 1] = bytes & 0xff;
+    out.u32(value.length);
+    out.bytes(value);
+  }
+  return out.written();
+}
+
+/**
+ * Takes a block apart; key and values are views.
+ * @throws {WireError} `malformed`
+ */
+export function decodeRecordBlock(bytes: Uint8Array): RecordBlock {
+  const headers: RecordHeader[] = [];
+  walkBlock(bytes, 0, bytes.length, (nameStart, nameEnd, valueEnd) => {
+    const name = utf8.decode(bytes.subarray(nameStart, nameEnd));
+    headers.push({ name, value: bytes.subarray(nameEnd + 4, valueEnd) });
+  });
+  return bytes[0] === 1 ? { key: bytes.subarray(5, 5 + read32(bytes, 1)), headers } : { headers };
+}
+
+/**
+ * Whether a header has a reserved name in `blocks`: blocks back to back, each behind its u32
+ * length, as in `PublishFrame.blocks`.
+ * @throws {WireError} `malformed`
+ */
+export function hasReservedHeader(blocks: Uint8Array): boolean {
+  let found = false;
+  const look = (nameStart: number, nameEnd: number): void => {
+    found ||= nameEnd - nameStart >= RESERVED.length &&
+      RESERVED.every((byte, index) => blocks[nameStart + index] === byte);
+  };
+  for (let at = 0; at < blocks.length && !found;) {
+    const end = at + 4 + read32(blocks, at);
+    walkBlock(blocks, at + 4, end, look);
+    at = end;
+  }
+  return found;
+}

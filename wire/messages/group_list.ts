@@ -1,0 +1,108 @@
+// What groups a stream has: the one `extension` of this implementation (spec/wire.md §4.2 reserves
+// the message). A broker that does not know it answers `unsupported`, as to any other.
+
+import { WireError } from "../wire_error.ts";
+
+/** Name of the extension; the answer is an `extension` with the same name and `request_id`. */
+export const GROUP_LIST: string = "groups";
+
+/** Asks for the groups of a stream, in the order of their names. */
+export interface GroupListRequest {
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Names up to this one, included, are left out. */
+  readonly after?: string;
+  /** Asks for `shards` in the answer. */
+  readonly with_shards?: boolean;
+}
+
+/** One group on one shard. */
+export interface GroupListEntry {
+  /** Name. */
+  readonly group: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Everything below is finished; `null`: nothing is, and the group was never moved. */
+  readonly committed: number | null;
+  /** End of the records that there are. */
+  readonly tail: number;
+  /** Records claimed, delayed or being set aside. */
+  readonly in_flight: number;
+  /** Records to be handed out again. */
+  readonly owed: number;
+  /** Dead letters. */
+  readonly dead_letters: number;
+  /** Milliseconds since the oldest claim that stands; 0: there is none. */
+  readonly oldest_claim_ms: number;
+  /** Most deliveries of a record that is not finished. */
+  readonly highest_attempts: number;
+  /** Polls that wait for records; brokers of 0.1.0 do not say. */
+  readonly waiting?: number;
+  /** Finished records above `committed`; absent: none, or not known. */
+  readonly finished?: number;
+}
+
+/** A page of groups, each with all its shards. */
+export interface GroupListAnswer {
+  /** By name, then by shard. */
+  readonly groups: readonly GroupListEntry[];
+  /** The shards that this broker serves, on request. A group without an entry has not read one. */
+  readonly shards?: readonly { readonly shard: number; readonly tail: number }[];
+  /** There are more: `after` of the next request. */
+  readonly next?: string;
+}
+
+/** Reads the body of a request. @throws {WireError} `malformed` */
+export function readGroupListRequest(body: unknown): GroupListRequest {
+  const { tenant_id, namespace, stream, after } = members(body);
+  const isText = [tenant_id, namespace, stream, after ?? ""].every((each) =>
+    typeof each === "string"
+  );
+  if (!isText) throw malformed();
+  return body as GroupListRequest;
+}
+
+const NUMBERS = [
+  "shard",
+  "tail",
+  "in_flight",
+  "owed",
+  "dead_letters",
+  "oldest_claim_ms",
+  "highest_attempts",
+] as const;
+
+/** Reads the body of an answer. @throws {WireError} `malformed` */
+export function readGroupListAnswer(body: unknown): GroupListAnswer {
+  const { groups, shards, next } = members(body);
+  if (!Array.isArray(groups) || typeof (next ?? "") !== "string") throw malformed();
+  const served = shards ?? [];
+  const isShard = (each: unknown) =>
+    ["shard", "tail"].every((name) => isCount(members(each)[name]));
+  if (!Array.isArray(served) || !served.every(isShard)) throw malformed();
+  for (const each of groups) {
+    const entry = members(each);
+    const isEntry = typeof entry["group"] === "string" && isCount(entry["committed"] ?? 0) &&
+      NUMBERS.every((name) => isCount(entry[name])) && isCount(entry["waiting"] ?? 0) &&
+      isCount(entry["finished"] ?? 0);
+    if (!isEntry) throw malformed();
+  }
+  return body as GroupListAnswer;
+}
+
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+function members(value: unknown): Readonly<Record<string, unknown>> {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) throw malformed();
+  return value as Record<string, unknown>;
+}
+
+function malformed(): WireError {
+  return new WireError("malformed", `invalid ${GROUP_LIST} extension body`);
+}

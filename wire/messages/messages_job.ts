@@ -1,0 +1,583 @@
+// Jobs, schedules and group settings (spec/jobs.md §6). Types that start with `deno.` belong to
+// this implementation; other brokers answer them with `unsupported`.
+
+import type { RoutingMapping } from "../routing.ts";
+
+/** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
+export type JobState =
+  | "delayed"
+  | "waiting"
+  | "active"
+  | "retrying"
+  | "completed"
+  | "dead"
+  | "cancelled"
+  | "expired";
+
+/** A job to add, or the job that a schedule repeats. */
+export interface JobContent {
+  /** The record's bytes. */
+  readonly payload: Uint8Array;
+  /** Key and headers, as in an extended frame. */
+  readonly block?: Uint8Array;
+  /** 0 (the default) to 7; higher runs first. */
+  readonly priority?: number;
+  /** Deliveries before it becomes a dead letter; absent: the group's limit. */
+  readonly attempts?: number;
+  /** De-duplicates the job. Required with a due time. */
+  readonly id?: string;
+  /** How long the id stays taken after the job entered the stream. */
+  readonly dedupe_ms?: bigint;
+  /** Due this long after the leader received it. */
+  readonly delay_ms?: bigint;
+  /** Due at this Unix time. */
+  readonly at_ms?: bigint;
+  /** Replaces a delayed job with the same id. */
+  readonly replace?: boolean;
+}
+
+/** What became of one added job. */
+export interface JobReceipt {
+  /** Its record; absent while it is delayed. */
+  readonly offset?: bigint;
+  /** The id was taken, and nothing was written. */
+  readonly duplicate?: boolean;
+  /** Without an offset: tells the job from earlier and later ones with its id. */
+  readonly nonce?: number;
+}
+
+/** A failed attempt. */
+export interface JobFailure {
+  /** Its number, from 1. */
+  readonly attempt: number;
+  /** Unix time. */
+  readonly at_ms: bigint;
+  /** What the consumer reported; the first line is a summary. */
+  readonly text: string;
+}
+
+/** A job as one group sees it. */
+export interface JobEntry {
+  /** Its state. */
+  readonly state: JobState;
+  /** The id that it was added with. */
+  readonly id?: string;
+  /** Its record; absent while it is delayed. */
+  readonly offset?: bigint;
+  /** Absent once retention has removed the record, or if it was not asked for. */
+  readonly payload?: Uint8Array;
+  /** Key and headers. */
+  readonly block?: Uint8Array;
+  /** 0 to 7. */
+  readonly priority: number;
+  /** Attempts so far; 0 for a job that was finished by a broker of 0.2.0 or earlier. */
+  readonly attempts: number;
+  /** Unix time at which a delayed or retrying job is due. */
+  readonly due_ms?: bigint;
+  /** What its ack carried. */
+  readonly result?: Uint8Array;
+  /** Why its ack carried no result. */
+  readonly result_error?: string;
+  /** Why it is dead. */
+  readonly reason?: string;
+  /** Without an offset: tells the job from earlier and later ones with its id. */
+  readonly nonce?: number;
+  /** `id` names a newer job by now. */
+  readonly superseded?: boolean;
+  /** Unix time at which it was added. */
+  readonly added_ms?: bigint;
+  /** Unix time of its latest delivery. */
+  readonly started_ms?: bigint;
+  /** Unix time at which it was completed or cancelled, or died. */
+  readonly finished_ms?: bigint;
+  /** Its most recent failed attempts, oldest first. */
+  readonly errors?: readonly JobFailure[];
+}
+
+/** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
+export interface ScheduleRule {
+  /** Five fields, or six with seconds first. */
+  readonly cron?: string;
+  /** IANA zone of `cron`; default UTC. */
+  readonly time_zone?: string;
+  /** At each multiple of this interval since the Unix epoch. */
+  readonly every_ms?: bigint;
+  /** Which ticks are made up after an outage; default one. */
+  readonly missed?: "one" | "none" | "all";
+}
+
+/** A stored schedule. */
+export interface ScheduleEntry {
+  /** Its name. */
+  readonly name: string;
+  /** When it ticks. */
+  readonly rule: ScheduleRule;
+  /** Payload of its jobs. */
+  readonly payload: Uint8Array;
+  /** Unix time of its next tick, if it has one. */
+  readonly next_ms?: bigint;
+}
+
+/** Settings of a group on one shard. In a request, absent = unchanged and 0 = the default. */
+export interface GroupLimits {
+  /** No job is delivered. */
+  readonly paused?: boolean;
+  /** Retention spares unfinished and dead jobs. */
+  readonly keep?: boolean;
+  /** Whether claims are journaled, and so survive a failover. */
+  readonly claims?: "leader" | "durable";
+  /** Deliveries before a job becomes a dead letter. */
+  readonly attempts?: number;
+  /** Maximum of standing claims. */
+  readonly concurrency?: number;
+  /** Maximum of started, unfinished jobs per key. */
+  readonly key_concurrency?: number;
+  /** Maximum of deliveries within `rate_per_ms`. */
+  readonly rate_max?: number;
+  /** The window of `rate_max`. */
+  readonly rate_per_ms?: number;
+  /** How long results are stored. */
+  readonly result_ttl_ms?: number;
+  /** Age at which finished jobs are removed from the stream. */
+  readonly retention_ms?: bigint;
+  /** How long a job stays dead before it is discarded. */
+  readonly dead_retention_ms?: bigint;
+}
+
+/** Adds jobs to one shard; answered by `deno.job_added`. */
+export interface JobAddMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_add";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The group that retention waits for, unless the shard has one already. */
+  readonly group?: string;
+  /** Random name of the sender, which has one request in flight. */
+  readonly producer: string;
+  /** Rises with each new request of the producer; a retry repeats it. */
+  readonly sequence: number;
+  /** 1 to 1,024 jobs. */
+  readonly jobs: readonly JobContent[];
+  /** The shard count that the jobs were routed by; `stale_width` if the stream has another. */
+  readonly shards?: number;
+  /** With `shards`: the mapping that they were routed by; default `modulo`. */
+  readonly routing?: RoutingMapping;
+}
+
+/** The jobs are committed. */
+export interface JobAddedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_added";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** In the order of the request. */
+  readonly jobs: readonly JobReceipt[];
+  /** The log that the offsets belong to, if the request had `shards`. */
+  readonly log_id?: string;
+}
+
+/** The members of one `group_ack`. */
+export interface JobAck {
+  /** The job's record. */
+  readonly offset: bigint;
+  /** The delivery that is meant. */
+  readonly attempts: number;
+  /** At most 64 KiB. */
+  readonly result?: Uint8Array;
+  /** Why the job's result could not be sent. */
+  readonly result_error?: string;
+  /** `token` of the poll's answer. */
+  readonly token?: number;
+}
+
+/** Several acks; answered by `cache_ok`. After an error, any of them may have taken effect. */
+export interface JobAckMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_ack";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The log that the jobs were claimed from. */
+  readonly log_id?: string;
+  /** At most 1,024. */
+  readonly acks: readonly JobAck[];
+}
+
+/** Cancels a job that is not running; answered by `deno.job_changed`. */
+export interface JobCancelMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_cancel";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
+}
+
+/** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
+export interface JobPromoteMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_promote";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
+}
+
+/** Cancels some jobs that are not running; answered by `deno.queue_drained`. */
+export interface QueueDrainMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_drain";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** Cancels delayed jobs too. */
+  readonly delayed: boolean;
+  /** `next` of the previous answer. */
+  readonly before?: bigint;
+}
+
+/** Part of a drain is committed. */
+export interface QueueDrainedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_drained";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Jobs that were cancelled. */
+  readonly count: number;
+  /** The end of the stream when the drain began; absent: nothing is left to cancel. */
+  readonly next?: bigint;
+}
+
+/** Answers a cancel, a promote, or a change of a schedule. */
+export interface JobChangedMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_changed";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The job is cancelled now or was promoted, or the schedule existed before. */
+  readonly found: boolean;
+}
+
+/** Asks for one job; answered by `deno.job_page`. */
+export interface JobGetMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_get";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** The job's id, unless `offset` is given. */
+  readonly id?: string;
+  /** The job's record. */
+  readonly offset?: bigint;
+  /** Waits this long for the job to finish, and leaves out its payload. */
+  readonly wait_ms?: number;
+  /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
+  readonly nonce?: number;
+  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  readonly log_id?: string;
+}
+
+/** Asks for the jobs in one state; answered by `deno.job_page`. */
+export interface JobListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** Their state. */
+  readonly state: JobState;
+  /** `next` of the previous page. */
+  readonly after?: string;
+  /** Starts at the highest offset or due time. The answer repeats it. */
+  readonly descending?: boolean;
+}
+
+/** Jobs, by offset or due time. */
+export interface JobPageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.job_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** May be empty although there is a next page. */
+  readonly jobs: readonly JobEntry[];
+  /** Absent on the last page. */
+  readonly next?: string;
+  /** The list is in descending order, as was asked. */
+  readonly descending?: boolean;
+}
+
+/** Changes the settings of a group; answered by `deno.queue_info`. */
+export interface QueueConfigureMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_configure";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** What to change. */
+  readonly settings: GroupLimits;
+  /** Changes only the settings that are not set. */
+  readonly if_unset?: boolean;
+}
+
+/** Asks for `deno.queue_info`. */
+export interface QueueDescribeMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_describe";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+}
+
+/** Settings of a group, and its jobs by state. */
+export interface QueueInfoMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_info";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Settings that are not at their default. */
+  readonly settings: GroupLimits;
+  /** Not due yet. */
+  readonly delayed: bigint;
+  /** Due, and not claimed. */
+  readonly waiting: bigint;
+  /** Claimed. */
+  readonly active: bigint;
+  /** Failed, and due again later. */
+  readonly retrying: bigint;
+  /** Dead letters. */
+  readonly dead: bigint;
+}
+
+/** Creates or updates a schedule; answered by `deno.job_changed`. */
+export interface SchedulePutMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_put";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** As in `deno.job_add`. */
+  readonly group?: string;
+  /** Its name. */
+  readonly name: string;
+  /** When it ticks. */
+  readonly rule: ScheduleRule;
+  /** Without id and due time. */
+  readonly job: JobContent;
+}
+
+/** Deletes a schedule; answered by `deno.job_changed`. */
+export interface ScheduleDeleteMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_delete";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Its name. */
+  readonly name: string;
+}
+
+/** Asks for `deno.schedule_page`. */
+export interface ScheduleListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index. */
+  readonly shard: number;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Consumer group. */
+  readonly group: string;
+  /** `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** Schedules, by name. */
+export interface SchedulePageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.schedule_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** One page. */
+  readonly schedules: readonly ScheduleEntry[];
+  /** Absent on the last page. */
+  readonly next?: string;
+}
+
+/** Sets how a group holds its claims; answered by `group_configured`. */
+export interface GroupConfigureMessage {
+  /** Tells the messages apart. */
+  readonly type: "group_configure";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Stream. */
+  readonly stream: string;
+  /** Shard index; absent: every shard. */
+  readonly shard?: number;
+  /** Consumer group. */
+  readonly group: string;
+  /** Whether claims survive a failover. */
+  readonly claims: "leader" | "durable";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+}
+
+/** The setting in force. */
+export interface GroupConfiguredMessage {
+  /** Tells the messages apart. */
+  readonly type: "group_configured";
+  /** Whether claims survive a failover. */
+  readonly claims: "leader" | "durable";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+}
+
+/** Asks for the queues of a namespace on the shards that a broker leads. */
+export interface QueueListMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_list";
+  /** Tenant. */
+  readonly tenant_id: string;
+  /** Namespace. */
+  readonly namespace: string;
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** The `next` of the previous page. */
+  readonly after?: string;
+}
+
+/** The name of a queue. */
+export interface QueueEntry {
+  /** Stream. */
+  readonly stream: string;
+  /** Consumer group. */
+  readonly group: string;
+}
+
+/** The response to `deno.queue_list`. */
+export interface QueuePageMessage {
+  /** Tells the messages apart. */
+  readonly type: "deno.queue_page";
+  /** Request id, chosen by the client and echoed. */
+  readonly request_id: bigint;
+  /** Queues that the token may consume from. */
+  readonly queues: readonly QueueEntry[];
+  /** Addresses of the other brokers that lead durable shards of the namespace. */
+  readonly leaders: readonly string[];
+  /** Where the list continues; absent: it has ended. */
+  readonly next?: string;
+}
