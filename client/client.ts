@@ -36,7 +36,7 @@ import * as known from "./internal/known_options.ts";
 import type { Broker } from "./connection/broker.ts";
 import type { ClientCore } from "./connection/client_core.ts";
 import { controlPlaneLink } from "./connection/control_plane_link.ts";
-import { Fleet } from "./connection/broker_set.ts";
+import { BrokerSet } from "./connection/broker_set.ts";
 import { withRetries } from "./connection/retrier.ts";
 import { Counters } from "./metrics.ts";
 import type { ClientMetrics } from "./metrics.ts";
@@ -106,7 +106,7 @@ export class Client implements FelixClient {
   readonly tenant: string;
   readonly inspect: FelixClient["inspect"];
   readonly #core: Core;
-  readonly #fleet: Fleet;
+  readonly #fleet: BrokerSet;
   readonly #queries: Queries;
   readonly #publisher: Publisher;
   readonly #producers: Producers;
@@ -133,7 +133,7 @@ export class Client implements FelixClient {
     this.tenant = settings.tenant;
     this.#access = options.controlPlane;
     this.#core = new Core(settings, counters, hooks, tokens);
-    this.#fleet = new Fleet(this.#core, (entry) => void this.#discover(entry));
+    this.#fleet = new BrokerSet(this.#core, (entry) => void this.#discover(entry));
     this.#queries = new Queries(this.#core, this.#fleet);
     this.#routes = new Routes(this.#core, this.#fleet, this.#queries);
     this.#creator = new Creator(this.#core, this.#queries, options.controlPlane);
@@ -156,7 +156,7 @@ export class Client implements FelixClient {
   }
 
   /** The brokers of a client, for the commands that speak to them directly. */
-  static fleetOf(client: FelixClient): Fleet {
+  static brokersOf(client: FelixClient): BrokerSet {
     return (client as Client).#fleet;
   }
 

@@ -278,8 +278,8 @@ export function developmentOptions(
 export function ambientOptions(): ConnectOptions {
   const mayRead = mayReadEnvironment();
   const given = mayRead ? configFromEnv() : {};
-  const isSaid = given.addresses !== undefined || given.controlPlane !== undefined;
-  const development = isSaid ? null : readDevelopment();
+  const isGiven = given.addresses !== undefined || given.controlPlane !== undefined;
+  const development = isGiven ? null : readDevelopment();
   const options = development === null ? given : under(given, developmentOptions(development));
   const variables = ` or FELIX_CREDENTIALS_FILE${mayRead ? "" : " and pass --allow-env"}`;
   return complete(options, `${variables}, or run \`felix dev\` in this directory`);

@@ -129,10 +129,13 @@ export type {
 } from "@felix/transport";
 export type {
   InspectedBroker,
-  InspectedCopy,
+  InspectedReplica,
   InspectedShard,
   InspectedSubscription,
   InspectOptions,
   Inspector,
   InspectSubscriptionsOptions,
 } from "./inspect/inspect_types.ts";
+
+/** @deprecated Use `InspectedReplica`. */
+export type { InspectedReplica as InspectedCopy } from "./inspect/inspect_types.ts";

@@ -10,7 +10,7 @@ export type { JournalRecord, Restored, Snapshot } from "./core/journal_record.ts
 export type { ChangeRefusal, MembershipChange } from "./core/membership.ts";
 export type { Message } from "./core/messages.ts";
 export type { Write } from "./core/outbox.ts";
-export type { Refusal } from "./core/proposing.ts";
+export type { ProposalRefusal } from "./core/proposing.ts";
 export { RaftCore } from "./core/raft_core.ts";
 export type { CoreOptions, CoreOutput } from "./core/raft_core.ts";
 export type { ReadOutcome, Role } from "./core/state.ts";
@@ -45,3 +45,6 @@ export type { Outcome, ReplicaOptions, ReplicaOutput } from "./replica.ts";
 export { decodeSnapshot, encodeSnapshot, snapshotBody } from "./snapshot/format.ts";
 export { DEFAULT_SNAPSHOT_POLICY } from "./snapshot/snapshot_builder.ts";
 export type { SnapshotPolicy } from "./snapshot/snapshot_builder.ts";
+
+/** @deprecated Use `ProposalRefusal`. */
+export type { ProposalRefusal as Refusal } from "./core/proposing.ts";

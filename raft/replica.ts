@@ -7,7 +7,7 @@ import type { Entry, MemberId } from "./core/entry.ts";
 import type { ChangeRefusal, MembershipChange } from "./core/membership.ts";
 import type { Message } from "./core/messages.ts";
 import type { Write } from "./core/outbox.ts";
-import type { Refusal } from "./core/proposing.ts";
+import type { ProposalRefusal } from "./core/proposing.ts";
 import { RaftCore } from "./core/raft_core.ts";
 import type { CoreOptions } from "./core/raft_core.ts";
 import type { TransferRefusal } from "./core/transfer.ts";
@@ -149,7 +149,7 @@ export class Replica {
     ticket: number,
     sealed: Uint8Array,
     wallMs: number,
-  ): Refusal | "upgrade_in_progress" | null {
+  ): ProposalRefusal | "upgrade_in_progress" | null {
     const { level } = openEnvelope(sealed);
     if (this.#halted || level > this.#state.level) return "upgrade_in_progress";
     const index = this.core.propose(stampEnvelope(sealed, wallMs));

@@ -44,3 +44,6 @@ export type { UnknownVariable } from "./settings/suggestions.ts";
 export { readFileOrNull, readText } from "./settings/text_file.ts";
 export { readSettingsFile } from "./settings/yaml_file.ts";
 export type { FileSettings, FileValue } from "./settings/yaml_file.ts";
+
+/** @deprecated Use `ListenerTimeouts`. */
+export type { ListenerTimeouts as Patience } from "./http/listener.ts";

@@ -6,7 +6,7 @@ import { DiskReserve } from "./disk_reserve.ts";
 import { StorageCounters } from "./log/storage_counters.ts";
 import { CacheLog } from "./projections/cache/cache_log.ts";
 import { CounterLog } from "./projections/counter_log.ts";
-import { Pace } from "./projections/throttle.ts";
+import { Throttle } from "./projections/throttle.ts";
 import { ValueMemory } from "./projections/cache/value_memory.ts";
 import { StorageError } from "./storage_error.ts";
 import { LogStore } from "./store.ts";
@@ -81,7 +81,7 @@ Deno.test("a full cache refuses puts and adds, but deletes; a journal is written
   const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
   const environment = {
     values: new ValueMemory(MIB),
-    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    pace: new Throttle(0, () => 0, () => Promise.resolve()),
     nowMs: () => 1,
     onCompactionFailed: () => {},
   };

@@ -63,10 +63,10 @@ export type { CacheCondition, WriteResult } from "./projections/cache/cache_writ
 export { CommitState } from "./projections/commit_state.ts";
 export type { StateValue } from "./projections/commit_state.ts";
 export { CounterLog } from "./projections/counter_log.ts";
-export { ownKeeper } from "./projections/ordered_writes.ts";
-export type { LogKeeper } from "./projections/ordered_writes.ts";
+export { localCommitter } from "./projections/ordered_writes.ts";
+export type { LogCommitter } from "./projections/ordered_writes.ts";
 export type { CompactionEnvironment } from "./projections/compactor.ts";
-export { Pace } from "./projections/throttle.ts";
+export { Throttle } from "./projections/throttle.ts";
 export { UseOrder } from "./projections/cache/use_order.ts";
 export { ValueMemory } from "./projections/cache/value_memory.ts";
 export { ProducerTable } from "./producers/producer_table.ts";
@@ -81,6 +81,16 @@ export {
 } from "./storage_error.ts";
 export type { FormatKind, StorageCode } from "./storage_error.ts";
 export { LogStore } from "./store.ts";
-export type { LogKind, Refusal, StoreOptions } from "./store.ts";
+export type { LogKind, StoreOptions, UnopenedLog } from "./store.ts";
 export type { ReplicaInventory } from "./replica_inventory.ts";
 export type { ScrubLimits } from "./scrubber.ts";
+
+/** @deprecated Use `localCommitter`. */
+export { localCommitter as ownKeeper } from "./projections/ordered_writes.ts";
+/** @deprecated Use `LogCommitter`. */
+export type { LogCommitter as LogKeeper } from "./projections/ordered_writes.ts";
+/** @deprecated Use `Throttle`. */
+export { Throttle as Pace } from "./projections/throttle.ts";
+
+/** @deprecated Use `UnopenedLog`. */
+export type { UnopenedLog as Refusal } from "./store.ts";

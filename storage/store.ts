@@ -19,7 +19,7 @@ import { SegmentLog } from "./log/segment_log.ts";
 import { checkLogSettings, DEFAULT_LOG_SETTINGS } from "./log/settings.ts";
 import type { FsyncMode, LogEnvironment, LogSettings } from "./log/settings.ts";
 import { StorageCounters } from "./log/storage_counters.ts";
-import { SyncPace } from "./log/inline_sync_policy.ts";
+import { InlineSyncPolicy } from "./log/inline_sync_policy.ts";
 import { readPromises } from "./log/metadata/generations.ts";
 import { segmentIds } from "./recovery/directory_view.ts";
 import { planDirectory } from "./recovery/recover.ts";
@@ -55,7 +55,7 @@ export interface StoreOptions {
 }
 
 /** A log that would not open. */
-export interface Refusal {
+export interface UnopenedLog {
   readonly directory: string;
   readonly error: StorageError;
 }
@@ -135,7 +135,7 @@ export class LogStore {
       encodeBuffer: new EncodeBuffer(),
       openSegments: new OpenSegments(files, () => files.limit >> 1),
       counters: new StorageCounters(),
-      pace: new SyncPace(),
+      pace: new InlineSyncPolicy(),
       plans: new Map(),
       ...(warn === undefined ? {} : { warn }),
     };
@@ -187,9 +187,9 @@ export class LogStore {
   }
 
   /** Looks at every log below the root and names those that would not open; changes nothing. */
-  async verify(): Promise<Refusal[]> {
+  async verify(): Promise<UnopenedLog[]> {
     const { disk, settings, plans } = this.#environment;
-    const refusals: Refusal[] = [];
+    const refusals: UnopenedLog[] = [];
     for (const directory of this.directories()) {
       try {
         const plan = await planDirectory(disk, directory, settings, directory);

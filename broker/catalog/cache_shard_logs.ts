@@ -4,7 +4,7 @@
 
 import { CacheLog, CounterLog } from "@felix/storage";
 import type { CacheEnvironment, LogStore, SegmentLog, ShardKey } from "@felix/storage";
-import { CopiedCache, CopiedCounters } from "../core/mod.ts";
+import { ReplicatedCache, ReplicatedCounters } from "../core/mod.ts";
 import type { CacheOnLogs, LedCache, ServedCache, ServedCounters } from "../core/mod.ts";
 
 /** What caches on logs are kept by. */
@@ -57,12 +57,12 @@ export class CacheShardLogs implements CacheOnLogs {
         const pauseEnd = this.#pauseEnd;
         this.#pauseEnd = null;
         await pauseEnd;
-        await values.projection.begin(cache.keeper);
-        await sums.projection.begin(counters.keeper);
+        await values.projection.begin(cache.committer);
+        await sums.projection.begin(counters.committer);
       } while (this.#pauseEnd !== null);
       if (!isLed()) return await this.#end();
-      this.served = new CopiedCache(values, cache.lead);
-      this.#counters = Promise.resolve(new CopiedCounters(sums, counters.lead));
+      this.served = new ReplicatedCache(values, cache.lead);
+      this.#counters = Promise.resolve(new ReplicatedCounters(sums, counters.lead));
     });
   }
 

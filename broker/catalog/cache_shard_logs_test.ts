@@ -1,20 +1,20 @@
 // The logs of a cache shard while a leadership begins.
 
 import { assertEquals } from "@std/assert";
-import { LogStore, ownKeeper, Pace, SimulatedDisk, ValueMemory } from "@felix/storage";
+import { localCommitter, LogStore, SimulatedDisk, Throttle, ValueMemory } from "@felix/storage";
 import { CacheShardLogs } from "./cache_shard_logs.ts";
 
 Deno.test("a cache is not served before a generation start that began meanwhile", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
-  const pace = new Pace(0, () => 0, () => Promise.resolve());
+  const pace = new Throttle(0, () => 0, () => Promise.resolve());
   const logs = { values: new ValueMemory(0), nowMs: () => 0, pace, onCompactionFailed() {} };
   const shard = new CacheShardLogs({ store, logs, isCopied: () => true }, key);
   const lead = { isStalled: false, within: <T>(work: T) => work, confirm: () => Promise.resolve() };
   const led = async (kind: "caches" | "counters") => {
     const log = await store.openLog(kind, key);
-    return { log, keeper: ownKeeper(log), lead };
+    return { log, committer: localCommitter(log), lead };
   };
   const [cache, counters] = [await led("caches"), await led("counters")];
 

@@ -15,10 +15,10 @@ import type {
   Cache,
   CacheDefinition,
   CacheOnLogs,
+  Committer,
   GroupEnvironment,
   JournalLeader,
   JournalLogName,
-  Keeper,
   LedCache,
 } from "../core/mod.ts";
 import type { Stream, StreamDefinition, StreamRegistryOptions } from "../core/mod.ts";
@@ -28,7 +28,7 @@ import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
 import { beside, cacheName, register, streamName, unlessDamaged } from "./list_change.ts";
-import type { Change, Refusal } from "./list_change.ts";
+import type { Change, RefusedChange } from "./list_change.ts";
 import { ShardBackups } from "./shard_backups.ts";
 import { identityOf, LOGS_ON_DISK, shardKeysOf, streamShardKey } from "./shard_keys.ts";
 
@@ -144,7 +144,11 @@ export class ListedCatalog implements Catalog {
    * it does so once it is awaited.
    */
   apply(file: CatalogFile): CatalogChange & Promise<CatalogChange> {
-    const change = { added: [] as string[], removed: [] as string[], refused: [] as Refusal[] };
+    const change = {
+      added: [] as string[],
+      removed: [] as string[],
+      refused: [] as RefusedChange[],
+    };
     const done = this.#store === null
       ? Promise.resolve(this.#applyInMemory(file, change))
       : this.#applyToLogs(file, change);
@@ -207,14 +211,14 @@ export class ListedCatalog implements Catalog {
     if (!this.#isCopied(moved)) await this.#store?.closeLog("streams", key);
   }
 
-  /** Serves a shard of which others have copies as well: `keeper` says when records are kept. */
-  lead(copied: ShardKey, log: SegmentLog, keeper: Keeper, journal?: JournalLeader): void {
+  /** Serves a shard of which others have copies as well: `committer` says when records are kept. */
+  lead(copied: ShardKey, log: SegmentLog, committer: Committer, journal?: JournalLeader): void {
     let shard = this.#find(copied);
     if (shard === undefined) return;
-    if (shard.served && shard.log?.isOn(log)) shard.log.keepBy(keeper);
+    if (shard.served && shard.log?.isOn(log)) shard.log.setCommitter(committer);
     else {
       void this.leave({ kind: "stream", ...copied });
-      shard = this.streams.take(shard, log, keeper);
+      shard = this.streams.take(shard, log, committer);
     }
     this.groups?.serve(shard, journal);
   }

@@ -2,8 +2,14 @@
 // Rule: a journal that exists is reconciled with the stream's log before anything is appended to
 // that log, because a cursor past its end would skip the new records.
 
-import { ownKeeper, shardLabel, StorageError } from "@felix/storage";
-import type { CacheEnvironment, LogKeeper, LogStore, SegmentLog, ShardKey } from "@felix/storage";
+import { localCommitter, shardLabel, StorageError } from "@felix/storage";
+import type {
+  CacheEnvironment,
+  LogCommitter,
+  LogStore,
+  SegmentLog,
+  ShardKey,
+} from "@felix/storage";
 import { GroupJournal, ShardGroups } from "../core/mod.ts";
 import type {
   GroupEnvironment,
@@ -145,10 +151,10 @@ export class DurableGroups {
   }
 
   /** A shard is handed over: its next leader would not know what its groups did from now on. */
-  hold(shard: StreamShard, mostMs: number): void {
+  hold(shard: StreamShard, maxMs: number): void {
     this.release(shard);
     const { promise: waited, resolve } = Promise.withResolvers<void>();
-    const callOff = this.#options.groups.after(mostMs, resolve);
+    const callOff = this.#options.groups.after(maxMs, resolve);
     const end = (): void => {
       callOff();
       resolve();
@@ -221,7 +227,7 @@ export class DurableGroups {
         mayRecord,
         open: async (name) => {
           const log = await open(name);
-          return { log, keeper: keeperOf(replicated, name, log) };
+          return { log, committer: committerOf(replicated, name, log) };
         },
         opened: (name, pause) => {
           replicated.pause[name] = pause;
@@ -229,7 +235,7 @@ export class DurableGroups {
         },
       });
       const secure = (): Promise<unknown> =>
-        replicated.leader?.secureStream(log.tail) ?? log.flush();
+        replicated.leader?.committer("stream").secure(log.tail) ?? log.flush();
       return await whileServed(shard, () => ShardGroups.open(shard, log, journal!, groups, secure));
     } catch (error) {
       await journal?.close();
@@ -256,9 +262,9 @@ export class DurableGroups {
 }
 
 /** Commits through the shard's current leader, which it may get while the journal is open. */
-function keeperOf(replicated: Replicated, name: JournalLogName, log: SegmentLog): LogKeeper {
-  const own = ownKeeper(log);
-  const current = (): LogKeeper => replicated.leader?.keepers[name] ?? own;
+function committerOf(replicated: Replicated, name: JournalLogName, log: SegmentLog): LogCommitter {
+  const own = localCommitter(log);
+  const current = (): LogCommitter => replicated.leader?.committer(name) ?? own;
   return { commit: (staged) => current().commit(staged), secure: (next) => current().secure(next) };
 }
 

@@ -6,7 +6,7 @@ import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 import { identityOf } from "./shard_keys.ts";
 
 /** What was refused, and why. */
-export interface Refusal {
+export interface RefusedChange {
   readonly name: string;
   readonly error: string;
   /** The disk was the cause, so the same definition may be accepted later. */
@@ -17,7 +17,7 @@ export interface Refusal {
 export interface Change {
   readonly added: string[];
   readonly removed: string[];
-  readonly refused: Refusal[];
+  readonly refused: RefusedChange[];
 }
 
 /** Those of `known` that are not listed, or were deleted and are listed anew. */

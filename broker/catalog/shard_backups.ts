@@ -48,7 +48,7 @@ export class ShardBackups {
 
   /**
    * Snapshots of a shard's logs, which hold everything that was acknowledged before the call;
-   * `null`: the shard is not served here. @throws {UnkeptError} another broker may lead it
+   * `null`: the shard is not served here. @throws {CommitUnknownError} another broker may lead it
    */
   async snapshot(shard: CatalogShard): Promise<Map<LogKind, LogSnapshot> | null> {
     const [catalog, store] = [this.#catalog, this.#store];
@@ -79,7 +79,7 @@ export class ShardBackups {
       await streams.find(tenant, namespace, name)?.shards[shard]?.log?.confirm();
     } else {
       const served = caches.find(tenant, namespace, name)?.logs?.[shard]?.served;
-      if (served && "lead" in served) await served.lead.confirm();
+      if (served && "quorum" in served) await served.quorum.confirm();
     }
   }
 

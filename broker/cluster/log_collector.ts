@@ -66,7 +66,7 @@ export class LogCollector {
   async observe(shard: CatalogShard): Promise<void> {
     const { map } = this.#options;
     const label = labelOf(shard);
-    const now = map.copiesOf(shard);
+    const now = map.replicasOf(shard);
     if (now !== null && this.#isMember(now)) {
       this.#held.add(label);
       this.#left.delete(label);
@@ -148,7 +148,7 @@ export class LogCollector {
       item,
     ]));
     for (const [label, shard] of this.#left) {
-      const [now, listed] = [map.copiesOf(shard), assignments.get(label)];
+      const [now, listed] = [map.replicasOf(shard), assignments.get(label)];
       if (now !== null && now.shard.incarnation === shard.incarnation && !this.#isMember(now)) {
         const isComplete = listed?.generation === now.set.generation &&
           listed.copies?.every(({ durable_offset }) => durable_offset !== undefined);

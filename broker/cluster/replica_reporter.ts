@@ -5,12 +5,12 @@
 import type { Logger } from "@felix/service";
 import type { ReportedShard } from "../replication/mod.ts";
 import { shardText } from "./metadata/assignment.ts";
-import type { ShardKey } from "./metadata/assignment.ts";
+import type { AssignmentKey } from "./metadata/assignment.ts";
 import type { ControlPlane } from "./control_plane/control_plane_client.ts";
 import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
 /** Shards in one request. */
-const MOST_SHARDS = 256;
+const MAX_SHARDS = 256;
 /** What has not changed is said again after this, well within the time that it is believed. */
 const REPEAT_MS = 10_000;
 /** Between two requests: changes that come in a crowd are taken together. */
@@ -40,7 +40,7 @@ export interface ReplicaReporterOptions {
 }
 
 /** A shard as the request has it. */
-interface ShardStatus extends ShardKey {
+interface ShardStatus extends AssignmentKey {
   readonly generation: number;
   readonly caught_up: readonly string[];
   readonly replica_offsets: readonly {
@@ -64,7 +64,7 @@ export class ReplicaReporter {
   /** What the control plane was told last, by shard. */
   #sent = new Map<string, Sent>();
   #waking = new AbortController();
-  #isAway = false;
+  #isUnreachable = false;
 
   constructor(options: ReplicaReporterOptions) {
     this.#options = options;
@@ -81,9 +81,9 @@ export class ReplicaReporter {
     for (let tick = nowMs() + tickMs; !signal.aborted;) {
       await sleep(Math.max(0, tick - nowMs()), AbortSignal.any([signal, this.#waking.signal]));
       this.#waking = new AbortController();
-      if (nowMs() < tick) await this.tellUrgent(signal);
+      if (nowMs() < tick) await this.reportUrgent(signal);
       else {
-        await this.tellAll(signal);
+        await this.reportAll(signal);
         tick = nowMs() + tickMs;
       }
       await sleep(REST_MS, signal);
@@ -91,7 +91,7 @@ export class ReplicaReporter {
   }
 
   /** Says what the control plane acts on at once: a new leadership, a halt, a drained shard. */
-  async tellUrgent(signal: AbortSignal): Promise<void> {
+  async reportUrgent(signal: AbortSignal): Promise<void> {
     const changed = byName(this.#options.reported.takeReports());
     await this.#tell(
       [...changed.values()].filter((status) =>
@@ -102,7 +102,7 @@ export class ReplicaReporter {
   }
 
   /** Says all that is not what it was, and the rest once in a while. */
-  async tellAll(signal: AbortSignal): Promise<void> {
+  async reportAll(signal: AbortSignal): Promise<void> {
     const { reported, nowMs } = this.#options;
     reported.takeReports();
     const all = byName(reported.reports());
@@ -120,22 +120,22 @@ export class ReplicaReporter {
   async #tell(statuses: readonly ShardStatus[], signal: AbortSignal): Promise<void> {
     const { node, controlPlane, log, nowMs } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node)}/replica-status`;
-    for (let at = 0; at < statuses.length && !signal.aborted; at += MOST_SHARDS) {
-      const shards = statuses.slice(at, at + MOST_SHARDS);
+    for (let at = 0; at < statuses.length && !signal.aborted; at += MAX_SHARDS) {
+      const shards = statuses.slice(at, at + MAX_SHARDS);
       try {
         await controlPlane.ask("POST", path, { body: { shards }, timeoutMs: TIMEOUT_MS, signal });
       } catch (error) {
         if (!(error instanceof ControlPlaneError)) throw error;
         // Some were overtaken by a newer assignment, which is on its way here.
         if (error.status !== 409) {
-          if (!this.#isAway && !signal.aborted) {
+          if (!this.#isUnreachable && !signal.aborted) {
             log.warn("replica status cannot be reported", { error });
           }
-          this.#isAway = true;
+          this.#isUnreachable = true;
           return;
         }
       }
-      this.#isAway = false;
+      this.#isUnreachable = false;
       for (const status of shards) {
         const text = JSON.stringify(status);
         this.#sent.set(shardText(status), { text, urgent: urgentOf(status), atMs: nowMs() });

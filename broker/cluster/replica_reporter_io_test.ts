@@ -64,8 +64,8 @@ function play() {
     heard,
     /** Shards that were spoken of since the last call, by request. */
     shards: () => heard.splice(0).map(({ shards }) => shards.map(({ shard }) => shard)),
-    tellAll: () => reporter.tellAll(signal),
-    tellUrgent: () => reporter.tellUrgent(signal),
+    reportAll: () => reporter.reportAll(signal),
+    reportUrgent: () => reporter.reportUrgent(signal),
     [Symbol.asyncDispose]: () => server.shutdown(),
   };
 }
@@ -74,7 +74,7 @@ Deno.test("replica reporter: a report has the form that the control plane reads"
   await using told = play();
   const halted = [{ node: "c", reason: "diverged" }] as const;
   told.state.reports = [report(0, { halted, leaderOffset: null })];
-  await told.tellAll();
+  await told.reportAll();
   assertEquals(told.heard, [{
     path: "/v1/nodes/broker%2F1/replica-status",
     shards: [{
@@ -98,13 +98,13 @@ Deno.test("replica reporter: a report has the form that the control plane reads"
 Deno.test("replica reporter: what has not changed is said again after ten seconds", async () => {
   await using told = play();
   told.state.reports = [report(0), report(1)];
-  await told.tellAll();
+  await told.reportAll();
   assertEquals(told.shards(), [[0, 1]]);
   told.state.reports = [report(0), report(1, { leaderOffset: 8 })];
-  await told.tellAll();
+  await told.reportAll();
   assertEquals(told.shards(), [[1]]);
   told.state.nowMs = 10_000;
-  await told.tellAll();
+  await told.reportAll();
   assertEquals(told.shards(), [[0, 1]]);
 });
 
@@ -113,7 +113,7 @@ Deno.test("replica reporter: only what is acted on does not wait for the next lo
   const { state } = told;
   for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
     state.changed = [report(0, changes)];
-    await told.tellUrgent();
+    await told.reportUrgent();
   }
   assertEquals(told.shards(), [[0], [0], [0]]);
 });
@@ -121,7 +121,7 @@ Deno.test("replica reporter: only what is acted on does not wait for the next lo
 Deno.test("replica reporter: many shards go in several requests", async () => {
   await using told = play();
   told.state.reports = Array.from({ length: 300 }, (_, shard) => report(shard));
-  await told.tellAll();
+  await told.reportAll();
   assertEquals(told.shards().map(({ length }) => length), [256, 44]);
 });
 
@@ -130,7 +130,7 @@ Deno.test("replica reporter: what did not arrive is said anew, a refusal is hear
   told.state.reports = [report(0)];
   for (const status of [500, 409, 200]) {
     told.state.status = status;
-    await told.tellAll();
+    await told.reportAll();
   }
   assertEquals(told.shards(), [[0], [0]]);
 });

@@ -273,8 +273,8 @@ function checkPorts(settings: ResolvedSettings): void {
   const last = bind.port + Math.max(...several.map((name) => settings.number(name))) - 1;
   const internal = settings.address("FELIX_INTERNAL_BIND");
   // Port 0 is any free one.
-  const isSaid = settings.isSet("FELIX_INTERNAL_BIND") && internal.port !== 0;
-  if (isSaid && internal.port >= bind.port && internal.port <= last) {
+  const isGiven = settings.isSet("FELIX_INTERNAL_BIND") && internal.port !== 0;
+  if (isGiven && internal.port >= bind.port && internal.port <= last) {
     throw conflict(
       `FELIX_INTERNAL_BIND ${formatAddress(internal)} is inside the client listener range`,
     );

@@ -1,43 +1,47 @@
-// What says when the records of a durable shard are kept (spec/semantics.md §3.3): its log, when it
-// has the only copy, or whoever counts the copies. Rule: acks, duplicates, readers and groups all
-// wait for the same word.
+// Decides when the records of a durable shard are committed (spec/semantics.md §3.3): the log
+// itself if it is the only replica, otherwise the shard's leader. Rule: acks, duplicate checks,
+// readers and groups all wait for the same committer.
 
 import type { StagedAppend, StorageError } from "@felix/storage";
 
-/** Keeps the promise behind an ack. An open log does for itself. */
-export interface Keeper {
-  /** Resolves once everything below `next` is kept. @throws {StorageError | UnkeptError} */
+/** Commits the records of one log. A `SegmentLog` is its own committer. */
+export interface Committer {
+  /**
+   * Resolves once every offset below `next` is committed.
+   * @throws {StorageError | CommitUnknownError}
+   */
   commit(staged: Pick<StagedAppend, "next">): Promise<void>;
-  /** Everything below is kept. */
+  /** Every offset below this is committed. */
   readonly durable: number;
 }
 
-/**
- * Keeps records by what others hold as well. When their answers take too long, `commit` rejects
- * with `quorum_timeout` and a verdict to come.
- */
-export interface SharedKeeper extends Keeper {
-  /** Whether a majority has to have a record before it is acknowledged. */
+/** The committer of a replicated log. Every wait for the followers has a timeout. */
+export interface QuorumCommitter extends Committer {
+  /** Whether a majority must have a record before it is acknowledged. */
   readonly isQuorum: boolean;
-  /** The others do not answer: nothing is to be written until they do. */
+  /** Whether the followers have stopped responding. New writes are refused until they respond. */
   readonly isStalled: boolean;
+  /** Called when `isStalled` changes. Set by the shard. */
+  onStalled: (() => void) | null;
   /**
-   * Resolves when no other broker led the shard at the time of the call. A quorum's timeout covers
-   * `work` too, which waits for the same followers. @throws {UnkeptError} one may have
+   * Applies the quorum timeout to `work`, which waits for a commit. @throws {CommitUnknownError}
+   */
+  within<Result>(work: Promise<Result>): Promise<Result>;
+  /**
+   * Resolves once it is certain that no other broker led the shard at the time of the call. The
+   * timeout also covers `work`, which waits for the same followers. @throws {CommitUnknownError}
    */
   confirm(work?: Promise<unknown>): Promise<void>;
-  /** Called when `isStalled` is something else; the shard's. */
-  onStalled: (() => void) | null;
 }
 
-/** Records were written, and nobody can say whether they are kept. */
-export class UnkeptError extends Error {
-  override readonly name = "UnkeptError";
+/** Records were written, but it is unknown whether they will be committed. */
+export class CommitUnknownError extends Error {
+  override readonly name = "CommitUnknownError";
 
-  /** `leadership_lost`: another broker leads by now; `quorum_timeout`: too few copies answered. */
+  /** `leadership_lost`: another broker leads now; `quorum_timeout`: too few replicas responded. */
   constructor(
     readonly code: "leadership_lost" | "quorum_timeout",
-    /** Says later whether they are kept after all; `null`: nobody will. */
+    /** Resolves if the records are committed after all; `null`: the outcome stays unknown. */
     readonly verdict: Promise<void> | null = null,
   ) {
     super(
@@ -48,7 +52,7 @@ export class UnkeptError extends Error {
   }
 }
 
-/** Nothing was written, or a read has no answer: this broker may not lead, or nobody follows. */
+/** A read or write was refused without effect, because the leader cannot reach a quorum. */
 export class NotReadyError extends Error {
   override readonly name = "NotReadyError";
 
@@ -57,5 +61,5 @@ export class NotReadyError extends Error {
   }
 }
 
-/** Why records are not known to be kept. */
-export type KeepFailure = StorageError | UnkeptError;
+/** Why a commit failed. */
+export type CommitFailure = StorageError | CommitUnknownError;

@@ -1,12 +1,12 @@
 // A shard whose records are kept by more than its log: acks, readers and duplicates wait for the
-// keeper's word (spec/semantics.md §3.3, spec/replication.md §8.3, §8.5).
+// committer's word (spec/semantics.md §3.3, spec/replication.md §8.3, §8.5).
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 import { batchOf, drain, newPipeline, subscribed } from "./testing/core_fixture.ts";
-import { UnkeptError } from "./committer.ts";
-import type { SharedKeeper } from "./committer.ts";
+import { CommitUnknownError } from "./committer.ts";
+import type { QuorumCommitter } from "./committer.ts";
 import type { PublishOutcome } from "./publish/publish_job.ts";
 import { StreamRegistry } from "./stream/stream_registry.ts";
 
@@ -14,7 +14,8 @@ const SCOPE = { tenant: "acme", namespace: "main", stream: "orders" };
 const KEY = { tenant: "acme", namespace: "main", name: "orders", shard: 0 };
 
 /** Keeps what the test says. */
-class TestKeeper implements SharedKeeper {
+class TestCommitter implements QuorumCommitter {
+  within = <Result>(work: Promise<Result>) => work;
   readonly isQuorum = true;
   durable = 0;
   isStalled = false;
@@ -41,18 +42,20 @@ class TestKeeper implements SharedKeeper {
   }
 
   lose(): void {
-    for (const { reject } of this.#waiting.splice(0)) reject(new UnkeptError("leadership_lost"));
+    for (const { reject } of this.#waiting.splice(0)) {
+      reject(new CommitUnknownError("leadership_lost"));
+    }
   }
 
   timeOut(): void {
     for (const { next, reject } of this.#waiting.splice(0)) {
-      reject(new UnkeptError("quorum_timeout", this.commit({ next })));
+      reject(new CommitUnknownError("quorum_timeout", this.commit({ next })));
     }
   }
 
   /** Fails the oldest write alone. */
   loseFirst(): void {
-    this.#waiting.shift()!.reject(new UnkeptError("leadership_lost"));
+    this.#waiting.shift()!.reject(new CommitUnknownError("leadership_lost"));
   }
 
   stall(isStalled: boolean): void {
@@ -72,8 +75,8 @@ async function open() {
   const registry = new StreamRegistry();
   const definition = { ...SCOPE, shards: 1, routing: "modulo", durable: true } as const;
   const left = registry.register(definition, [null], () => false).shards[0]!;
-  const keeper = new TestKeeper(log);
-  const shard = registry.take(left, log, keeper);
+  const committer = new TestCommitter(log);
+  const shard = registry.take(left, log, committer);
   const { pipeline, budget } = newPipeline();
   pipeline.onRunnable = () => pipeline.pump();
   const outcomes: PublishOutcome[] = [];
@@ -85,106 +88,106 @@ async function open() {
     pipeline.pump();
     pipeline.ownPending();
   };
-  return { keeper, log, shard, outcomes, publish, pipeline };
+  return { committer, log, shard, outcomes, publish, pipeline };
 }
 
 Deno.test("nothing is acknowledged or read before it is kept", async () => {
-  const { keeper, shard, outcomes, publish } = await open();
+  const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
   publish("b");
   await settled();
   assertEquals([outcomes, drain(subscriber), shard.tail], [[], [], 0]);
-  keeper.keep(1);
+  committer.keep(1);
   await settled();
   assertEquals(outcomes, [{ kind: "written", offset: 0, durable: true }]);
   assertEquals(drain(subscriber), ["0:a"]);
-  keeper.keep(2);
+  committer.keep(2);
   await settled();
   assertEquals([outcomes.length, drain(subscriber)], [2, ["1:b"]]);
 });
 
 Deno.test("a batch that is sent again is answered when the original is kept", async () => {
-  const { keeper, outcomes, publish } = await open();
+  const { committer, outcomes, publish } = await open();
   publish("a", 0n);
   publish("a", 0n);
   await settled();
   assertEquals(outcomes, []);
-  keeper.keep(1);
+  committer.keep(1);
   await settled();
   const written = { kind: "written", offset: 0, durable: true } as const;
   assertEquals(outcomes, [written, written]);
 });
 
 Deno.test("who loses the shard says that nobody knows, and shows nobody the records", async () => {
-  const { keeper, shard, outcomes, publish } = await open();
+  const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
   await settled();
-  keeper.lose();
+  committer.lose();
   await settled();
   assertEquals(outcomes, [{ kind: "unknown", code: "leadership_lost" }]);
   assertEquals([drain(subscriber), shard.tail], [[], 0]);
 });
 
 Deno.test("a write that fails with an earlier one ignores its own timeout", async () => {
-  const { keeper, outcomes, publish } = await open();
+  const { committer, outcomes, publish } = await open();
   publish("a");
   publish("b");
   await settled();
-  keeper.loseFirst();
+  committer.loseFirst();
   await settled();
-  keeper.timeOut();
+  committer.timeOut();
   await settled();
   assertEquals(outcomes, Array(2).fill({ kind: "unknown", code: "leadership_lost" }));
 });
 
 Deno.test("a record that is kept late is shown late, and was no success", async () => {
-  const { keeper, shard, outcomes, publish, pipeline } = await open();
+  const { committer, shard, outcomes, publish, pipeline } = await open();
   const subscriber = subscribed(shard);
   publish("a");
   await settled();
   pipeline.expire(1e9);
-  assertEquals(outcomes, [], "the keeper watches the time");
-  keeper.timeOut();
+  assertEquals(outcomes, [], "the committer watches the time");
+  committer.timeOut();
   await settled();
   assertEquals(outcomes, [{ kind: "unknown", code: "quorum_timeout" }]);
   assertEquals(drain(subscriber), []);
-  keeper.keep(1);
+  committer.keep(1);
   await settled();
   assertEquals([outcomes.length, drain(subscriber)], [1, ["0:a"]]);
 });
 
 Deno.test("while nothing can be kept, nothing is written, and what waits is refused", async () => {
-  const { keeper, log, shard, outcomes, publish } = await open();
+  const { committer, log, shard, outcomes, publish } = await open();
   // One more than may be on their way waits in its queue.
   for (let at = 0; at < 33; at++) publish(`${at}`);
   await settled();
   assertEquals([log.tail, outcomes], [32, []]);
   const refused = { kind: "refused", code: "stalled" } as const;
-  keeper.stall(true);
+  committer.stall(true);
   publish("later");
   assertEquals([log.tail, outcomes], [32, [refused, refused]]);
-  keeper.stall(false);
-  keeper.keep(32);
+  committer.stall(false);
+  committer.keep(32);
   await settled();
   publish("again");
-  keeper.keep(33);
+  committer.keep(33);
   await settled();
   assertEquals([outcomes.length, shard.tail], [35, 33]);
 });
 
 Deno.test("a shard that gets copies is served on, and another one says what is kept", async () => {
-  const { keeper, log, shard, outcomes, publish } = await open();
-  shard.log!.keepBy(log);
+  const { committer, log, shard, outcomes, publish } = await open();
+  shard.log!.setCommitter(log);
   publish("a");
   await settled();
   assertEquals(outcomes.length, 1, "the only copy");
-  shard.log!.keepBy(keeper);
+  shard.log!.setCommitter(committer);
   publish("b");
   await settled();
   assertEquals(outcomes.length, 1);
-  keeper.keep(2);
+  committer.keep(2);
   await settled();
   assertEquals(outcomes.length, 2);
 });

@@ -10,8 +10,8 @@ export type {
   LedLog,
 } from "./cache/cache_registry.ts";
 export { CacheMemory, CacheStore, ENTRY_OVERHEAD_BYTES } from "./cache/cache_store.ts";
-export { CopiedCache, CopiedCounters } from "./cache/replicated_cache.ts";
-export type { CopiedLead, ServedCache, ServedCounters } from "./cache/replicated_cache.ts";
+export { ReplicatedCache, ReplicatedCounters } from "./cache/replicated_cache.ts";
+export type { ServedCache, ServedCounters } from "./cache/replicated_cache.ts";
 export { CacheLimitError, CoreError } from "./core_error.ts";
 export type { CoreErrorCode } from "./core_error.ts";
 export type { Group } from "./queue/group/group.ts";
@@ -39,8 +39,8 @@ export { FairQueue, QUANTUM } from "./publish/fair_queue.ts";
 export type { Lane, QueuedJob, TenantQueue } from "./publish/fair_queue.ts";
 export type { ProducerStamp } from "./publish/idempotent_publish.ts";
 export type { SequenceRefusal } from "./publish/sequence_check.ts";
-export { NotReadyError, UnkeptError } from "./committer.ts";
-export type { Keeper, KeepFailure, SharedKeeper } from "./committer.ts";
+export { CommitUnknownError, NotReadyError } from "./committer.ts";
+export type { CommitFailure, Committer, QuorumCommitter } from "./committer.ts";
 export { MAX_APPEND_JOBS, OVERFLOW_TENANT, PublishCounters } from "./publish/publish_counters.ts";
 export type { QueueFullRow } from "./publish/publish_counters.ts";
 export type {

@@ -1,15 +1,15 @@
 // The metric families of what is between this broker and the others (spec/replication.md §18).
 
 import { PeerCounters } from "../peers/mod.ts";
-import { CopyCounters } from "../replication/mod.ts";
-import type { FollowerStanding, LeadPhase } from "../replication/mod.ts";
+import { ReplicationCounters } from "../replication/mod.ts";
+import type { FollowerStatus, LeadPhase } from "../replication/mod.ts";
 import { counter, gauge, labelled } from "@felix/service";
 import type { Family } from "@felix/service";
 
 /** What is read of copies. */
-export interface CopyReadings extends Pick<CopyCounters, "shipped" | "replicated"> {
+export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped" | "replicated"> {
   /** Of the shards that this broker leads. */
-  readonly followers: FollowerStanding;
+  readonly followers: FollowerStatus;
   /** Writes that nobody can say are kept, by why. */
   readonly failed: Readonly<Record<string, number>>;
   /** Shards that it has begun to serve. */
@@ -26,13 +26,13 @@ export interface CopyReadings extends Pick<CopyCounters, "shipped" | "replicated
 export interface PeerReadings {
   readonly counters: PeerCounters;
   /** `null`: it keeps none. */
-  readonly copies: CopyReadings | null;
+  readonly copies: ReplicationReadings | null;
 }
 
 /** Of a broker that has not spoken with others. */
 const NOTHING = new PeerCounters();
-const NO_COPIES: CopyReadings = {
-  ...new CopyCounters(),
+const NO_REPLICAS: ReplicationReadings = {
+  ...new ReplicationCounters(),
   followers: { lagRecords: 0, halted: 0 },
   failed: { timed_out: 0, not_leading: 0 },
   opened: 0,
@@ -95,11 +95,11 @@ export function peerFamilies(read: () => PeerReadings | null): Family[] {
       "reason",
       () => Object.entries(counters().rejected),
     ),
-    ...copyFamilies(() => read()?.copies ?? NO_COPIES),
+    ...replicationFamilies(() => read()?.copies ?? NO_REPLICAS),
   ];
 }
 
-function copyFamilies(copies: () => CopyReadings): Family[] {
+function replicationFamilies(copies: () => ReplicationReadings): Family[] {
   return [
     labelled(
       "felix_broker_replication_shipped_total",

@@ -4,7 +4,7 @@
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
 import { ByteWriter } from "@felix/wire";
-import { encodeFrame, FrameReader } from "./protocol/mod.ts";
+import { encodeFrame, PeerFrameReader } from "./protocol/mod.ts";
 import type { PeerMessage, RawFrame } from "./protocol/mod.ts";
 
 /** Bytes that may wait before a frame is refused; the last one may go beyond. */
@@ -14,7 +14,7 @@ const WRITE_BYTES = 64 * 1024;
 
 /** A stream that frames go over. */
 export class FrameStream {
-  readonly reader: FrameReader;
+  readonly reader: PeerFrameReader;
   readonly #stream: Promise<ByteStream>;
   /** What is being filled. */
   #out: ByteWriter | null = null;
@@ -30,7 +30,7 @@ export class FrameStream {
   /** `stream` may still be opening; when it fails, this has ended. */
   constructor(stream: Promise<ByteStream>, isTcp = false, maxBodyBytes?: number) {
     this.#stream = stream;
-    this.reader = new FrameReader(maxBodyBytes, isTcp);
+    this.reader = new PeerFrameReader(maxBodyBytes, isTcp);
     stream.catch(() => this.#hasEnded = true);
   }
 

@@ -63,7 +63,7 @@ export class Inbound {
   async serve(): Promise<void> {
     const { later, settings } = this.#setup;
     const callOff = later(settings.handshakeTimeoutMs, () => {
-      if (this.#node === null) this.#turnAway("peer authentication timed out");
+      if (this.#node === null) this.#reject("peer authentication timed out");
     });
     for (;;) {
       const stream = await this.#connection.acceptBidirectional();
@@ -73,7 +73,7 @@ export class Inbound {
     callOff();
   }
 
-  #turnAway(reason: string): void {
+  #reject(reason: string): void {
     if (this.#node === null) this.#setup.counters.rejected.unproven++;
     this.#connection.close(CloseCode.unproven, reason);
   }
@@ -137,11 +137,11 @@ export class Inbound {
   /** Accepts the name in a hello if the client certificate is for it; otherwise disconnects. */
   #identify(message: PeerMessage): boolean {
     const isHello = message.kind === Kind.hello || message.kind === Kind.helloCapable;
-    if (!isHello) this.#turnAway("not proven");
+    if (!isHello) this.#reject("not proven");
     else if (!isFor(this.#connection.peerCertificate, message.node)) {
-      this.#turnAway("the certificate does not match the broker id");
+      this.#reject("the certificate does not match the broker id");
     } else if (!this.#isMember(message.node)) {
-      this.#turnAway("the broker id is not a known cluster member");
+      this.#reject("the broker id is not a known cluster member");
     } else this.#trust(message.node);
     return this.#node !== null;
   }
@@ -160,28 +160,28 @@ export class Inbound {
   #meet(stream: FrameStream, correlation: number, message: PeerMessage): void {
     switch (message.kind) {
       case Kind.introduce:
-        if (this.#introduced !== null) return this.#turnAway("introduced twice");
+        if (this.#introduced !== null) return this.#reject("introduced twice");
         return void this.#challenge(message);
       case Kind.challenge:
         return this.#redeem(stream, correlation, message.ticket, message.challenge);
       case Kind.proof:
         if (this.#introduced === null || !isProof(message.proof, this.#introduced.proof)) {
-          return this.#turnAway("the authentication proof is invalid");
+          return this.#reject("the authentication proof is invalid");
         }
         this.#trust(this.#introduced.node);
         return void stream.send(correlation, { kind: Kind.proven });
       default:
-        return this.#turnAway("not proven");
+        return this.#reject("not proven");
     }
   }
 
   async #challenge({ node, ticket }: Introduce): Promise<void> {
     const { peerOf } = this.#setup;
-    if (!this.#isMember(node)) return this.#turnAway("the broker id is not a known cluster member");
+    if (!this.#isMember(node)) return this.#reject("the broker id is not a known cluster member");
     const challenge = newChallenge();
     this.#introduced = { node, proof: proofOf(challenge, this.#setup.node) };
     if (!await peerOf(node).challenge(ticket, challenge)) {
-      this.#turnAway("the broker at the registered address did not confirm the connection");
+      this.#reject("the broker at the registered address did not confirm the connection");
     }
   }
 
@@ -214,7 +214,7 @@ export class Inbound {
       case Kind.hello:
       case Kind.helloCapable: {
         if (message.node !== node) {
-          return this.#turnAway("the broker id differs from the authenticated one");
+          return this.#reject("the broker id differs from the authenticated one");
         }
         const { node: self } = this.#setup;
         return void stream.send(

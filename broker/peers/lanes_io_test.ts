@@ -7,14 +7,14 @@ import { VECTORS } from "./protocol/testing/vectors_fixture.ts";
 
 const FORWARDS = [1, 11, 22, 23, 34];
 const CONTROL = [5, 27, 29, 31, 33, 37, 38, 1000, 1001, 1002];
-const COPIES = [7, 10, 14, 15, 16, 17, 18, 19, 20, 21, 24, 25, 26, 32, 36];
+const REPLICATION = [7, 10, 14, 15, 16, 17, 18, 19, 20, 21, 24, 25, 26, 32, 36];
 
 Deno.test("every request has the stream that its kind is for", () => {
   for (const { kind, frame } of VECTORS) {
     const { message } = decodeFrame({ kind, body: frame.subarray(12) });
     const lane = laneOf(message, 4);
     if (CONTROL.includes(kind)) assertEquals(lane, 0);
-    if (COPIES.includes(kind)) assertEquals(lane, 4);
+    if (REPLICATION.includes(kind)) assertEquals(lane, 4);
     if (FORWARDS.includes(kind)) assert(lane >= 1 && lane <= 3);
     assert(laneOf(message, 1) <= 1);
   }

@@ -138,8 +138,8 @@ export class Peer {
     // It was there a moment ago: who asks next tries again.
     if (wasReady) return;
     const { reconnectBaseMs, reconnectMaxMs } = settings;
-    const mostMs = backoffMs(reconnectBaseMs, reconnectMaxMs, Math.min(20, this.#failures++));
-    this.#notBeforeMs = nowMs() + mostMs * (0.5 + random() / 2);
+    const maxMs = backoffMs(reconnectBaseMs, reconnectMaxMs, Math.min(20, this.#failures++));
+    this.#notBeforeMs = nowMs() + maxMs * (0.5 + random() / 2);
   }
 
   #closeWhenIdle(link: Link): void {

@@ -7,12 +7,12 @@ import type { LogAnswer, LogRequest, RefusalCode } from "../replication/mod.ts";
 import { refusal } from "../replication/mod.ts";
 import { bootstrapKind, bootstrappedLog, Kind } from "./protocol/mod.ts";
 import type {
-  Copy,
   ErrorName,
   LogName,
   PeerFrame,
   PeerMessage,
   ReplicateRecords,
+  ReplicationMessage,
   ShardRef,
 } from "./protocol/mod.ts";
 
@@ -20,7 +20,7 @@ import type {
 const LOST = Number.MAX_SAFE_INTEGER;
 
 /** A request to a replica, as it came. */
-export interface CopyRequest {
+export interface ReplicationRequest {
   readonly ref: ShardRef;
   readonly shard: ShardKey;
   readonly log: LogName;
@@ -33,7 +33,7 @@ export function requestMessage(
   log: LogName,
   generation: number,
   request: LogRequest,
-): Copy | ReplicateRecords {
+): ReplicationMessage | ReplicateRecords {
   const ref = { tenant, namespace, name, shard, generation };
   switch (request.kind) {
     case "records":
@@ -54,7 +54,7 @@ export function requestMessage(
 }
 
 /** The request in a frame; `null` when it is none that brokers of ours send. */
-export function readRequest({ message, incarnation }: PeerFrame): CopyRequest | null {
+export function readRequest({ message, incarnation }: PeerFrame): ReplicationRequest | null {
   if (!("shard" in message)) return null;
   const { shard: ref } = message;
   const { tenant, namespace, name, shard } = ref;
@@ -86,7 +86,7 @@ export function readRequest({ message, incarnation }: PeerFrame): CopyRequest | 
 }
 
 /** The message for the answer to a request. */
-export function answerMessage({ ref, log }: CopyRequest, answer: LogAnswer): PeerMessage {
+export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswer): PeerMessage {
   switch (answer.kind) {
     case "stored":
       return { kind: Kind.replicateOk, durable: answer.durable };

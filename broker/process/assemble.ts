@@ -5,7 +5,7 @@ import { formatAddress, MetricsPage } from "@felix/service";
 import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
 import { TransportError } from "@felix/transport";
 import type { Listener, Transport } from "@felix/transport";
-import { Pace, StorageError, ValueMemory } from "@felix/storage";
+import { StorageError, Throttle, ValueMemory } from "@felix/storage";
 import type { CacheEnvironment, LogStore } from "@felix/storage";
 import { createTokenVerifier } from "../auth/token_verifier.ts";
 import { ListedCatalog } from "../catalog/catalog.ts";
@@ -83,7 +83,7 @@ function cacheEnvironment(
   log: Logger,
   clock: BrokerClock,
 ): CacheEnvironment {
-  const pace = new Pace(
+  const pace = new Throttle(
     settings.compactionBytesPerSecond / settings.workers,
     () => performance.now(),
     interruptibleSleep,

@@ -4,7 +4,7 @@
 import type { Logger } from "@felix/service";
 import type { ListedCatalog } from "../catalog/catalog.ts";
 import type { CatalogFile } from "../catalog/catalog_file.ts";
-import type { Refusal } from "../catalog/list_change.ts";
+import type { RefusedChange } from "../catalog/list_change.ts";
 import { readCatalog } from "./prepare.ts";
 
 /** Applies `file`, and answers what was refused. `path`: where it was read; `null`: nowhere. */
@@ -13,7 +13,7 @@ export async function applyCatalog(
   file: CatalogFile,
   path: string | null,
   log: Logger,
-): Promise<readonly Refusal[]> {
+): Promise<readonly RefusedChange[]> {
   const { added, removed, refused } = await catalog.apply(file);
   for (const { name, error } of refused) {
     log.warn("catalog change refused", { name, error, code: "definition_refused" });

@@ -2,9 +2,9 @@
 // unknown because the quorum timed out or the leadership ended (spec/replication.md §8.3).
 
 import { StorageError } from "@felix/storage";
-import type { LogKeeper } from "@felix/storage";
-import { UnkeptError } from "../core/mod.ts";
-import type { CopiedLead, JournalLeader, SharedKeeper } from "../core/mod.ts";
+import type { LogCommitter } from "@felix/storage";
+import { CommitUnknownError } from "../core/mod.ts";
+import type { JournalLeader, QuorumCommitter } from "../core/mod.ts";
 import type { Later } from "./environment.ts";
 import type { ShardLogName } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
@@ -22,7 +22,7 @@ export interface CommitFailures {
 }
 
 /** Commits the writes of a cache, counter or group log, without a timeout. */
-export function logKeeper(leader: ShardLeader, name: ShardLogName): LogKeeper {
+export function logCommitter(leader: ShardLeader, name: ShardLogName): LogCommitter {
   return {
     commit: ({ next }) => leader.commit(name, next).catch(throwAsStorageError),
     secure: (next) => leader.replicate(name, next).catch(throwAsStorageError),
@@ -33,11 +33,7 @@ export function logKeeper(leader: ShardLeader, name: ShardLogName): LogKeeper {
 export function journalLeader(leader: ShardLeader): JournalLeader {
   return {
     open: (name) => leader.open(name).catch(throwAsStorageError),
-    secureStream: logKeeper(leader, "stream").secure,
-    keepers: {
-      group_cursors: logKeeper(leader, "group_cursors"),
-      group_dead_letters: logKeeper(leader, "group_dead_letters"),
-    },
+    committer: (name) => logCommitter(leader, name),
   };
 }
 
@@ -48,7 +44,7 @@ function throwAsStorageError(error: unknown): never {
 }
 
 /** Tracks the commits of one log for the requests that wait for them. */
-export class CommitTracker implements SharedKeeper, CopiedLead {
+export class CommitTracker implements QuorumCommitter {
   onStalled: (() => void) | null = null;
   readonly #leader: Committing;
   readonly #name: ShardLogName;
@@ -100,7 +96,7 @@ export class CommitTracker implements SharedKeeper, CopiedLead {
         const verdict = work.then(() => {});
         // Not everybody waits for it.
         verdict.catch(() => {});
-        reject(new UnkeptError("quorum_timeout", verdict));
+        reject(new CommitUnknownError("quorum_timeout", verdict));
       });
     });
     work.then((result) => {
@@ -127,12 +123,15 @@ export class CommitTracker implements SharedKeeper, CopiedLead {
 
   async #confirm(round: Promise<void>, work?: Promise<unknown>): Promise<void> {
     const { promise, reject } = Promise.withResolvers<void>();
-    const cancel = this.#later(this.#timeoutMs, () => reject(new UnkeptError("leadership_lost")));
+    const cancel = this.#later(
+      this.#timeoutMs,
+      () => reject(new CommitUnknownError("leadership_lost")),
+    );
     try {
       await Promise.race([promise, Promise.all([round, work?.catch(() => {})])]);
     } catch (error) {
       if (!(error instanceof NotLeadingError)) throw error;
-      throw new UnkeptError("leadership_lost");
+      throw new CommitUnknownError("leadership_lost");
     } finally {
       cancel();
       if (this.#last?.round === round) this.#last = null;
@@ -145,7 +144,7 @@ export class CommitTracker implements SharedKeeper, CopiedLead {
     } catch (error) {
       if (!(error instanceof NotLeadingError)) throw error;
       this.#failed.not_leading++;
-      throw new UnkeptError("leadership_lost");
+      throw new CommitUnknownError("leadership_lost");
     }
   }
 

@@ -1,12 +1,12 @@
 // When a publisher of a shard with copies gets its answer. The replica and the time are the test's.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { UnkeptError } from "../core/mod.ts";
+import { CommitUnknownError } from "../core/mod.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 import { CommitTracker } from "./commit_tracker.ts";
 
-/** A keeper whose replica does what the test says, and whose time passes likewise. */
-function keeper() {
+/** A committer whose replica does what the test says, and whose time passes likewise. */
+function committer() {
   const timers: { delayMs: number; run: () => void }[] = [];
   const kept: PromiseWithResolvers<void>[] = [];
   const stalls: boolean[] = [];
@@ -25,18 +25,18 @@ function keeper() {
     return () => void timers.splice(timers.indexOf(timer), 1);
   };
   const failed = { timed_out: 0, not_leading: 0 };
-  const keeper = new CommitTracker(replica, "stream", later, 5000, failed);
-  keeper.onStalled = () => stalls.push(keeper.isStalled);
+  const committer = new CommitTracker(replica, "stream", later, 5000, failed);
+  committer.onStalled = () => stalls.push(committer.isStalled);
   const elapse = () => {
     const { delayMs, run } = timers.shift()!;
     run();
     return delayMs;
   };
-  return { keeper, kept, stalls, timers, elapse, failed };
+  return { committer, kept, stalls, timers, elapse, failed };
 }
 
 Deno.test("commit tracker: a write is kept when the replica says so", async () => {
-  const { keeper: its, kept, stalls, timers } = keeper();
+  const { committer: its, kept, stalls, timers } = committer();
   const done = its.commit({ next: 8 });
   kept[0]!.resolve();
   await done;
@@ -44,10 +44,10 @@ Deno.test("commit tracker: a write is kept when the replica says so", async () =
 });
 
 Deno.test("commit tracker: who waits for long is told so, and nobody else begins to", async () => {
-  const { keeper: its, kept, stalls, elapse, failed } = keeper();
+  const { committer: its, kept, stalls, elapse, failed } = committer();
   const late = its.commit({ next: 8 });
   assertEquals([elapse(), elapse()], [1000, 4000]);
-  const { code, verdict } = await assertRejects(() => late, UnkeptError);
+  const { code, verdict } = await assertRejects(() => late, CommitUnknownError);
   assertEquals(code, "quorum_timeout");
   assertEquals([stalls, failed], [[true], { timed_out: 1, not_leading: 0 }]);
   kept[0]!.resolve();
@@ -56,31 +56,31 @@ Deno.test("commit tracker: who waits for long is told so, and nobody else begins
 });
 
 Deno.test("commit tracker: the verdict on a write is for whoever wants it", async () => {
-  const { keeper: its, kept, elapse } = keeper();
+  const { committer: its, kept, elapse } = committer();
   const late = its.commit({ next: 8 });
   elapse();
   elapse();
-  await assertRejects(() => late, UnkeptError, "timed out");
+  await assertRejects(() => late, CommitUnknownError, "timed out");
   kept[0]!.reject(new NotLeadingError(true));
   // A failure that nobody takes would end the process in this turn.
   await new Promise((resolve) => setTimeout(resolve));
 });
 
 Deno.test("commit tracker: a lost leadership leaves it open what was kept", async () => {
-  const { keeper: its, kept, timers, failed } = keeper();
+  const { committer: its, kept, timers, failed } = committer();
   const lost = its.commit({ next: 8 });
   kept[0]!.reject(new NotLeadingError(true));
-  assertEquals((await assertRejects(() => lost, UnkeptError)).code, "leadership_lost");
+  assertEquals((await assertRejects(() => lost, CommitUnknownError)).code, "leadership_lost");
   assertEquals([timers, failed.not_leading], [[], 1]);
 });
 
 Deno.test("commit tracker: as long as nobody says that this broker leads, it may not", async () => {
-  const { keeper: its, kept, elapse, timers } = keeper();
+  const { committer: its, kept, elapse, timers } = committer();
   kept.push(Promise.withResolvers<void>());
-  const cutOff = assertRejects(() => its.confirm(), UnkeptError);
+  const cutOff = assertRejects(() => its.confirm(), CommitUnknownError);
   assertEquals(elapse(), 5000);
   assertEquals((await cutOff).code, "leadership_lost");
-  const replaced = assertRejects(() => its.confirm(), UnkeptError);
+  const replaced = assertRejects(() => its.confirm(), CommitUnknownError);
   kept[0]!.reject(new NotLeadingError(false));
   assertEquals((await replaced).code, "leadership_lost");
   assertEquals(timers, []);

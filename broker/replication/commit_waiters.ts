@@ -9,7 +9,7 @@ interface Waiter {
 }
 
 /** Those who wait for the mark of one leadership, in the order of their offsets. */
-export class MarkWaiters {
+export class CommitWaiters {
   #waiting: Waiter[] = [];
   #mark = 0;
   #failure: Error | null = null;

@@ -4,12 +4,12 @@
 
 import type { SegmentLog, ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
-import { CopyCounters } from "./replication_counters.ts";
+import { ReplicationCounters } from "./replication_counters.ts";
 import type { Leader } from "./leader.ts";
 import { refusal } from "./messages.ts";
 import type { Leadership, LogAnswer, LogRequest, ShardLogName } from "./messages.ts";
 import { Replica } from "./replica.ts";
-import type { CopyStanding, LeadPhase } from "./replica.ts";
+import type { LeadPhase, ReplicaStatus } from "./replica.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { LOGS_OF } from "./shard_logs.ts";
@@ -37,7 +37,7 @@ export interface DriverSetup extends ReplicaSetup {
 }
 
 /** The followers of all shards that a broker leads. */
-export interface FollowerStanding {
+export interface FollowerStatus {
   /** Records that the slowest lacks, of those that are not halted. */
   readonly lagRecords: number;
   readonly halted: number;
@@ -53,7 +53,7 @@ export interface KnownLease {
 /** The replicas of one broker. */
 export class ReplicationDriver {
   /** Requests sent and answered, by outcome. */
-  readonly counters: CopyCounters = new CopyCounters();
+  readonly counters: ReplicationCounters = new ReplicationCounters();
   readonly #setup: DriverSetup;
   readonly #replicas = new Map<string, Replica>();
   /** Replicas whose report may have changed since it was last taken. */
@@ -146,7 +146,7 @@ export class ReplicationDriver {
   }
 
   /** What an operator is shown of a replica; `null`: there is none. */
-  inspect(shard: ReplicatedShard): CopyStanding | null {
+  inspect(shard: ReplicatedShard): ReplicaStatus | null {
     return this.replicaOf(shard)?.standing ?? null;
   }
 
@@ -194,7 +194,7 @@ export class ReplicationDriver {
   }
 
   /** Lag and halts of the followers of all shards that this broker leads. */
-  standing(): FollowerStanding {
+  standing(): FollowerStatus {
     let lagRecords = 0;
     let halted = 0;
     for (const { shippers } of this.#leaderships()) {

@@ -3,7 +3,7 @@
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordKind, RecordRun, StorageError } from "@felix/storage";
-import { CopiedLog } from "./replica_log.ts";
+import { ReplicaLog } from "./replica_log.ts";
 import { SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 import type { TestDriver } from "./testing/driver_fixture.ts";
 import { fenceMajority } from "./fence_majority.ts";
@@ -100,7 +100,7 @@ Deno.test("faults: however a leader comes, those before it are refused [FE4]", a
     assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
       // By the promise alone, whatever assignment is known.
-      const answer = await new CopiedLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
+      const answer = await new ReplicaLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
       assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
     }
   }
@@ -112,7 +112,7 @@ Deno.test("faults: a batch that meets a fence is in its answer, or is refused [F
     assert(turns < 500);
     const { a, c } = await three();
     await logOf(a).append(recordOf("y"));
-    const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+    const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
     const storing = c.driver.answer({ node: "a", generation: 1 }, SHARD, request);
     for (let turn = 0; turn < turns; turn++) await null;
     const promise = await c.driver.answer({ node: "b", generation: 2 }, SHARD, FENCE);
@@ -222,7 +222,7 @@ Deno.test("faults: a follower that cannot sync does not count [CD6]", async () =
 Deno.test("faults: nor when it is asked again before its log is opened anew [CD6]", async () => {
   const { a, c } = await three();
   await logOf(a).append(recordOf("y"));
-  const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+  const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
   c.disk.fail({ operation: "sync", code: "io" });
   const ask = async () =>
     (await c.driver.answer({ node: "a", generation: 1 }, SHARD, request)).kind;
@@ -234,7 +234,7 @@ Deno.test("faults: nor for what it holds already and has not synced [CD6]", asyn
   // As a leader does that is replaced while its device is slow.
   await logOf(c).stage(RecordRun.of(recordOf("y")));
   await logOf(a).append(recordOf("y"));
-  const request = { kind: "records", batch: await new CopiedLog(logOf(a)).read(1, 99) } as const;
+  const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
   const answer = await c.driver.answer({ node: "a", generation: 1 }, SHARD, request);
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });

@@ -4,13 +4,13 @@
 
 import type { SegmentLog } from "@felix/storage";
 import { invariant } from "../core/mod.ts";
-import type { CopiedLog } from "./replica_log.ts";
+import type { ReplicaLog } from "./replica_log.ts";
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 import { LogShipper } from "./log_shipper.ts";
 import type { FollowerState } from "./log_shipper.ts";
-import { MarkWaiters } from "./commit_waiters.ts";
+import { CommitWaiters } from "./commit_waiters.ts";
 import type { ShardLogName } from "./messages.ts";
 import { NotLeadingError } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard, ShardLeader } from "./replica_setup.ts";
@@ -25,7 +25,7 @@ const CONFIRM_RETRY_MS = 50;
 /** A log, and where the leader's generation starts in it. */
 export interface StartedLog {
   readonly name: ShardLogName;
-  readonly copy: CopiedLog;
+  readonly copy: ReplicaLog;
   readonly start: number;
 }
 
@@ -64,9 +64,9 @@ export interface LeaderEvents {
 }
 
 interface LedLog {
-  readonly copy: CopiedLog;
+  readonly copy: ReplicaLog;
   readonly shipper: LogShipper;
-  readonly waiters: MarkWaiters;
+  readonly waiters: CommitWaiters;
 }
 
 /** Leads the logs of one shard, from an election until `end`. */
@@ -125,7 +125,7 @@ export class Leader implements ShardLeader {
       this.isQuorum
         ? shipper.isCommitted
         : shipper.followers.every(({ node, isVoter, cursor }) =>
-          !isVoter || cursor.halted !== null || shipper.isLevel(node)
+          !isVoter || cursor.halted !== null || shipper.isInSync(node)
         )
     );
   }
@@ -303,7 +303,7 @@ export class Leader implements ShardLeader {
     invariant(accepted === generation && leader === self, "P1: a leader holds its own ballot");
     const before = this.#logs.get(name);
     before?.shipper.end();
-    const waiters = before?.waiters ?? new MarkWaiters();
+    const waiters = before?.waiters ?? new CommitWaiters();
     const shipper: LogShipper = new LogShipper({
       copy,
       start,
@@ -316,8 +316,8 @@ export class Leader implements ShardLeader {
       // A cursor must not arrive before a dead letter that it has passed.
       mayShip: (node) =>
         name !== "group_cursors" || this.isQuorum ||
-        this.#logs.get("group_dead_letters")?.shipper.isLevel(node) !== false,
-      onMark: (mark) => {
+        this.#logs.get("group_dead_letters")?.shipper.isInSync(node) !== false,
+      onHighWatermark: (mark) => {
         invariant(mark <= log.tail, "P2: the leader holds every committed record");
         // Group logs record no commit offset: a leader of the previous release overwrites them.
         if (!isGroupLog(name)) log.generations.advance(mark).catch(() => {});

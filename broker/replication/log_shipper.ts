@@ -4,15 +4,15 @@
 
 import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "./backoff.ts";
-import type { CopiedLog } from "./replica_log.ts";
+import type { ReplicaLog } from "./replica_log.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import { isFullRefusal } from "./messages.ts";
-import type { CopiedBatch, LogAnswer, LogRequest } from "./messages.ts";
-import type { CopyPace } from "./replication_throttle.ts";
+import type { LogAnswer, LogRequest, ReplicationBatch } from "./messages.ts";
+import type { ReplicationThrottle } from "./replication_throttle.ts";
 import { RecentRecords } from "./recent_records.ts";
 import { afterBootstrap, afterRefusal, afterStored, freshCursor } from "./rules/cursor.ts";
 import type { Cursor } from "./rules/cursor.ts";
-import { quorumMark } from "./rules/high_watermark.ts";
+import { highWatermark } from "./rules/high_watermark.ts";
 
 /** Payload bytes of one batch, unless one record is larger. */
 const BATCH_BYTES = 1024 * 1024;
@@ -32,20 +32,20 @@ export interface FollowerName {
 
 /** What leading a log needs. */
 export interface ShipperSetup {
-  readonly copy: CopiedLog;
+  readonly copy: ReplicaLog;
   /** Where its generation begins in the log. */
   readonly start: number;
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
   readonly later: Later;
   /** A majority holds everything below `mark`. */
-  readonly onMark: (mark: number) => void;
+  readonly onHighWatermark: (mark: number) => void;
   /** Whether the log is compacted. */
   readonly isCompacted: boolean;
   /** Whether a follower may be sent records now; absent: always. */
   readonly mayShip?: (node: string) => boolean;
   /** How copies are made that no majority needs now. */
-  readonly pace: CopyPace;
+  readonly pace: ReplicationThrottle;
   /** Whether the shard waits for a copy: then it is not held up. */
   readonly isUrgent?: boolean;
   /** A follower answered, or did not: it may stand elsewhere now. */
@@ -82,7 +82,7 @@ interface Reading {
   readonly from: number;
   readonly until: number;
   readonly isWhole: boolean;
-  readonly batch: CopiedBatch | Promise<CopiedBatch>;
+  readonly batch: ReplicationBatch | Promise<ReplicationBatch>;
 }
 
 /** How far a follower is. */
@@ -169,7 +169,7 @@ export class LogShipper {
   }
 
   /** Whether a follower holds all that is written here. */
-  isLevel(node: string): boolean {
+  isInSync(node: string): boolean {
     return this.holds(node, this.#setup.copy.log.tail);
   }
 
@@ -194,7 +194,7 @@ export class LogShipper {
     const end = answer?.kind === "fenced" ? answer : null;
     if (end !== null) follower.isUnverified = end.isUnverified === true;
     // While records flow, their answers say more than this one.
-    if (follower.cursor === cursor && !follower.isShipping && this.isLevel(node)) {
+    if (follower.cursor === cursor && !follower.isShipping && this.isInSync(node)) {
       if (code !== "malformed") follower.isReached = end !== null;
       if (answer !== null) follower.isFailing = code === "storage_failed";
       if (code === "log_conflict" || log.tail === 0 && end !== null && end.end > 0) {
@@ -261,10 +261,10 @@ export class LogShipper {
       }
       const answer = await this.#setup.ask(follower.node, request);
       if (this.#ended) break;
-      const goesOn = this.#take(follower, request, answer);
+      const continues = this.#take(follower, request, answer);
       this.#dropShipped();
       this.#setup.onAnswer();
-      if (!goesOn || this.#rest(follower, request)) break;
+      if (!continues || this.#rest(follower, request)) break;
     }
     follower.isShipping = false;
     // A shard that rests holds no records.
@@ -400,15 +400,19 @@ export class LogShipper {
 
   /** Finds up to where a majority holds the log. */
   #count(): void {
-    const { copy: { log }, start, onMark } = this.#setup;
+    const { copy: { log }, start, onHighWatermark } = this.#setup;
     const own = this.kept;
     const voters = this.#followers.filter(({ isVoter }) => isVoter);
     const confirmed = voters.filter(({ cursor }) => cursor.halted === null)
       .map(({ cursor }) => Math.min(cursor.confirmed, log.tail));
-    const mark = quorumMark({ confirmed: [own, ...confirmed], voters: voters.length + 1, start });
+    const mark = highWatermark({
+      confirmed: [own, ...confirmed],
+      voters: voters.length + 1,
+      start,
+    });
     if (mark <= this.#mark) return;
     this.#mark = mark;
-    onMark(mark);
+    onHighWatermark(mark);
   }
 }
 

@@ -2,18 +2,18 @@
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk, StorageError } from "@felix/storage";
-import { CopiedLog } from "./replica_log.ts";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "./replication_throttle.ts";
-import type { CopyLimits } from "./replication_throttle.ts";
+import { ReplicaLog } from "./replica_log.ts";
+import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "./replication_throttle.ts";
+import type { ReplicationLimits } from "./replication_throttle.ts";
 import { LogShipper } from "./log_shipper.ts";
 
 const KEY = { tenant: "t", namespace: "n", name: "s", shard: 0 };
 
 /** A log whose next read fails when the test says so. */
-class FailingLog extends CopiedLog {
+class FailingLog extends ReplicaLog {
   fails = false;
 
-  override read(...asked: Parameters<CopiedLog["read"]>): ReturnType<CopiedLog["read"]> {
+  override read(...asked: Parameters<ReplicaLog["read"]>): ReturnType<ReplicaLog["read"]> {
     if (!this.fails) return super.read(...asked);
     this.fails = false;
     return Promise.reject(new StorageError("io", "the device was busy"));
@@ -21,16 +21,16 @@ class FailingLog extends CopiedLog {
 }
 
 /** A leader of one record whose followers hold something else, and are made anew if they may. */
-async function leadDiverged(limits: CopyLimits) {
+async function leadDiverged(limits: ReplicationLimits) {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const log = await store.openLog("streams", KEY);
   await log.append([{ payload: new Uint8Array(1000) }]);
-  const pace = new CopyPace(limits);
+  const pace = new ReplicationThrottle(limits);
   const anew = new Set<string>();
   const rests: number[] = [];
   const lead = new LogShipper({
-    copy: new CopiedLog(log),
+    copy: new ReplicaLog(log),
     start: 0,
     followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
     ask: (node, request) => {
@@ -45,7 +45,7 @@ async function leadDiverged(limits: CopyLimits) {
     },
     isCompacted: false,
     pace,
-    onMark: () => {},
+    onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   });
@@ -55,13 +55,13 @@ async function leadDiverged(limits: CopyLimits) {
 }
 
 Deno.test("copies that cannot go on begin anew, as many at a time as may [SH4]", async () => {
-  const none = await leadDiverged({ ...DEFAULT_COPY_LIMITS, maxRebuilds: 0 });
+  const none = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 0 });
   assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
-  const one = await leadDiverged({ ...DEFAULT_COPY_LIMITS, rebuildBytesPerSecond: 500 });
+  const one = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, rebuildBytesPerSecond: 500 });
   // The other one waits for its turn; a copy that is level need not rest.
   assertEquals([one.anew.size, one.rests], [1, [50]]);
-  const both = await leadDiverged({ ...DEFAULT_COPY_LIMITS, maxRebuilds: 2 });
-  assertEquals([both.anew.size, both.lead.isLevel("a"), both.pace.rebuilding], [2, true, 0]);
+  const both = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 2 });
+  assertEquals([both.anew.size, both.lead.isInSync("a"), both.pace.rebuilding], [2, true, 0]);
 });
 
 Deno.test("a read that failed is tried again, whoever else is being shipped to", async () => {
@@ -84,8 +84,8 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
       return () => {};
     },
     isCompacted: false,
-    pace: new CopyPace(DEFAULT_COPY_LIMITS),
-    onMark: () => {},
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+    onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   });
@@ -95,15 +95,15 @@ Deno.test("a read that failed is tried again, whoever else is being shipped to",
     for (let turn = 0; turn < 200; turn++) await null;
   };
   await write();
-  assertEquals(lead.isLevel("prompt"), true);
+  assertEquals(lead.isInSync("prompt"), true);
   // The next record is not kept in memory.
   log.onAppend = null;
   copy.fails = true;
   await write();
-  assertEquals(lead.isLevel("prompt"), false);
+  assertEquals(lead.isInSync("prompt"), false);
   for (const run of waiting.splice(0)) run();
   for (let turn = 0; turn < 200; turn++) await null;
-  assertEquals(lead.isLevel("prompt"), true);
+  assertEquals(lead.isInSync("prompt"), true);
 });
 
 Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed before", async () => {
@@ -116,7 +116,7 @@ Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed be
   const delaysMs: number[] = [];
   const { promise, resolve } = Promise.withResolvers<void>();
   new LogShipper({
-    copy: new CopiedLog(log),
+    copy: new ReplicaLog(log),
     start: 0,
     followers: [{ node: "a", isVoter: true }],
     ask: () => Promise.resolve(answers.shift() ?? null),
@@ -126,8 +126,8 @@ Deno.test("the back-off of a rebuild starts at 5 s, however many sends failed be
       return () => {};
     },
     isCompacted: false,
-    pace: new CopyPace(DEFAULT_COPY_LIMITS),
-    onMark: () => {},
+    pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
+    onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   }).wake();

@@ -19,7 +19,7 @@ export type OwnLogName = "stream" | "cache" | "counters";
 export type ShardLogName = OwnLogName | GroupLogName;
 
 /** Records on their way from one replica to another. */
-export interface CopiedBatch {
+export interface ReplicationBatch {
   /** Offset of the first record. */
   readonly first: number;
   /** One or more, with their times, kinds and tags; none only in the answer to a fetch. */
@@ -33,7 +33,7 @@ export interface CopiedBatch {
 /** What a leader asks of a replica. */
 export type LogRequest =
   /** Store these. */
-  | { readonly kind: "records"; readonly batch: CopiedBatch }
+  | { readonly kind: "records"; readonly batch: ReplicationBatch }
   /** My log begins at `base`, and yours ends before it. */
   | { readonly kind: "bootstrap"; readonly base: number }
   /** Begin anew at `base`, as far as nothing committed is lost. */
@@ -58,7 +58,7 @@ export type RefusalCode =
   | "fenced_epoch";
 
 /** A refusal. */
-export interface Refusal {
+export interface ReplicationRefusal {
   readonly kind: "refused";
   readonly code: RefusalCode;
   /** Where to go on after `log_gap`, else 0. */
@@ -80,8 +80,8 @@ export type LogAnswer =
     /** The replica may lack records that it once confirmed. */
     readonly isUnverified?: boolean;
   }
-  | { readonly kind: "fetched"; readonly batch: CopiedBatch }
-  | Refusal;
+  | { readonly kind: "fetched"; readonly batch: ReplicationBatch }
+  | ReplicationRefusal;
 
 /** The answer to a fence for a log that holds nothing. */
 export const EMPTY_LOG = { kind: "fenced", end: 0, commit: 0, lastGeneration: 0 } as const;
@@ -96,6 +96,6 @@ export function isFullRefusal(answer: LogAnswer | null): boolean {
 }
 
 /** A refusal for the reason given. */
-export function refusal(code: RefusalCode, detail: string, expected = 0): Refusal {
+export function refusal(code: RefusalCode, detail: string, expected = 0): ReplicationRefusal {
   return { kind: "refused", code, expected, detail };
 }

@@ -3,7 +3,7 @@
 // and whatever it lacks is read from the log; it is bounded for each log and for the broker.
 
 import { RecordRun } from "@felix/storage";
-import { MOST_RECORDS } from "./whole_batches.ts";
+import { MAX_RECORDS } from "./whole_batches.ts";
 
 const MAX_LOG_BYTES = 16 * 1024 * 1024;
 const MAX_BROKER_BYTES = 64 * 1024 * 1024;
@@ -54,7 +54,7 @@ export class RecentRecords {
     let at = appends.findIndex(({ first }) => first === from);
     for (let bytes = 0; at >= 0 && at < appends.length && bytes < maxBytes; at++) {
       const { first, records } = appends[at]!;
-      if (first + records.length - from > MOST_RECORDS) break;
+      if (first + records.length - from > MAX_RECORDS) break;
       runs.push(records);
       bytes += records.bodyBytes + records.extensionBytes;
     }

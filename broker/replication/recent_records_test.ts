@@ -3,8 +3,8 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { LogStore, RecordKind, RecordRun, SimulatedDisk } from "@felix/storage";
-import { CopiedLog } from "./replica_log.ts";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "./replication_throttle.ts";
+import { ReplicaLog } from "./replica_log.ts";
+import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "./replication_throttle.ts";
 import { LogShipper } from "./log_shipper.ts";
 import { RecentRecords } from "./recent_records.ts";
 
@@ -65,11 +65,11 @@ Deno.test("recent records are bounded for each log and for all logs together", (
 
 Deno.test("a leader reads its log only for a follower that has fallen behind", async () => {
   const { store, log } = await openLog();
-  const pace = new CopyPace(DEFAULT_COPY_LIMITS);
+  const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
   const retries: (() => void)[] = [];
   const down = new Set<string>();
   const shipper = new LogShipper({
-    copy: new CopiedLog(log),
+    copy: new ReplicaLog(log),
     start: 0,
     followers: ["a", "b"].map((node) => ({ node, isVoter: true })),
     ask: (node) => Promise.resolve(down.has(node) ? null : { kind: "stored", durable: log.tail }),
@@ -79,7 +79,7 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
     },
     isCompacted: false,
     pace,
-    onMark: () => {},
+    onHighWatermark: () => {},
     onAnswer: () => {},
     onFenced: () => {},
   });
@@ -96,7 +96,7 @@ Deno.test("a leader reads its log only for a follower that has fallen behind", a
   down.clear();
   retries.pop()!();
   assertEquals(await write(0), [5, 2, 0]);
-  assertEquals([await write(1), shipper.isLevel("b")], [[6, 2, 0], true]);
+  assertEquals([await write(1), shipper.isInSync("b")], [[6, 2, 0], true]);
   await log.append([{ payload: new Uint8Array(10) }]);
   shipper.end();
   assertEquals([pace.recent.bytes, log.onAppend], [0, null]);

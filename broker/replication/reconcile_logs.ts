@@ -4,7 +4,7 @@
 // less than a majority will do.
 
 import { StorageError } from "@felix/storage";
-import type { CopiedLog } from "./replica_log.ts";
+import type { ReplicaLog } from "./replica_log.ts";
 import type { AskReplica } from "./environment.ts";
 import { fenceMajority } from "./fence_majority.ts";
 import type { Fenced, Stragglers } from "./fence_majority.ts";
@@ -38,7 +38,7 @@ export interface TakeOptions {
  * @throws {StorageError} this broker's own log cannot be written
  */
 export async function takeLead(
-  copy: CopiedLog,
+  copy: ReplicaLog,
   self: Leadership,
   voters: readonly string[],
   ask: AskReplica,
@@ -74,7 +74,7 @@ export async function takeLead(
 
 /** Makes the own log what the furthest one is; why it could not, or `null`. */
 async function takeOver(
-  copy: CopiedLog,
+  copy: ReplicaLog,
   self: Leadership,
   best: Fenced,
   ask: AskReplica,
@@ -112,7 +112,7 @@ async function takeOver(
 
 /** Notes where the generation begins, with a record wherever one could be missing from a log. */
 async function beginGeneration(
-  { log }: CopiedLog,
+  { log }: ReplicaLog,
   { generation }: Leadership,
   needsRecord: boolean,
 ): Promise<number> {

@@ -12,11 +12,17 @@ import { elect, startGroupLog } from "./election.ts";
 import { Leader } from "./leader.ts";
 import type { LeadState, StartedLog } from "./leader.ts";
 import { EMPTY_LOG, refusal } from "./messages.ts";
-import type { Leadership, LogAnswer, LogRequest, Refusal, ShardLogName } from "./messages.ts";
+import type {
+  Leadership,
+  LogAnswer,
+  LogRequest,
+  ReplicationRefusal,
+  ShardLogName,
+} from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
 import { isNewer } from "./rules/is_newer.ts";
-import { judgeSender, votingFollowers } from "./rules/check_sender.ts";
+import { checkSender, votingFollowers } from "./rules/check_sender.ts";
 import type { ReplicaSet } from "./rules/check_sender.ts";
 import { isGroupLog, LOGS_OF, ShardLogs } from "./shard_logs.ts";
 import type { LogFault } from "./shard_logs.ts";
@@ -60,7 +66,7 @@ const TRANSITIONS: Readonly<Record<State["kind"], readonly State["kind"][]>> = {
 export type LeadPhase = "opening" | "fencing" | "active" | "draining" | "failed";
 
 /** A replica as an operator sees it. */
-export interface CopyStanding {
+export interface ReplicaStatus {
   readonly phase: LeadPhase | null;
   /** Why its logs cannot be used. */
   readonly failure: string | null;
@@ -147,7 +153,7 @@ export class Replica {
   }
 
   /** What an operator is shown. */
-  get standing(): CopyStanding {
+  get standing(): ReplicaStatus {
     const { phase, leader } = this;
     const log = this.logOf();
     return {
@@ -199,7 +205,7 @@ export class Replica {
   async answer(sender: Leadership, name: ShardLogName, request: LogRequest): Promise<LogAnswer> {
     const logs = this.#logs;
     if (logs === null || !this.isMember) return this.#refuseClosed(sender, request);
-    const refused = judgeSender(this.set, this.#setup.self, sender, request.kind);
+    const refused = checkSender(this.set, this.#setup.self, sender, request.kind);
     if (refused !== null) return refused;
     // Local writers stop before the logs become the other leader's.
     if (sender.generation > (this.leader?.set ?? this.set).generation) this.#stepDown();
@@ -357,10 +363,10 @@ export class Replica {
     this.#hold = null;
   }
 
-  #refuseClosed(sender: Leadership, { kind }: LogRequest): Refusal {
+  #refuseClosed(sender: Leadership, { kind }: LogRequest): ReplicationRefusal {
     const { self, storeId } = this.#setup;
     const { set, stores } = this.#assigned;
-    const refused = stores[self] === storeId && judgeSender(set, self, sender, kind);
+    const refused = stores[self] === storeId && checkSender(set, self, sender, kind);
     if (refused) return refused;
     // The leader then reports this replica as halted. A learner is about to be rebuilt anyway.
     const isVoter = sender.generation === set.generation && !set.learners.includes(self);

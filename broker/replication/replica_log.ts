@@ -6,9 +6,15 @@
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
 import { FULL_DETAIL, refusal } from "./messages.ts";
-import type { CopiedBatch, Leadership, LogAnswer, LogRequest, Refusal } from "./messages.ts";
+import type {
+  Leadership,
+  LogAnswer,
+  LogRequest,
+  ReplicationBatch,
+  ReplicationRefusal,
+} from "./messages.ts";
 import type { LogEnd } from "./rules/best_log.ts";
-import { judgeBatch, judgeDifference, judgeRebuild } from "./rules/check_batch.ts";
+import { checkBatch, checkDifference, checkRebuild } from "./rules/check_batch.ts";
 import type { HeldLog } from "./rules/check_batch.ts";
 import { sameUntil } from "./rules/same_until.ts";
 import { readWholeBatches } from "./whole_batches.ts";
@@ -23,7 +29,7 @@ interface Compared {
 }
 
 /** A log that follows its shard's leader. */
-export class CopiedLog {
+export class ReplicaLog {
   readonly log: SegmentLog;
   #compared: Compared | null = null;
   /** The newest leader that contradicted a committed record, and where. */
@@ -99,13 +105,13 @@ export class CopiedLog {
     from: number,
     maxBytes: number,
     { until = Infinity, isWhole = false } = {},
-  ): Promise<CopiedBatch> {
+  ): Promise<ReplicationBatch> {
     const { records } = await readWholeBatches(this.log, from, maxBytes, until);
     return this.batchOf(from, records, isWhole);
   }
 
   /** Like `read`, for records of this log that are already in memory. */
-  batchOf(from: number, records: RecordRun, isWhole: boolean): CopiedBatch {
+  batchOf(from: number, records: RecordRun, isWhole: boolean): ReplicationBatch {
     const { history, commit } = this.log.generations;
     const next = from + records.length;
     const covering = history.findLastIndex(({ start }) => start <= from);
@@ -119,7 +125,7 @@ export class CopiedLog {
     return this.log.generations.accepts(generation, node);
   }
 
-  #fenced(): Refusal {
+  #fenced(): ReplicationRefusal {
     const { accepted, leader } = this.log.generations;
     return refusal("fenced_epoch", `fenced by generation ${accepted}, leader ${leader ?? "none"}`);
   }
@@ -131,13 +137,13 @@ export class CopiedLog {
     return { base, tail, commit, newest: history.at(-1)?.generation ?? 0, verified };
   }
 
-  async #store(from: Leadership, batch: CopiedBatch): Promise<LogAnswer> {
+  async #store(from: Leadership, batch: ReplicationBatch): Promise<LogAnswer> {
     const { log } = this;
     const { first, records } = batch;
     const end = first + records.length;
     if (records.length === 0) return refusal("malformed", "the batch is empty");
     const held = this.#held(from.generation, batch.epochs);
-    const verdict = judgeBatch(held, from.generation, first, end);
+    const verdict = checkBatch(held, from.generation, first, end);
     if (verdict.kind === "gap") {
       return refusal("log_gap", `resend from offset ${verdict.expected}`, verdict.expected);
     }
@@ -148,7 +154,7 @@ export class CopiedLog {
     const differs = isReplaced ? 0 : await this.#firstDifference(batch, verdict.from, verdict.to);
     if (!this.#obeys(from)) return this.#fenced();
     if (differs !== null) {
-      const difference = judgeDifference(held, from.generation, differs);
+      const difference = checkDifference(held, from.generation, differs);
       if (difference === "below_commit") {
         this.#contradicted = { generation: from.generation, offset: differs };
       }
@@ -167,7 +173,7 @@ export class CopiedLog {
   }
 
   /** Appends what is not held yet. Who wrote it is known before it is there, or never. */
-  async #append({ first, records, epochs }: CopiedBatch): Promise<void> {
+  async #append({ first, records, epochs }: ReplicationBatch): Promise<void> {
     const { log } = this;
     const at = log.tail;
     const end = first + records.length;
@@ -186,7 +192,7 @@ export class CopiedLog {
   }
 
   async #firstDifference(
-    { first, records }: CopiedBatch,
+    { first, records }: ReplicationBatch,
     from: number,
     to: number,
   ): Promise<number | null> {
@@ -229,7 +235,7 @@ export class CopiedLog {
 
   async #rebuild({ generation }: Leadership, base: number): Promise<LogAnswer> {
     const { log } = this;
-    const verdict = judgeRebuild(this.#held(generation, []), base);
+    const verdict = checkRebuild(this.#held(generation, []), base);
     if (verdict.kind === "keep" && this.#contradicted?.generation === generation) {
       return refusal("log_conflict", "the leader's log conflicts with committed records");
     }
@@ -284,7 +290,7 @@ function isEqual(one: Uint8Array | undefined, other: Uint8Array | undefined): bo
   return true;
 }
 
-function refusalOf({ code, message }: StorageError): Refusal {
+function refusalOf({ code, message }: StorageError): ReplicationRefusal {
   switch (code) {
     case "stale_generation":
       return refusal("fenced_epoch", message);

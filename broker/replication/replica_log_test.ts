@@ -2,13 +2,13 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { LogStore, RecordRun, SimulatedDisk, StorageError } from "@felix/storage";
-import { CopiedLog } from "./replica_log.ts";
+import { ReplicaLog } from "./replica_log.ts";
 
 Deno.test("an answer names nothing behind the batch that it answers", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };
-  const copy = new CopiedLog(await store.openLog("streams", key));
+  const copy = new ReplicaLog(await store.openLog("streams", key));
   const leader = { node: "a", generation: 1 };
   const epochs = [{ generation: 1, start: 0 }];
   const payloads = Array.from({ length: 5 }, (_, at) => ({ payload: new Uint8Array([at]) }));
@@ -40,7 +40,7 @@ Deno.test("what a former leader still writes is never taken for the next one's",
     log.segmentBytes = 1;
     const late = Array.from({ length: waiting }, () => log.stage(own!));
     const batch = { first: 1, records: RecordRun.of(theirs!), commit: 1, epochs };
-    await new CopiedLog(log).answer({ node: "b", generation: 2 }, { kind: "records", batch });
+    await new ReplicaLog(log).answer({ node: "b", generation: 2 }, { kind: "records", batch });
     await Promise.all(late);
     const { records } = await log.read(1);
     assertEquals(records.map(({ payload }) => payload[0]), [2], `${waiting} waited`);

@@ -1,7 +1,7 @@
 // What the replicas of a broker need from the process around them.
 
 import type { LogStore, RetentionPolicy, SegmentLog, ShardKey } from "@felix/storage";
-import type { CopyPace } from "./replication_throttle.ts";
+import type { ReplicationThrottle } from "./replication_throttle.ts";
 import type { AskReplica, Later } from "./environment.ts";
 import type { Leadership, ShardLogName } from "./messages.ts";
 
@@ -73,7 +73,7 @@ export interface ReplicaSetup {
   readonly store: LogStore;
   readonly retentionOf: (shard: ShardKey) => RetentionPolicy;
   readonly server: ShardServer;
-  readonly pace: CopyPace;
+  readonly pace: ReplicationThrottle;
   /** Sends a leader's requests about one log to other brokers. */
   readonly askAbout: (shard: ShardKey, leader: Leadership, log: ShardLogName) => AskReplica;
   readonly later: Later;

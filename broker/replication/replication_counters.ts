@@ -26,7 +26,7 @@ export type ReplicatedOutcome =
   | "error";
 
 /** Counters of one broker. */
-export class CopyCounters {
+export class ReplicationCounters {
   readonly shipped: Record<ShippedOutcome, number> = {
     ok: 0,
     bootstrapped: 0,

@@ -3,10 +3,10 @@
 // down.
 
 import type { RecentTotal } from "./recent_records.ts";
-import { Turns } from "./semaphore.ts";
+import { Semaphore } from "./semaphore.ts";
 
 /** Bounds of one broker. */
-export interface CopyLimits {
+export interface ReplicationLimits {
   /** Copies that begin anew at a time because they cannot go on; 0: none does. */
   readonly maxRebuilds: number;
   /** Bytes a second to each of them; 0: no bound. */
@@ -16,7 +16,7 @@ export interface CopyLimits {
 }
 
 /** No bounds but one copy that begins anew. */
-export const DEFAULT_COPY_LIMITS: CopyLimits = {
+export const DEFAULT_REPLICATION_LIMITS: ReplicationLimits = {
   maxRebuilds: 1,
   rebuildBytesPerSecond: 0,
   moveBytesPerSecond: 0,
@@ -26,18 +26,18 @@ export const DEFAULT_COPY_LIMITS: CopyLimits = {
 const AT_ONCE = 4;
 
 /** Shared by all copies of a broker. */
-export class CopyPace {
+export class ReplicationThrottle {
   /** For opening a log. */
-  readonly opening: Turns = new Turns(AT_ONCE);
+  readonly opening: Semaphore = new Semaphore(AT_ONCE);
   /** For taking a lead, or following another. */
-  readonly settling: Turns = new Turns(AT_ONCE);
+  readonly settling: Semaphore = new Semaphore(AT_ONCE);
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };
   /** Copies that are made anew now. */
   rebuilding = 0;
-  readonly #limits: CopyLimits;
+  readonly #limits: ReplicationLimits;
 
-  constructor(limits: CopyLimits) {
+  constructor(limits: ReplicationLimits) {
     this.#limits = limits;
   }
 

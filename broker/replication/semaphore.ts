@@ -2,7 +2,7 @@
 // thousands of shards at once has to go on answering everybody else, or it is taken for dead.
 
 /** A queue for as many as may go at once. */
-export class Turns {
+export class Semaphore {
   readonly #most: number;
   #running = 0;
   readonly #waiting: (() => void)[] = [];

@@ -1,10 +1,10 @@
 // Few at a time, in order, and a failure gives its place back.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { Turns } from "./semaphore.ts";
+import { Semaphore } from "./semaphore.ts";
 
 Deno.test("turns: who comes later waits until somebody is done, or has failed", async () => {
-  const turns = new Turns(2);
+  const turns = new Semaphore(2);
   const begun: number[] = [];
   const works = [0, 1, 2, 3].map(() => Promise.withResolvers<void>());
   const done = works.map(({ promise }, at) =>

@@ -3,7 +3,7 @@
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogKind, SegmentLog } from "@felix/storage";
-import { CopiedLog } from "./replica_log.ts";
+import { ReplicaLog } from "./replica_log.ts";
 import type { GroupLogName, ShardLogName } from "./messages.ts";
 import { labelOf } from "./replica_setup.ts";
 import type { ReplicaSetup, ReplicatedShard } from "./replica_setup.ts";
@@ -39,7 +39,7 @@ export class ShardLogs {
   isUnverified = false;
   readonly #setup: ReplicaSetup;
   readonly #shard: ReplicatedShard;
-  readonly #open = new Map<ShardLogName, CopiedLog>();
+  readonly #open = new Map<ShardLogName, ReplicaLog>();
   #openFault: LogFault | null = null;
   #isClosed = false;
 
@@ -50,12 +50,12 @@ export class ShardLogs {
   }
 
   /** The stream's or cache's own log; only after `openAll`. */
-  get main(): CopiedLog {
+  get main(): ReplicaLog {
     return this.#open.get(this.#shard.kind)!;
   }
 
   /** The logs that are open. */
-  get all(): ReadonlyMap<ShardLogName, CopiedLog> {
+  get all(): ReadonlyMap<ShardLogName, ReplicaLog> {
     return this.#open;
   }
 
@@ -96,7 +96,7 @@ export class ShardLogs {
   }
 
   /** Opens a log, creating it if necessary. @throws {StorageError} */
-  async open(name: ShardLogName, hasPeers = true): Promise<CopiedLog> {
+  async open(name: ShardLogName, hasPeers = true): Promise<ReplicaLog> {
     const { store, retentionOf } = this.#setup;
     const known = this.#open.get(name);
     if (known !== undefined) return known;
@@ -116,7 +116,7 @@ export class ShardLogs {
         }
       }
       await store.replicas.register(directory, log);
-      if (!this.#open.has(name)) this.#open.set(name, new CopiedLog(log, name !== "stream"));
+      if (!this.#open.has(name)) this.#open.set(name, new ReplicaLog(log, name !== "stream"));
       return this.#open.get(name)!;
     } catch (error) {
       if (error instanceof StorageError && error.code === "corruption") {

@@ -60,7 +60,7 @@ export function reportOf(
   );
   const caughtUp = reached.filter(({ node, isVoter }) =>
     shippers.every((shipper) => {
-      if (isDraining || !isQuorum && !isVoter) return shipper.isLevel(node);
+      if (isDraining || !isQuorum && !isVoter) return shipper.isInSync(node);
       const { mark, inherited, recentTail } = shipper;
       return shipper.holds(node, isQuorum ? Math.max(mark, inherited) : recentTail);
     })

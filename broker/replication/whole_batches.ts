@@ -5,8 +5,8 @@ import { RecordKind, RecordRun } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 
 /** What is sure to fit a frame between brokers (spec/replication.md §2). */
-export const MOST_RECORDS = 65_536;
-const MOST_BYTES = 32 * 1024 * 1024;
+export const MAX_RECORDS = 65_536;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 /** About `maxBytes` from `from` on and before `until`, and the rest of a batch that they begin. */
 export async function readWholeBatches(
@@ -19,13 +19,13 @@ export async function readWholeBatches(
   const { kinds, tags } = page.records;
   const last = kinds?.findLastIndex((kind) => kind !== RecordKind.batchContinuation) ?? -1;
   if (kinds?.[last] !== RecordKind.batchStart) return page;
-  const end = Math.min(until, from + Math.min(MOST_RECORDS, last + tags.at(-1)!.length));
+  const end = Math.min(until, from + Math.min(MAX_RECORDS, last + tags.at(-1)!.length));
   const runs = [page.records];
   let { next, records: { size } } = page;
   while (next < Math.min(end, log.tail)) {
     const more = await log.readRun(next, { until: end });
     size += more.records.size;
-    if (more.next === next || size > MOST_BYTES) break;
+    if (more.next === next || size > MAX_BYTES) break;
     runs.push(more.records);
     next = more.next;
   }

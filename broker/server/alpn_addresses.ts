@@ -21,7 +21,9 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
       serves: (shard) => cluster.serves(shard),
       brokers: () => cluster.brokers().map(shifted),
       ownerOf: (shard) => shifted(cluster.ownerOf(shard)),
-      ...(cluster.copiesOf === undefined ? {} : { copiesOf: (shard) => cluster.copiesOf!(shard) }),
+      ...(cluster.replicasOf === undefined
+        ? {}
+        : { replicasOf: (shard) => cluster.replicasOf!(shard) }),
     },
   };
 }

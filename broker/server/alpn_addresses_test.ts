@@ -24,7 +24,7 @@ Deno.test("every address of a cluster is as far as this broker's own", () => {
   const owner = { node_id: "b2", addr: "b2:6010", generation: 3n };
   assertEquals(context.cluster!.ownerOf(SHARD), owner);
   assertEquals(context.cluster!.serves(SHARD), true);
-  assertEquals(context.cluster!.copiesOf, undefined);
+  assertEquals(context.cluster!.replicasOf, undefined);
 });
 
 Deno.test("what has no address gets none", () => {

@@ -12,7 +12,7 @@ export interface NamedShard {
 }
 
 /** Who has the copies of a shard. */
-export interface CopySet {
+export interface ReplicaAssignment {
   /** Whether a majority has a record before it is acknowledged. */
   readonly isQuorum: boolean;
   /** Brokers beside the leader. */
@@ -39,7 +39,7 @@ export interface ClusterView {
   /** Brokers that clients may connect to, this one included. */
   brokers(): BrokerAddress[];
   /** Who has the copies of a shard; `null`: nobody but who serves it. Absent: of all of them. */
-  copiesOf?(shard: NamedShard): { readonly set: CopySet } | null;
+  replicasOf?(shard: NamedShard): { readonly set: ReplicaAssignment } | null;
   /** Who serves a shard, or why nobody does. */
   ownerOf(shard: NamedShard): Omit<ShardOwner, "shard">;
 }

@@ -14,8 +14,8 @@ import { AuthRefused, hasExpired } from "../auth/grants.ts";
 import type { Grants } from "../auth/grants.ts";
 import { AnswerBudget } from "./output/answer_budget.ts";
 import type { BrokerContext } from "./context.ts";
-import { peerOf } from "./negotiation.ts";
-import type { Peer } from "./negotiation.ts";
+import { clientInfoOf } from "./negotiation.ts";
+import type { ClientInfo } from "./negotiation.ts";
 import { PreauthGate } from "./preauth_gate.ts";
 import type { PreauthExcess } from "./preauth_gate.ts";
 import type { ClientQuota } from "./quotas/client_quota.ts";
@@ -52,14 +52,14 @@ const LOOK_MS = 1_000;
 const ANSWER_MS = 100;
 
 /** Peers remembered per connection; more identities than this are verified anew. */
-const MAX_PEERS = 64;
+const MAX_CLIENTS = 64;
 
 /** An event stream that the connection feeds. */
 export interface Feed {
   /** Whether events are on their way or queued. */
   readonly busy: boolean;
   /** Whose token opened it. */
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   /** Stops at once and gives the queue up. */
   abandon(): void;
   /** Ends, `last` being the final frame. */
@@ -79,7 +79,7 @@ export interface StreamSession {
   /** Serves until the stream ends. Never rejects. */
   run(): Promise<void>;
   /** Who opened it; `null`: nobody has authenticated. */
-  readonly peer: Peer | null;
+  readonly client: ClientInfo | null;
   /** The client is gone. */
   abandon(): void;
   /** Reads nothing more; what is owed is still answered. */
@@ -110,7 +110,7 @@ export class ClientConnection {
   /** Subscription ids in use, with the quota that each counts towards. */
   readonly #reserved = new Map<bigint, ClientQuota | null>();
   #seats: ConnectionSeats | null = null;
-  readonly #peers = new Map<string, Peer>();
+  readonly #clients = new Map<string, ClientInfo>();
   /** Whether `#peers` has dropped any, and so no longer lists every user of the connection. */
   #hasDroppedPeers = false;
   #isGone = false;
@@ -167,12 +167,12 @@ export class ClientConnection {
   }
 
   /** Verifies the token of one stream; a refusal is counted and logged here. */
-  async authenticate(auth: AuthMessage): Promise<Peer | Refusal> {
+  async authenticate(auth: AuthMessage): Promise<ClientInfo | Refusal> {
     const { client_flags = "", client_features = "", client_features_hi = "" } = auth;
     const offer =
       `${client_flags},${client_features},${client_features_hi},${auth.client_flags_ext}`;
     const key = `${offer}\n${auth.tenant_id}\n${auth.token}`;
-    const known = this.#peers.get(key);
+    const known = this.#clients.get(key);
     if (
       known !== undefined && known.grants.expiresAtSeconds * 1000 > this.#context.wallMs() &&
       !isRevoked(this.#context, known.grants)
@@ -202,13 +202,13 @@ export class ClientConnection {
     clearTimeout(this.#authTimer);
     this.#authTimer = undefined;
     this.#context.metrics.auth.ok++;
-    const peer = peerOf(auth, grants, this.#context.settings);
-    if (this.#peers.size >= MAX_PEERS) {
-      this.#peers.clear();
+    const client = clientInfoOf(auth, grants, this.#context.settings);
+    if (this.#clients.size >= MAX_CLIENTS) {
+      this.#clients.clear();
       this.#hasDroppedPeers = true;
     }
-    this.#peers.set(key, peer);
-    return peer;
+    this.#clients.set(key, client);
+    return client;
   }
 
   #takeSeat(grants: Grants): Refusal | null {
@@ -228,7 +228,7 @@ export class ClientConnection {
   }
 
   /** Where there is no room for a subscription, finds those whose readers are gone. */
-  makeRoom({ grants }: Peer): Promise<void> | null {
+  makeRoom({ grants }: ClientInfo): Promise<void> | null {
     const quota = this.#context.quotas?.of(grants);
     const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
     if (!isFull()) return null;
@@ -270,7 +270,7 @@ export class ClientConnection {
   }
 
   /** Reserves a subscription id, or says why it cannot be had. */
-  reserveSubscription(id: bigint, { grants }: Peer): Refusal | null {
+  reserveSubscription(id: bigint, { grants }: ClientInfo): Refusal | null {
     if (this.#isFull) {
       this.#context.metrics.subscribe.connectionLimitRejected++;
       return REFUSAL.tooManySubscriptions;
@@ -294,18 +294,18 @@ export class ClientConnection {
   /** Ends what was opened with a token that has expired or is revoked (spec/wire-next.md §6.2). */
   endExpired(): void {
     const nowSeconds = this.#context.wallMs() / 1000;
-    const endOf = ({ grants }: Peer): Refusal | null =>
+    const endOf = ({ grants }: ClientInfo): Refusal | null =>
       isRevoked(this.#context, grants) ? REVOKED : hasExpired(grants, nowSeconds) ? EXPIRED : null;
     for (const session of this.#sessions) {
-      const end = session.peer && endOf(session.peer);
+      const end = session.client && endOf(session.client);
       if (end !== null) session.endWith(end);
     }
     for (const events of this.subscriptions.values()) {
-      const end = endOf(events.peer);
-      if (end !== null) events.endWith(errorMessage(end, events.peer.readsCodes));
+      const end = endOf(events.client);
+      if (end !== null) events.endWith(errorMessage(end, events.client.readsCodes));
     }
     if (this.#authTimer !== undefined || this.#hasDroppedPeers || this.#isGone) return;
-    const ends = Array.from(this.#peers.values(), endOf);
+    const ends = Array.from(this.#clients.values(), endOf);
     if (!ends.includes(REVOKED) || ends.includes(null)) return;
     const close = () => this.close(CLOSE_UNAUTHENTICATED, CREDENTIAL_DELETED);
     this.#authTimer = setTimeout(close, REVOKED_MS);

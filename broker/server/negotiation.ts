@@ -121,7 +121,7 @@ export interface AdvertiseSettings {
 }
 
 /** The client behind one authenticated stream, shared by its streams that made the same offer. */
-export interface Peer {
+export interface ClientInfo {
   readonly tenant: string;
   readonly grants: Grants;
   /** What it showed; another broker that serves what it asks for is shown it, too. */
@@ -147,7 +147,11 @@ export interface Peer {
 }
 
 /** Reads a client's offer (spec/wire.md §3.1): absent words mean nothing offered. */
-export function peerOf(auth: AuthMessage, grants: Grants, settings: AdvertiseSettings): Peer {
+export function clientInfoOf(
+  auth: AuthMessage,
+  grants: Grants,
+  settings: AdvertiseSettings,
+): ClientInfo {
   const negotiates = auth.client_flags !== undefined;
   const features = (auth.client_features ?? 0) >>> 0;
   const extended = (features & FEATURE_EXTENDED) !== 0;
@@ -179,18 +183,18 @@ export function offersCodes(auth: AuthMessage): boolean {
 }
 
 /** Whether the client offered a feature of the first word. */
-export function offers(peer: Peer, feature: number): boolean {
-  return (peer.features & feature) !== 0;
+export function offers(client: ClientInfo, feature: number): boolean {
+  return (client.features & feature) !== 0;
 }
 
 /** Whether the client offered a feature of the second word. */
-export function offersHigh(peer: Peer, feature: number): boolean {
-  return (peer.featuresHigh & feature) !== 0;
+export function offersHigh(client: ClientInfo, feature: number): boolean {
+  return (client.featuresHigh & feature) !== 0;
 }
 
 /** The answer to an accepted `auth` with `client_flags` (spec/wire.md §3.2). */
 export function authOk(
-  peer: Peer,
+  client: ClientInfo,
   { settings, cluster }: { readonly settings: AdvertiseSettings } & Pick<FormContext, "cluster">,
 ): AuthOkMessage {
   let features = BASE_FEATURES;
@@ -201,23 +205,23 @@ export function authOk(
   const durable = settings.durableStorageDir !== null;
   if (durable) features |= DURABLE_FEATURES;
   if (settings.nodeId !== null || settings.workers > 1) features |= CLUSTER_FEATURES;
-  const extended = (peer.features & FEATURE_EXTENDED) !== 0;
+  const extended = (client.features & FEATURE_EXTENDED) !== 0;
   if (extended) features |= FEATURE_EXTENDED;
   let high = HIGH_FEATURES | (durable ? FEATURE_HI_SUBSCRIBE_END | FEATURE_HI_HEAD_TRIM : 0) |
-    (peer.publishWindow > 0 ? FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION : 0);
+    (client.publishWindow > 0 ? FEATURE_HI_PUBLISH_ANSWER_ON_COMPLETION : 0);
   let flags = durable ? SERVER_FLAGS | DURABLE_FLAGS : SERVER_FLAGS;
-  if (peer.hasBaseline) {
+  if (client.hasBaseline) {
     flags |= BROKER_BASELINE.flags;
     features |= BROKER_BASELINE.features;
     high |= BROKER_BASELINE.high;
   }
-  const takesHeaders = peer.readsHeaders && (cluster?.features?.has("record_headers") ?? true);
+  const takesHeaders = client.readsHeaders && (cluster?.features?.has("record_headers") ?? true);
   return {
     type: "auth_ok",
     server_flags: takesHeaders ? flags | FLAG_EXTENDED : flags,
     server_features: features >>> 0,
     ...(extended ? { server_features_hi: high } : {}),
     ...(takesHeaders ? { server_flags_ext: EXTENSION_RECORD_HEADERS } : {}),
-    ...(peer.publishWindow > 0 ? { publish_window: peer.publishWindow } : {}),
+    ...(client.publishWindow > 0 ? { publish_window: client.publishWindow } : {}),
   };
 }

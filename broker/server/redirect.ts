@@ -5,7 +5,7 @@ import type { ByteWriter } from "@felix/wire";
 import type { StreamShard } from "../core/mod.ts";
 import type { ClusterView, NamedShard } from "./cluster_view.ts";
 import { offers } from "./negotiation.ts";
-import type { Peer } from "./negotiation.ts";
+import type { ClientInfo } from "./negotiation.ts";
 import { encodeError } from "./refusal.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -16,8 +16,11 @@ export function namesOf({ stream, index }: StreamShard): NamedShard {
 }
 
 /** Whether a request is refused because this broker stops: who can read that asks another one. */
-export function isSentAway(context: { draining(): boolean }, peer: Peer): boolean {
-  return context.draining() && peer.readsCodes;
+export function isRedirectedForShutdown(
+  context: { draining(): boolean },
+  client: ClientInfo,
+): boolean {
+  return context.draining() && client.readsCodes;
 }
 
 /** Refuses a request for a shard that this broker does not serve. */
@@ -51,10 +54,10 @@ export function notServed(
 }
 
 /** Appends a refusal to a stream that holds one request: a redirect where the client reads it. */
-export function encodeRedirect(refusal: Refusal, peer: Peer, out: ByteWriter): void {
+export function encodeRedirect(refusal: Refusal, client: ClientInfo, out: ByteWriter): void {
   const { leader } = refusal;
-  if (leader === undefined || !offers(peer, FEATURE_REDIRECT)) {
-    return encodeError(refusal, peer.readsCodes, out);
+  if (leader === undefined || !offers(client, FEATURE_REDIRECT)) {
+    return encodeError(refusal, client.readsCodes, out);
   }
   encodeMessage({ type: "not_leader", ...leader }, out);
 }

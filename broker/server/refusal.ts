@@ -99,7 +99,7 @@ export const REFUSAL = {
     message:
       "cache put not served: the value is too large (over 8 MiB or FELIX_CACHE_MEMORY_BYTES)",
   },
-  staleWidth: {
+  staleShardCount: {
     code: "stale_width",
     message: "the key was routed with an outdated shard count; request stream_shards",
   },
@@ -115,11 +115,11 @@ export const REFUSAL = {
  * one may match on the text (spec/wire.md §7.3).
  */
 export function forbidden(
-  peer: { readonly readsCodes: boolean; readonly readsHeaders: boolean },
+  client: { readonly readsCodes: boolean; readonly readsHeaders: boolean },
   action: string,
   object: string,
 ): Refusal {
-  if (!peer.readsCodes || !peer.readsHeaders) return REFUSAL.forbidden;
+  if (!client.readsCodes || !client.readsHeaders) return REFUSAL.forbidden;
   const permission = `${action}:${object}`.slice(0, MAX_PERMISSION_LENGTH).toWellFormed();
   return { code: "forbidden", message: `forbidden: the token lacks ${permission}` };
 }

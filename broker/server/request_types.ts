@@ -3,7 +3,7 @@
 import type { Message } from "@felix/wire";
 import type { ConnectionBudget, ShardGroups, StreamShard } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
-import type { Peer } from "./negotiation.ts";
+import type { ClientInfo } from "./negotiation.ts";
 import type { RecordForm } from "./record_forms.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -13,7 +13,7 @@ export type Reply = Promise<Message | Refusal>;
 /** A request from a client of the right tenant. */
 export interface Call {
   readonly context: BrokerContext;
-  readonly peer: Peer;
+  readonly client: ClientInfo;
 }
 
 /** A permitted request to a durable shard that this broker leads. */

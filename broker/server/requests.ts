@@ -7,7 +7,7 @@ import { type CacheRequest, CacheRequests } from "./caches/cache_requests.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
 import { type GroupRequest, GroupRequests } from "./queues/group_requests.ts";
-import type { Peer } from "./negotiation.ts";
+import type { ClientInfo } from "./negotiation.ts";
 import { OrderedAnswers } from "./output/ordered_answers.ts";
 import type { Outbox } from "./output/outbox.ts";
 import { type ShardRequest, ShardRequests } from "./streams/shard_requests.ts";
@@ -73,31 +73,33 @@ export class Requests {
    * Serves a request to caches, groups or the records of a stream. Answers whether the stream goes
    * on; `null`: this broker does not serve it.
    */
-  serve(peer: Peer, request: Message): boolean | null {
+  serve(client: ClientInfo, request: Message): boolean | null {
     const hasStorage = this.#context.settings.durableStorageDir !== null;
     if (hasStorage && request.type === "extension" && request.name === GROUP_LIST) {
-      return this.#groupRequests(peer).list(request);
+      return this.#groupRequests(client).list(request);
     }
     const row = rowOf(request);
     if (row === undefined) return null;
-    if (!(hasStorage || row.inMemory === "always" || row.inMemory && peer.hasBaseline)) return null;
+    if (!(hasStorage || row.inMemory === "always" || row.inMemory && client.hasBaseline)) {
+      return null;
+    }
     if (row.owner === "journal") {
-      return this.#groupRequests(peer).serve(request as GroupRequest, row);
+      return this.#groupRequests(client).serve(request as GroupRequest, row);
     }
     if (row.owner === "key") {
-      this.#caches ??= new CacheRequests(this.#context, peer, this.#outbox, this.#ordered());
+      this.#caches ??= new CacheRequests(this.#context, client, this.#outbox, this.#ordered());
       return this.#caches.serve(request as CacheRequest, row);
     }
     const { budget } = this.#connection;
     const answers = this.#ordered();
-    this.#shards ??= new ShardRequests(this.#context, peer, budget, this.#outbox, answers);
+    this.#shards ??= new ShardRequests(this.#context, client, budget, this.#outbox, answers);
     return this.#shards.serve(request as ShardRequest, row);
   }
 
-  #groupRequests(peer: Peer): GroupRequests {
+  #groupRequests(client: ClientInfo): GroupRequests {
     const { number } = this.#connection;
     const answers = this.#ordered();
-    this.#groups ??= new GroupRequests(this.#context, peer, number, this.#outbox, answers);
+    this.#groups ??= new GroupRequests(this.#context, client, number, this.#outbox, answers);
     if (this.#isGone) this.#groups.abandon();
     return this.#groups;
   }

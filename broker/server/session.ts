@@ -20,7 +20,7 @@ import type { ClientConnection } from "./connection.ts";
 import type { BrokerContext } from "./context.ts";
 import { inspect } from "./admin/inspect.ts";
 import { authOk, offers, offersCodes } from "./negotiation.ts";
-import type { Peer } from "./negotiation.ts";
+import type { ClientInfo } from "./negotiation.ts";
 import { Outbox } from "./output/outbox.ts";
 import { answerProducerInit } from "./streams/producer_init.ts";
 import { Publisher } from "./streams/publisher.ts";
@@ -49,7 +49,7 @@ export class Session {
   readonly #outbox: Outbox;
   readonly #requests: Requests;
   readonly #openedWhileDraining: boolean;
-  #peer: Peer | null = null;
+  #client: ClientInfo | null = null;
   #publisher: Publisher | null = null;
   #transfer: Transfer | null = null;
   #ended = false;
@@ -66,8 +66,8 @@ export class Session {
   }
 
   /** The client whose token has to stay valid. The transfer of a shard outlives its token. */
-  get peer(): Peer | null {
-    return this.#transfer?.hasShard ? null : this.#peer;
+  get client(): ClientInfo | null {
+    return this.#transfer?.hasShard ? null : this.#client;
   }
 
   /** Whether answers are still owed or on their way. */
@@ -108,7 +108,7 @@ export class Session {
     } catch (error) {
       this.#failed(error);
     }
-    if (this.#peer === null) this.#connection.preauth.leave();
+    if (this.#client === null) this.#connection.preauth.leave();
     await this.#finish();
   }
 
@@ -151,18 +151,18 @@ export class Session {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     if (this.#transfer !== null) return this.#transferFrame(this.#transfer, { flags, payload });
-    const peer = this.#peer;
-    const mayBeExtended = peer?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
+    const client = this.#client;
+    const mayBeExtended = client?.readsHeaders && (flags & FLAG_BINARY_PUBLISH_BATCH) !== 0;
     if ((flags & ~KNOWN_FLAGS) !== 0 && !mayBeExtended) {
       this.#context.metrics.wire.unknownFlags++;
       return this.#error(REFUSAL.unknownFlags);
     }
     if (flags === 0) return this.#message(payload);
-    if (peer === null) return this.#end(REFUSAL.authRequired);
+    if (client === null) return this.#end(REFUSAL.authRequired);
     if ((flags & FLAG_BINARY_PUBLISH_BATCH) === 0) {
       return this.#end({ code: "invalid_request", message: "unexpected frame flags" });
     }
-    return this.#published(this.#publish(peer).frame(flags, payload));
+    return this.#published(this.#publish(client).frame(flags, payload));
   }
 
   #published(verdict: PublishVerdict): Promise<void> | null {
@@ -180,31 +180,33 @@ export class Session {
     } catch (error) {
       return this.#undecodable(error);
     }
-    const peer = this.#peer;
-    if (peer === null) {
+    const client = this.#client;
+    if (client === null) {
       return message.type === "auth"
         ? this.#authenticate(message)
         : this.#end(REFUSAL.authRequired);
     }
     switch (message.type) {
       case "cache_watch":
-        if (this.#context.settings.durableStorageDir === null) return this.#unserved(peer, message);
-        return this.#last(peer, message, watchCache);
+        if (this.#context.settings.durableStorageDir === null) {
+          return this.#unserved(client, message);
+        }
+        return this.#last(client, message, watchCache);
       case "publish":
       case "publish_batch":
       case "publish_idempotent":
-        return this.#published(this.#publish(peer).message(message));
+        return this.#published(this.#publish(client).message(message));
       case "subscribe":
-        return this.#last(peer, message, subscribe);
+        return this.#last(client, message, subscribe);
       case "topology":
       case "stream_shards":
       case "cache_shards":
       case "shard_owners":
-        return this.#query(peer, message);
+        return this.#query(client, message);
       case "deno.broker_stats":
       case "shard_inspect":
       case "subscriptions_list": {
-        const answer = inspect(this.#context, peer, message);
+        const answer = inspect(this.#context, client, message);
         return "type" in answer ? this.#say(answer) : this.#error(answer);
       }
       case "deno.backup_list":
@@ -212,11 +214,11 @@ export class Session {
       case "deno.restore_open": {
         if (this.#owes) return this.#end(REFUSAL.unexpectedType);
         const onIdle = (refusal: Refusal) => this.endWith(refusal);
-        this.#transfer = new Transfer(this.#context, peer, this.#outbox, onIdle);
+        this.#transfer = new Transfer(this.#context, client, this.#outbox, onIdle);
         return this.#transferFrame(this.#transfer, { flags: 0, payload });
       }
       case "publish_width":
-        this.#publish(peer).declareWidth(message);
+        this.#publish(client).declareShardCount(message);
         return null;
       case "producer_init":
         return this.#say(answerProducerInit(message));
@@ -226,7 +228,7 @@ export class Session {
         this.#ended = true;
         return null;
       default:
-        return this.#request(peer, message);
+        return this.#request(client, message);
     }
   }
 
@@ -235,45 +237,50 @@ export class Session {
     await this.#pressure();
   }
 
-  #request(peer: Peer, message: Message): Promise<void> | null {
-    const goesOn = this.#requests.serve(peer, message);
-    if (goesOn === null) return this.#unserved(peer, message);
-    if (!goesOn) this.#ended = true;
+  #request(client: ClientInfo, message: Message): Promise<void> | null {
+    const continues = this.#requests.serve(client, message);
+    if (continues === null) return this.#unserved(client, message);
+    if (!continues) this.#ended = true;
     return null;
   }
 
   /** Serves what this stream carries nothing behind, once everything before it is answered. */
-  #last<Request>(peer: Peer, request: Request, serve: Serve<Request>): Promise<void> {
+  #last<Request>(client: ClientInfo, request: Request, serve: Serve<Request>): Promise<void> {
     this.#ended = true;
-    const run = () => serve(this.#context, this.#connection, peer, request, this.#outbox);
+    const run = () => serve(this.#context, this.#connection, client, request, this.#outbox);
     return this.#owes ? this.#allAnswered().then(run) : run();
   }
 
-  #query(peer: Peer, query: Query): Promise<void> | null {
-    if (query.type !== "topology" && query.tenant_id !== peer.tenant) {
+  #query(client: ClientInfo, query: Query): Promise<void> | null {
+    if (query.type !== "topology" && query.tenant_id !== client.tenant) {
       return this.#end(REFUSAL.tenantMismatch);
     }
-    if (peer.readsCodes && isUnanswerable(this.#context, peer, query)) {
+    if (client.readsCodes && isUnanswerable(this.#context, client, query)) {
       return this.#error(REFUSAL.staleCatalog);
     }
-    return this.#say(answerQuery(this.#context, peer, query));
+    return this.#say(answerQuery(this.#context, client, query));
   }
 
   /** Messages only a broker sends end the stream; requests not served here are refused, go on. */
-  #unserved(peer: Peer, message: Message): Promise<void> | null {
+  #unserved(client: ClientInfo, message: Message): Promise<void> | null {
     if (message.type === "extension") {
-      return this.#unsupported(peer, message.type, message.request_id, message.name);
+      return this.#unsupported(client, message.type, message.request_id, message.name);
     }
     const isRequest = message.type === "cache_watch" || rowOf(message) !== undefined;
     if (!isRequest) return this.#end(REFUSAL.unexpectedType);
     const id = "request_id" in message ? message.request_id : undefined;
-    if (offers(peer, FEATURE_UNSUPPORTED)) return this.#unsupported(peer, message.type, id);
+    if (offers(client, FEATURE_UNSUPPORTED)) return this.#unsupported(client, message.type, id);
     const text = `${message.type} is not served by this broker`;
     return this.#error({ code: "invalid_request", message: text });
   }
 
-  #unsupported(peer: Peer, requestType: string, requestId?: bigint, extension?: string): null {
-    if (!offers(peer, FEATURE_UNSUPPORTED)) {
+  #unsupported(
+    client: ClientInfo,
+    requestType: string,
+    requestId?: bigint,
+    extension?: string,
+  ): null {
+    if (!offers(client, FEATURE_UNSUPPORTED)) {
       this.#ended = true;
       return null;
     }
@@ -287,20 +294,20 @@ export class Session {
 
   #undecodable(error: unknown): Promise<void> | null {
     if (!(error instanceof WireError)) throw error;
-    const peer = this.#peer;
+    const client = this.#client;
     const unknown = error.unknownType;
-    if (peer === null) return this.#end(REFUSAL.authRequired);
+    if (client === null) return this.#end(REFUSAL.authRequired);
     if (unknown !== undefined) {
-      return this.#unsupported(peer, unknown.requestType, unknown.requestId);
+      return this.#unsupported(client, unknown.requestType, unknown.requestId);
     }
     this.#context.metrics.wire.malformedFrames++;
     return this.#end({ code: "invalid_request", message: `malformed request: ${error.message}` });
   }
 
-  #publish(peer: Peer): Publisher {
+  #publish(client: ClientInfo): Publisher {
     if (this.#publisher === null) {
       const { budget } = this.#connection;
-      this.#publisher = new Publisher(this.#context, peer, budget, this.#outbox);
+      this.#publisher = new Publisher(this.#context, client, budget, this.#outbox);
       this.#publisher.inTurn = true;
     }
     return this.#publisher;
@@ -308,19 +315,19 @@ export class Session {
 
   async #authenticate(auth: AuthMessage): Promise<void> {
     if (this.#openedWhileDraining) return this.#refuseWhileDraining(auth);
-    const peer = await this.#connection.authenticate(auth);
-    if ("code" in peer) {
+    const client = await this.#connection.authenticate(auth);
+    if ("code" in client) {
       // The codes an answer may carry are those that the refused `auth` itself offered.
-      encodeError(peer, offersCodes(auth), this.#outbox.writer);
+      encodeError(client, offersCodes(auth), this.#outbox.writer);
       this.#ended = true;
       return;
     }
-    this.#peer = peer;
+    this.#client = client;
     this.#connection.preauth.leave();
     this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
     const answer: Message = auth.client_flags === undefined
       ? { type: "ok" }
-      : authOk(peer, this.#context);
+      : authOk(client, this.#context);
     encodeMessage(answer, this.#outbox.writer);
   }
 
@@ -342,7 +349,7 @@ export class Session {
    * client would take it for theirs. Until then nothing more is read.
    */
   #error(refusal: Refusal): Promise<void> | null {
-    const message = errorMessage(refusal, this.#peer?.readsCodes ?? false);
+    const message = errorMessage(refusal, this.#client?.readsCodes ?? false);
     if (this.#publisher === null || this.#publisher.unanswered === 0) return this.#say(message);
     return this.#publisher.allAnswered().then(() => void this.#say(message));
   }

@@ -2,7 +2,7 @@
 // names files and is for the operator's log; a client learns whether trying again can help.
 
 import { StorageError } from "@felix/storage";
-import { DISK_FULL_MESSAGE, GroupRefused, NotReadyError, UnkeptError } from "../core/mod.ts";
+import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -12,7 +12,7 @@ export function storageRefusal(
   operation: string,
   error: unknown,
 ): Refusal {
-  if (error instanceof UnkeptError) {
+  if (error instanceof CommitUnknownError) {
     return { code: error.code, message: `${operation}: ${error.message}` };
   }
   if (error instanceof NotReadyError) {
@@ -43,7 +43,7 @@ export function repeatableRefusal(
   error: unknown,
 ): Refusal {
   const isDeposed = error instanceof StorageError && error.code === "stale_generation";
-  if (isDeposed || error instanceof UnkeptError) {
+  if (isDeposed || error instanceof CommitUnknownError) {
     const message = `${operation} not served: the shard's leader may have changed`;
     return { code: "leadership_lost", retry: "retry", message };
   }

@@ -27,7 +27,7 @@ import type { Nodes } from "./nodes.ts";
 import { placementOver } from "./placement.ts";
 import type { Placement } from "./placement.ts";
 import { Rest } from "./http/rest.ts";
-import { rightsOver } from "./rbac.ts";
+import { rbacOver } from "./rbac.ts";
 import type { Rights } from "./rbac.ts";
 import { shardsOver } from "./shards.ts";
 import type { Shards } from "./shards.ts";
@@ -178,7 +178,7 @@ export class AdminClient implements Disposable {
     this.members = membersOver(rest);
     this.shards = shardsOver(rest, namespace);
     this.placement = placementOver(rest);
-    this.rbac = rightsOver(rest);
+    this.rbac = rbacOver(rest);
     this.credentials = credentialsOver(rest);
     this.idp = issuersOver(rest);
     this.keys = keysOver(rest);

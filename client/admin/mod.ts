@@ -29,9 +29,9 @@ export type {
   MoveStep,
   ShardAssignment,
   ShardChange,
-  ShardCopy,
   ShardKey,
   ShardRef,
+  ShardReplicaInfo,
   Shards,
   ShardSnapshot,
 } from "./shards.ts";
@@ -59,3 +59,6 @@ export * from "../errors/felix_error.ts";
 export type { Credentials, CredentialsSource } from "../token/credentials.ts";
 export type { TokenProvider } from "../token/token_provider.ts";
 export type { Eviction, MemberGroup, Members } from "./members.ts";
+
+/** @deprecated Use `ShardReplicaInfo`. */
+export type { ShardReplicaInfo as ShardCopy } from "./shards.ts";

@@ -42,7 +42,7 @@ const POLICIES = "/v1/tenants/{tenant}/rbac/policies";
 const GROUPINGS = "/v1/tenants/{tenant}/rbac/groupings";
 
 /** Rights over `rest`. */
-export function rightsOver(rest: Rest): Rights {
+export function rbacOver(rest: Rest): Rights {
   return {
     policies: (filter = {}) => matching(rest.pages<Policy>(POLICIES), filter),
     addPolicy: async (body) => await rest.change("POST", POLICIES, { body }),

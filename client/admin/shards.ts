@@ -49,11 +49,11 @@ export interface ShardAssignment extends ShardKey {
   /** The leader came with another data directory than the one with its copy, and refuses it. */
   readonly copyMissing?: true;
   /** In `list`: each copy as the leader last reported it, its own first. */
-  readonly copies?: readonly ShardCopy[];
+  readonly copies?: readonly ShardReplicaInfo[];
 }
 
 /** How far a copy of a shard is. */
-export interface ShardCopy {
+export interface ShardReplicaInfo {
   /** The broker that keeps it. */
   readonly nodeId: string;
   /** One past its last record on disk. Absent: its leader has not reached it. */

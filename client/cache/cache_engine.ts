@@ -7,7 +7,7 @@ import { ClosedError, ShardUnavailableError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { endedAtOnce } from "../connection/connection.ts";
 import { asFelixError, judge } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
@@ -35,7 +35,7 @@ interface BrokerStreams {
 export class CacheEngine implements CacheStreamHost {
   readonly stallMs: number;
   readonly #core: ClientCore;
-  readonly #fleet: Fleet;
+  readonly #fleet: BrokerSet;
   readonly #routes: Routes;
   readonly #streams = new Map<Broker, BrokerStreams>();
   readonly #waiting: Deque<CacheCall> = new Deque();
@@ -47,7 +47,7 @@ export class CacheEngine implements CacheStreamHost {
   #idle: (() => void)[] = [];
 
   /** Nothing asked yet. */
-  constructor(core: ClientCore, fleet: Fleet, routes: Routes) {
+  constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
     this.#core = core;
     this.#fleet = fleet;
     this.#routes = routes;

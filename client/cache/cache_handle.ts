@@ -6,7 +6,7 @@ import { CallGuard, checkTimeout } from "../call/call_guard.ts";
 import { InvalidArgumentError, UnsupportedError } from "../errors/classes.ts";
 import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { LeaderContext } from "../routing/ask_leader.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -132,7 +132,7 @@ export interface CacheHandle {
 /** What a cache handle is made of. */
 export interface CacheParts {
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly routes: Routes;
   readonly engine: CacheEngine;
   readonly queries: Queries;

@@ -4,7 +4,7 @@
 
 import { decodeMessage } from "@felix/wire";
 import type { CacheEventMessage } from "@felix/wire";
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { Deque } from "../internal/deque.ts";
@@ -198,7 +198,7 @@ export class ShardWatch implements FrameReceiver {
         this.#moved(node_id, addr, generation);
         this.#position.moved(resume_from);
         this.#push({ type: "shardMoved", shard: this.shard, addr: addr ?? null });
-        return await this.#again(parseToldAddress(addr), undefined);
+        return await this.#again(parseAdvertisedAddress(addr), undefined);
       }
       case "lagged":
         this.#position.lagged(end.resumeFrom);

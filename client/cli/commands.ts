@@ -6,7 +6,7 @@ import { CREDENTIAL_COMMANDS } from "./admin/credential_commands.ts";
 import { SETTING_COMMANDS } from "./admin/setting_commands.ts";
 import { FEATURE_COMMANDS } from "./admin/feature_commands.ts";
 import { NODE_COMMANDS } from "./admin/node_commands.ts";
-import { RIGHTS_COMMANDS } from "./admin/rbac_commands.ts";
+import { RBAC_COMMANDS } from "./admin/rbac_commands.ts";
 import { PLACEMENT_ADMIN_COMMANDS } from "./admin/shard_commands.ts";
 import { TENANCY_COMMANDS } from "./admin/tenant_commands.ts";
 import { TOKEN_COMMANDS } from "./admin/token_commands.ts";
@@ -42,7 +42,7 @@ const ADMIN: readonly Command[] = [
   INSPECT_COMMAND,
   ...PLACEMENT_ADMIN_COMMANDS,
   ...CREDENTIAL_COMMANDS,
-  ...RIGHTS_COMMANDS,
+  ...RBAC_COMMANDS,
   ...TRUST_COMMANDS,
   ...TOKEN_COMMANDS,
   ...BOOTSTRAP_COMMANDS,

@@ -14,7 +14,7 @@ const SIGNING_KEY = "signing_key.json";
 const KEY_SET = "jwks.json";
 
 /** What a token allows unless it is told: all that brokers do for a tenant's clients. */
-const CLIENT_RIGHTS = [
+const CLIENT_PERMISSIONS = [
   ...["publish", "subscribe", "manage"].map((verb) => [`stream.${verb}`, "stream", "*/*"]),
   ...["read", "write"].map((verb) => [`cache.${verb}`, "cache", "*/*"]),
   ...["consume", "manage"].map((verb) => [`group.${verb}`, "group", "*/*/*"]),
@@ -94,7 +94,7 @@ async function makeToken(call: Call): Promise<void> {
   const { args: [tenant], flags, host } = call;
   const expires = endOf(call);
   const perms = flags.text("permissions")?.split(",") ??
-    CLIENT_RIGHTS.map(([action, kind, path]) => `${action}:${kind}:${tenant}/${path}`);
+    CLIENT_PERMISSIONS.map(([action, kind, path]) => `${action}:${kind}:${tenant}/${path}`);
   const { kid, x, d } = await signingKey(call);
   const jwk = { kty: "OKP", crv: "Ed25519", x };
   const keys = [{ ...jwk, kid, alg: "EdDSA", use: "sig" }];

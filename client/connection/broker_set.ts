@@ -3,7 +3,7 @@
 // last told; and after a failure the other brokers are tried before the one that failed
 // (spec/client.md §12.1, §12.2).
 
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { ClosedError, ConnectionError } from "../errors/classes.ts";
 import type { BrokerInfo, ConnectionInfo } from "../types.ts";
@@ -12,7 +12,7 @@ import type { ClientCore } from "./client_core.ts";
 import { firstToAnswer } from "./first_to_answer.ts";
 
 /** The brokers of one client. */
-export class Fleet {
+export class BrokerSet {
   readonly #core: ClientCore;
   readonly #seeds: readonly BrokerAddress[];
   readonly #brokers = new Map<string, Broker>();
@@ -53,7 +53,7 @@ export class Fleet {
   endpoints(): BrokerAddress[] {
     const all = new Map<string, BrokerAddress>();
     for (const { addr } of this.#discovered) {
-      const address = parseToldAddress(addr);
+      const address = parseAdvertisedAddress(addr);
       if (address !== null) all.set(address.text, address);
     }
     for (const seed of this.#seeds) all.set(seed.text, seed);
@@ -68,7 +68,7 @@ export class Fleet {
   /** Address of a node by name; `null` when it is not known. */
   addressOfNode(nodeId: string): BrokerAddress | null {
     const found = this.#discovered.find((info) => info.nodeId === nodeId);
-    return parseToldAddress(found?.addr);
+    return parseAdvertisedAddress(found?.addr);
   }
 
   /** The broker at an address. */

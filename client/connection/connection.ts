@@ -24,8 +24,8 @@ const MAX_EVENT_STREAMS = 4096;
 /** Half of a broker's default idle timeout for TCP clients. */
 const TCP_STALL_MS = 30_000;
 /** How QUIC and TLS report a refusal before the handshake, which cannot carry a reason. */
-const TURNED_AWAY = /refused to accept a new connection|disconnected before secure TLS/;
-const TURNED_AWAY_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shutting down";
+const REJECTED = /refused to accept a new connection|disconnected before secure TLS/;
+const REJECTED_HINT = "the broker may be at FELIX_MAX_CLIENT_CONNECTIONS, or shutting down";
 
 /** Who is told about a connection. */
 export interface LinkObserver {
@@ -256,7 +256,7 @@ function dialFailure(error: unknown, broker: string): FelixError {
   if (error instanceof FelixError) return error;
   const code = (error as { code?: unknown } | null)?.code;
   const text = error instanceof Error ? error.message : String(error);
-  const hint = TURNED_AWAY.test(text) ? `; ${TURNED_AWAY_HINT}` : "";
+  const hint = REJECTED.test(text) ? `; ${REJECTED_HINT}` : "";
   return new ConnectionError(code === "handshake_failed" ? "handshake" : "dial", {
     message: `cannot connect to ${broker}: ${text}${hint}`,
     operation: "connect",

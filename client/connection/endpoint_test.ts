@@ -1,7 +1,7 @@
 // WebSocket URLs as addresses, and where advertised addresses are dialled.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
-import { parseAddress, parseAddresses, parseToldAddress } from "../internal/address.ts";
+import { parseAddress, parseAddresses, parseAdvertisedAddress } from "../internal/address.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import { resolveSettings } from "../config/settings.ts";
 import { endpointFor } from "./endpoint.ts";
@@ -14,7 +14,7 @@ Deno.test("a WebSocket URL is an address; paths tell brokers behind one proxy ap
     "wss://proxy/b",
   ]);
   assertEquals([parseAddress("wss://a").port, parseAddress("ws://localhost").port], [443, 80]);
-  assertEquals(parseToldAddress("ws://localhost:5000"), null);
+  assertEquals(parseAdvertisedAddress("ws://localhost:5000"), null);
 });
 
 Deno.test("a URL that could leak a token is refused without being quoted", () => {

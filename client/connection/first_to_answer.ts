@@ -19,7 +19,7 @@ export function firstToAnswer<Candidate, Result>(
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let next = 0;
-    let underWay = 0;
+    let inflight = 0;
     let isOver = false;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const end = (): void => {
@@ -30,18 +30,18 @@ export function firstToAnswer<Candidate, Result>(
       clearTimeout(timer);
       if (isOver || next === candidates.length) return;
       const candidate = candidates[next++]!;
-      underWay++;
+      inflight++;
       if (next < candidates.length) timer = setTimeout(tryNext, staggerMs);
       ask(candidate, () => isOver).then((result) => {
         if (isOver) return;
         end();
         resolve(result);
       }, (error) => {
-        underWay--;
+        inflight--;
         if (isOver) return;
         const isFinal = error instanceof AuthError || error instanceof ClosedError;
         if (!isFinal && next < candidates.length) return tryNext();
-        if (!isFinal && underWay > 0) return;
+        if (!isFinal && inflight > 0) return;
         end();
         reject(error);
       });

@@ -29,11 +29,11 @@ export function hedgedDial(
   return new Promise((resolve, reject) => {
     const losers = new AbortController();
     const either = AbortSignal.any([signal, losers.signal]);
-    let underWay = 0;
+    let inflight = 0;
     let settled = false;
     let lastError: unknown;
     const giveUp = (): void => {
-      if (underWay > 0) return;
+      if (inflight > 0) return;
       settle();
       reject(lastError);
     };
@@ -43,15 +43,15 @@ export function hedgedDial(
       clearInterval(timer);
     };
     const attempt = (): void => {
-      if (underWay > 0 && !mayOverlap) return;
-      underWay++;
+      if (inflight > 0 && !mayOverlap) return;
+      inflight++;
       dial(either).then((connection) => {
         if (settled) return connection.close(0, "another attempt was faster");
         settle();
         losers.abort();
         resolve(connection);
       }, (error) => {
-        underWay--;
+        inflight--;
         if (!signal.aborted || !isUnreachable(lastError)) lastError = error;
         // A quick refusal is an answer: only silence is worth another attempt.
         if (signal.aborted || !isUnreachable(error)) giveUp();

@@ -7,7 +7,7 @@ import type { Channel } from "../connection/channel.ts";
 import type { Link } from "../connection/connection.ts";
 
 /** Idle streams kept to one broker. */
-const KEPT_STREAMS = 8;
+const IDLE_STREAMS = 8;
 
 /** A stream that carries one poll at a time. */
 export interface PollStream {
@@ -34,7 +34,7 @@ export class PollStreams {
   giveBack(broker: Broker, stream: PollStream): void {
     let idle = this.#idle.get(broker);
     if (idle === undefined) this.#idle.set(broker, idle = []);
-    if (usable(stream) && idle.length < KEPT_STREAMS) idle.push(stream);
+    if (usable(stream) && idle.length < IDLE_STREAMS) idle.push(stream);
     else void stream.channel.finish();
   }
 

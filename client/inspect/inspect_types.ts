@@ -26,7 +26,7 @@ export interface InspectSubscriptionsOptions extends InspectOptions {
 }
 
 /** Another broker's copy, as the leader sees it. */
-export interface InspectedCopy {
+export interface InspectedReplica {
   /** Its broker. */
   readonly nodeId: string;
   /** `follower`, or `learner` while it counts for no majority. */
@@ -64,7 +64,7 @@ export interface InspectedShard {
   /** One past the last record that it knows to be kept as promised. */
   readonly committed: bigint | null;
   /** The other copies, where it leads. */
-  readonly copies: readonly InspectedCopy[];
+  readonly copies: readonly InspectedReplica[];
 }
 
 /** A subscription to one shard of a stream. */

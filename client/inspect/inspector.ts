@@ -11,7 +11,7 @@ import { parseAddress } from "../internal/address.ts";
 import { requireName } from "../internal/bytes.ts";
 import { InvalidArgumentError } from "../errors/classes.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type {
   InspectedBroker,
@@ -33,7 +33,7 @@ const operation = "inspect";
 
 /** The questions of one client. */
 export function inspectorOf(
-  { core, fleet }: { readonly core: ClientCore; readonly fleet: Fleet },
+  { core, fleet }: { readonly core: ClientCore; readonly fleet: BrokerSet },
   queries: Queries,
   guarded: Guarded,
 ): Inspector {

@@ -117,7 +117,7 @@ export function parseAddresses(input: string | readonly string[]): BrokerAddress
 }
 
 /** Address told by a broker; `null` when it cannot be dialled (no port). */
-export function parseToldAddress(text: string | undefined | null): BrokerAddress | null {
+export function parseAdvertisedAddress(text: string | undefined | null): BrokerAddress | null {
   if (text === undefined || text === null || !/^[^/]*:\d+$/.test(text)) return null;
   try {
     return parseAddress(text);

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { InvalidArgumentError } from "../errors/classes.ts";
-import { isIpLiteral, parseAddress, parseAddresses, parseToldAddress } from "./address.ts";
+import { isIpLiteral, parseAddress, parseAddresses, parseAdvertisedAddress } from "./address.ts";
 
 Deno.test("addresses in all their forms", () => {
   const cases: [string, string, number, string][] = [
@@ -38,11 +38,11 @@ Deno.test("lists keep their order and drop duplicates", () => {
 });
 
 Deno.test("an address that a broker told needs its port", () => {
-  assertEquals(parseToldAddress("n:1")?.text, "n:1");
-  assertEquals(parseToldAddress("[::1]:9")?.host, "::1");
-  assertEquals(parseToldAddress("name"), null);
-  assertEquals(parseToldAddress(undefined), null);
-  assertEquals(parseToldAddress("not an address:1"), null);
+  assertEquals(parseAdvertisedAddress("n:1")?.text, "n:1");
+  assertEquals(parseAdvertisedAddress("[::1]:9")?.host, "::1");
+  assertEquals(parseAdvertisedAddress("name"), null);
+  assertEquals(parseAdvertisedAddress(undefined), null);
+  assertEquals(parseAdvertisedAddress("not an address:1"), null);
 });
 
 Deno.test("IP literals are told from names", () => {

@@ -62,7 +62,7 @@ export class Jobs {
   }
 
   /** The number of shards as a broker reports it now: the stream may have been recreated. */
-  currentWidth(route: Route): Promise<number> {
+  currentShardCount(route: Route): Promise<number> {
     if (route.width === null) return this.width(route);
     const { context: { core }, queries } = this.groups;
     const asked = this.#refreshes.get(route) ?? askRouting({ core, queries }, route)

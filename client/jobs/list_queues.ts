@@ -2,9 +2,9 @@
 // leaders. Rule: the counts are those of `queue.counts()`, never of only some shards.
 
 import type { QueueEntry } from "@felix/wire";
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import { NotFoundError } from "../errors/classes.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Queries } from "../routing/queries.ts";
 import type { CallOptions } from "../types.ts";
 import type { QueueHandle, QueueSummary } from "./queue_types.ts";
@@ -14,7 +14,7 @@ const COUNT_BATCH = 8;
 
 /** The names of the queues, by stream and then by group. @throws {UnsupportedError} */
 export async function findQueues(
-  fleet: Fleet,
+  fleet: BrokerSet,
   queries: Queries,
   namespace: string,
 ): Promise<QueueEntry[]> {
@@ -26,7 +26,7 @@ export async function findQueues(
       const page = await queries.queues(broker, namespace, after);
       for (const queue of page.queues) found.set(`${queue.stream}\0${queue.group}`, queue);
       for (const leader of page.leaders) {
-        const address = parseToldAddress(leader);
+        const address = parseAdvertisedAddress(leader);
         if (address !== null) brokers.add(fleet.broker(address));
       }
       after = page.next;

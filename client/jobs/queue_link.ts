@@ -48,7 +48,7 @@ export class QueueLink implements WaitLink {
   async shards(options: CallOptions): Promise<number[]> {
     this.jobs.groups.checkOpen("routing");
     const guard = new CallGuard("routing", options, Infinity);
-    const length = await guard.wait(this.jobs.currentWidth(this.scope.route)).finally(() =>
+    const length = await guard.wait(this.jobs.currentShardCount(this.scope.route)).finally(() =>
       guard.dispose()
     );
     return Array.from({ length }, (_, shard) => shard);

@@ -14,7 +14,7 @@ import {
 import type { FelixError } from "../errors/felix_error.ts";
 import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { oneShot } from "../connection/one_shot.ts";
 import { withRetries } from "../connection/retrier.ts";
 import type { Queries } from "../routing/queries.ts";
@@ -39,7 +39,7 @@ const AROUND_BYTES = 12 + 16;
 /** What producers need from their client. */
 export interface ProducerParts {
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly routes: Routes;
   readonly queries: Queries;
   /** Shared with all other publishes. */
@@ -137,7 +137,7 @@ interface ProducerHost extends ProducerParts {
 
 class Producer implements IdempotentProducer, ShardHost {
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly routes: Routes;
   readonly budget: ByteBudget;
   readonly window: number;

@@ -14,7 +14,7 @@ import {
 } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { asFelixError, judge } from "../connection/retrier.ts";
 import type { RetryState } from "../connection/retrier.ts";
 import type { Routes } from "../routing/routes.ts";
@@ -32,7 +32,7 @@ const MAX_HOPS = 3;
 /** What the shards of a producer share. */
 export interface ShardHost {
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly routes: Routes;
   readonly budget: ByteBudget;
   readonly window: number;
@@ -95,7 +95,7 @@ export class ProducerShard implements RetryState {
   givenUp(batch: ProducerBatch): void {
     if (batch.sequence !== null) return;
     if (this.#waiting.remove(batch)) this.#host.budget.release(batch.budgetBytes);
-    this.#tellIdle();
+    this.#notifyIdle();
   }
 
   /** Resolves once everything is written, or rejects with what stands in the way. */
@@ -139,7 +139,7 @@ export class ProducerShard implements RetryState {
       counters.publish.acked++;
       this.#host.budget.release(batch.budgetBytes);
       batch.succeed(answer.offset, this.#shard, stream.broker);
-      this.#tellIdle();
+      this.#notifyIdle();
       return this.#pump();
     }
     const { broker } = stream;
@@ -292,7 +292,7 @@ export class ProducerShard implements RetryState {
     }
     this.#dropWaiting(error);
     if (this.#numbered.length > 0) this.#rejectIdle(error);
-    else this.#tellIdle();
+    else this.#notifyIdle();
   }
 
   #dropWaiting(error: FelixError): void {
@@ -313,7 +313,7 @@ export class ProducerShard implements RetryState {
       if (this.#numbered.length + this.#waiting.size === 0) return;
       return void (this.#isSpent ? this.#reinitialise() : this.#open());
     }
-    while (stream.hasRoom) {
+    while (stream.hasCapacity) {
       const at = stream.unanswered.length;
       if (at === this.#numbered.length) {
         const next = this.#waiting.shift();
@@ -356,7 +356,7 @@ export class ProducerShard implements RetryState {
     stream.leave();
   }
 
-  #tellIdle(): void {
+  #notifyIdle(): void {
     if (this.#numbered.length > 0 || this.#waiting.size > 0) return;
     for (const { resolve } of this.#idle.splice(0)) resolve();
   }

@@ -11,7 +11,7 @@ import type { ProducerBatch } from "./producer_batch.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
 import type { PublishScope } from "./publish_call.ts";
-import { blocksFor, DeclaredWidth, unserved } from "./publish_frame.ts";
+import { blocksFor, DeclaredShardCount, unserved } from "./publish_frame.ts";
 
 /** Batches that a shard remembers of a producer. */
 export const MAX_WINDOW = 64;
@@ -37,7 +37,7 @@ export class ProducerStream implements ChannelUser {
   readonly #user: ProducerStreamUser;
   readonly #stallMs: number;
   readonly #binary: boolean;
-  readonly #width: DeclaredWidth | null;
+  readonly #width: DeclaredShardCount | null;
   #nextId = 1;
   #progressMs = 0;
   #stopStallTimer: (() => void) | null = null;
@@ -66,14 +66,14 @@ export class ProducerStream implements ChannelUser {
     this.#user = user;
     this.#stallMs = limits.stallMs;
     this.#binary = serves(negotiated, "binaryIdempotent");
-    this.#width = serves(negotiated, "publishWidth") ? new DeclaredWidth() : null;
+    this.#width = serves(negotiated, "publishWidth") ? new DeclaredShardCount() : null;
     const granted = serves(negotiated, "publishPipeline") ? negotiated.publishWindow : 0;
     this.window = Math.max(1, Math.min(limits.window, granted, MAX_WINDOW));
     channel.user = this;
   }
 
   /** Whether one more batch may be sent. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return !this.#left && this.#channel.writable && this.unanswered.length < this.window;
   }
 

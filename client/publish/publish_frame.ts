@@ -91,7 +91,7 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
 }
 
 /** What one stream declared last: a broker holds no more than that (spec/wire-next.md §5.10). */
-export class DeclaredWidth {
+export class DeclaredShardCount {
   #scope: Scope | null = null;
   #width = 0;
   #mapping = "";

@@ -13,7 +13,7 @@ import { monotonicMs } from "../runtime/runtime.ts";
 import type { CallLane, PublishCall } from "./publish_call.ts";
 import { readAnswer } from "./publish_answer.ts";
 import type { PublishAnswer } from "./publish_answer.ts";
-import { appendPublish, DeclaredWidth, unserved } from "./publish_frame.ts";
+import { appendPublish, DeclaredShardCount, unserved } from "./publish_frame.ts";
 
 /** Bytes appended and not yet taken from which further frames wait. */
 const HIGH_WATER_BYTES = 128 * 1024;
@@ -54,7 +54,7 @@ export class PublishWriter implements ChannelUser {
   readonly #link: Link;
   readonly #channel: Channel;
   readonly #window: Window;
-  readonly #width: DeclaredWidth | null;
+  readonly #width: DeclaredShardCount | null;
   readonly #queue: Deque<PublishCall> = new Deque();
   readonly #pending = new NumberedQueue<PublishCall>();
   readonly #pump = (): void => this.#sendQueued();
@@ -68,7 +68,7 @@ export class PublishWriter implements ChannelUser {
     this.#channel = channel;
     this.#window = window;
     this.broker = channel.broker;
-    this.#width = serves(channel.negotiated!, "publishWidth") ? new DeclaredWidth() : null;
+    this.#width = serves(channel.negotiated!, "publishWidth") ? new DeclaredShardCount() : null;
     window.pumps.add(this.#pump);
     channel.user = this;
   }
@@ -80,7 +80,7 @@ export class PublishWriter implements ChannelUser {
 
   /** Sends a call now or when there is room. */
   send(call: PublishCall): void {
-    if (this.#queue.size === 0 && this.#hasRoom(call)) this.#append(call);
+    if (this.#queue.size === 0 && this.#hasCapacity(call)) this.#append(call);
     else this.#queue.push(call);
   }
 
@@ -143,7 +143,7 @@ export class PublishWriter implements ChannelUser {
     this.#window.used--;
     if (call.state === "sent") this.#host.answered(call, answer, this);
     call.work.lane!.released();
-    if (answer.refusal !== undefined) this.#judgeRefusal(answer.refusal.code);
+    if (answer.refusal !== undefined) this.#classifyRefusal(answer.refusal.code);
     for (const pump of this.#window.pumps) pump();
   }
 
@@ -190,11 +190,11 @@ export class PublishWriter implements ChannelUser {
   }
 
   /** Without a code nothing proves that the broker is well (spec/client.md §12.5). */
-  #judgeRefusal(code: string | undefined): void {
+  #classifyRefusal(code: string | undefined): void {
     if (code === undefined || code === "draining") this.#channel.distrust();
   }
 
-  #hasRoom(call: PublishCall): boolean {
+  #hasCapacity(call: PublishCall): boolean {
     return this.#channel.writable && this.#channel.queuedBytes < HIGH_WATER_BYTES &&
       (call.work.ack === 0 || this.#window.used < this.#window.limit);
   }
@@ -206,7 +206,7 @@ export class PublishWriter implements ChannelUser {
         call.work.lane!.released();
         continue;
       }
-      if (!this.#hasRoom(call)) return;
+      if (!this.#hasCapacity(call)) return;
       this.#queue.shift();
       this.#append(call);
     }

@@ -8,7 +8,7 @@ import { ClosedError, InvalidArgumentError, ShardUnavailableError } from "../err
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { asFelixError, judge } from "../connection/retrier.ts";
 import { microtask } from "../internal/microtask.ts";
 import { PendingCall } from "../connection/pending_call.ts";
@@ -34,7 +34,7 @@ const MAX_HOLD_MS = 1000;
 export class Publisher implements LaneHost, WriterHost {
   readonly stallMs: number;
   readonly #core: ClientCore;
-  readonly #fleet: Fleet;
+  readonly #fleet: BrokerSet;
   readonly #routes: Routes;
   /** Bytes that all publishes of the client share. */
   readonly budget: ByteBudget;
@@ -55,7 +55,7 @@ export class Publisher implements LaneHost, WriterHost {
   #idle: { done: () => void; unackedOnly: boolean }[] = [];
 
   /** Nothing published yet. */
-  constructor(core: ClientCore, fleet: Fleet, routes: Routes) {
+  constructor(core: ClientCore, fleet: BrokerSet, routes: Routes) {
     this.#core = core;
     this.#fleet = fleet;
     this.#routes = routes;
@@ -162,7 +162,7 @@ export class Publisher implements LaneHost, WriterHost {
       if (shedTrace(call.work, refusal)) return this.#again(call);
       const { operation, resource, attempts } = call;
       const context = { operation, resource, broker, attempts };
-      if (refusal.code === "stale_width") call.work.scope.route.forgetWidth();
+      if (refusal.code === "stale_width") call.work.scope.route.forgetShardCount();
       const error = errorFromRefusal(refusal, context);
       if (refusal.reason === "tenant_quota") {
         const untilMs = monotonicMs() + Math.min(refusal.retryAfterMs ?? 0, MAX_HOLD_MS);

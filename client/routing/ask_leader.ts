@@ -3,13 +3,13 @@
 // one that cannot serve yet sends the request back to the entry once (spec/client.md §12.4).
 
 import type { NotLeaderMessage } from "@felix/wire";
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { ConnectionError, NotLeaderError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Attempt } from "../connection/retrier.ts";
 import type { Route } from "./route.ts";
 import type { Routes } from "./routes.ts";
@@ -20,7 +20,7 @@ const MAX_HOPS = 3;
 /** What finding a leader needs. */
 export interface LeaderContext {
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly routes: Routes;
 }
 
@@ -118,7 +118,7 @@ class Search<T> {
     const known = route.owner(shard);
     const address = known !== undefined && known.generation > message.generation
       ? known.address
-      : parseToldAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
+      : parseAdvertisedAddress(message.addr) ?? fleet.addressOfNode(message.node_id);
     const next = address === null ? null : fleet.broker(address);
     if (next?.isOutOfReach) throw next.outOfReachError();
     if (next === null || this.#visited.has(next) || this.#hops >= MAX_HOPS) {

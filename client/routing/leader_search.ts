@@ -3,7 +3,7 @@
 
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import type { ShardOwner } from "../types.ts";
 import type { Queries } from "./queries.ts";
@@ -21,7 +21,7 @@ export class LeaderSearch {
   #startedMs = -Infinity;
 
   constructor(
-    readonly context: { core: ClientCore; fleet: Fleet; queries: Queries },
+    readonly context: { core: ClientCore; fleet: BrokerSet; queries: Queries },
     readonly route: Route,
     readonly onOwner: (owner: ShardOwner) => void,
   ) {}

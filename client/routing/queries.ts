@@ -13,7 +13,7 @@ import { NotFoundError, ProtocolError, UnsupportedError } from "../errors/classe
 import { serves } from "../config/features.ts";
 import type { FeatureName } from "../config/features.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import type { Broker } from "../connection/broker.ts";
 import { oneShot } from "../connection/one_shot.ts";
 import type { AckDurability, BrokerInfo, ShardOwner, StreamRouting } from "../types.ts";
@@ -37,10 +37,10 @@ type Numbered = Extract<
 /** Asks questions. */
 export class Queries {
   readonly #core: ClientCore;
-  readonly #fleet: Fleet;
+  readonly #fleet: BrokerSet;
 
   /** Asks the entry broker of `fleet`. */
-  constructor(core: ClientCore, fleet: Fleet) {
+  constructor(core: ClientCore, fleet: BrokerSet) {
     this.#core = core;
     this.#fleet = fleet;
   }

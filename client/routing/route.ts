@@ -13,7 +13,7 @@ export interface KnownOwner {
   readonly address: BrokerAddress;
   readonly generation: bigint;
   /** When it was told, on the monotonic clock. */
-  readonly toldMs: number;
+  readonly reportedMs: number;
 }
 
 /** Where one stream or cache lives. */
@@ -31,7 +31,7 @@ export class Route {
   /** When owners were last asked for, on the monotonic clock. */
   ownersAskedMs = -Infinity;
   /** When the width was last asked for. */
-  widthAskedMs = -Infinity;
+  shardCountAskedMs = -Infinity;
   /** Load under way. */
   loading: Promise<void> | null = null;
   /** Creates it if it is missing; set by the first handle with `{ create: true }`. */
@@ -57,7 +57,7 @@ export class Route {
     if (this.width !== null && (this.width !== shards || this.mapping !== mapping)) this.reset();
     this.width = shards;
     this.mapping = mapping;
-    this.widthAskedMs = monotonicMs();
+    this.shardCountAskedMs = monotonicMs();
   }
 
   /** The shard of a key; 0 without one; `null` when the width is not known. */
@@ -101,24 +101,24 @@ export class Route {
    * is remembered is as good as what it knows.
    */
   askAgain(): void {
-    const toldMs = monotonicMs();
-    for (const [shard, owner] of this.#owners) this.#owners.set(shard, { ...owner, toldMs });
+    const reportedMs = monotonicMs();
+    for (const [shard, owner] of this.#owners) this.#owners.set(shard, { ...owner, reportedMs });
     this.ownersLoaded = false;
     this.ownersAskedMs = -Infinity;
-    if (this.width === null) this.widthAskedMs = -Infinity;
+    if (this.width === null) this.shardCountAskedMs = -Infinity;
   }
 
   /** Forgets everything: the stream or cache was recreated. */
   reset(): void {
     this.#owners.clear();
-    this.forgetWidth();
+    this.forgetShardCount();
     this.askAgain();
   }
 
   /** The width must be asked for again. */
-  forgetWidth(): void {
+  forgetShardCount(): void {
     this.width = null;
-    this.widthAskedMs = -Infinity;
+    this.shardCountAskedMs = -Infinity;
   }
 }
 

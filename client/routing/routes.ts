@@ -1,13 +1,13 @@
 // All routes of one client and how they are filled. The rule: not knowing is no failure; what
 // cannot be asked or is not answered in time goes through the entry broker, which forwards.
 
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { ProtocolError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 import type { Broker } from "../connection/broker.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { isLeaderChange } from "../call/retry_policy.ts";
 import { monotonicMs } from "../runtime/runtime.ts";
 import { LeaderSearch } from "./leader_search.ts";
@@ -24,13 +24,13 @@ const PROBE_PAUSE_DIALS = 2;
 /** All routes of one client. */
 export class Routes {
   readonly #core: ClientCore;
-  readonly #fleet: Fleet;
+  readonly #fleet: BrokerSet;
   readonly #queries: Queries;
   readonly #routes = new Map<string, Route>();
   readonly #searches = new Map<Route, LeaderSearch>();
 
   /** Fills routes by `queries`. */
-  constructor(core: ClientCore, fleet: Fleet, queries: Queries) {
+  constructor(core: ClientCore, fleet: BrokerSet, queries: Queries) {
     this.#core = core;
     this.#fleet = fleet;
     this.#queries = queries;
@@ -48,7 +48,7 @@ export class Routes {
    * What a request has to wait for before it can be routed; `null` = it can go out at once. The
    * promise never rejects. Owners that were forgotten are asked for again without waiting.
    */
-  prepare(route: Route, needsWidth: boolean): Promise<void> | null {
+  prepare(route: Route, needsShardCount: boolean): Promise<void> | null {
     if (route.ensure !== null && !route.isEnsured) {
       // After a failure the request goes out, and the broker refuses it.
       const load = () => this.#loadOnce(route);
@@ -56,16 +56,16 @@ export class Routes {
     }
     // Without a connection nobody knows yet what can be asked: connect first.
     if (this.#fleet.entry.negotiated === null) return this.#loadOnce(route);
-    const wantsWidth = needsWidth && route.width === null && route.kind === "stream" &&
+    const wantsShardCount = needsShardCount && route.width === null && route.kind === "stream" &&
       this.#queries.canAsk("streamShards");
     const wantsOwners = !(route.hasOwners && route.ownersLoaded) &&
-      this.#hasOwnersToTell;
-    if (!wantsWidth && !wantsOwners) return null;
+      this.#hasKnownOwners;
+    if (!wantsShardCount && !wantsOwners) return null;
     const before = monotonicMs() - ASK_AGAIN_MS;
-    const due = (wantsWidth && route.widthAskedMs <= before) ||
+    const due = (wantsShardCount && route.shardCountAskedMs <= before) ||
       (wantsOwners && route.ownersAskedMs <= before);
     if (due) void this.#loadOnce(route);
-    return wantsWidth || !route.ownersLoaded ? route.loading : null;
+    return wantsShardCount || !route.ownersLoaded ? route.loading : null;
   }
 
   /**
@@ -89,13 +89,13 @@ export class Routes {
     const owner = shard === null ? undefined : route.owner(shard);
     if (owner === undefined) return null;
     const broker = this.#fleet.broker(owner.address);
-    return broker.suspect && broker.lostMs > owner.toldMs ? null : broker;
+    return broker.suspect && broker.lostMs > owner.reportedMs ? null : broker;
   }
 
   /** Every broker that leads a shard; the entry broker for shards whose leader nobody knows. */
   async leaders(route: Route): Promise<ReadonlySet<Broker>> {
     const entry = await this.#fleet.reach();
-    if (!this.#hasOwnersToTell) return new Set([entry]);
+    if (!this.#hasKnownOwners) return new Set([entry]);
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);
     for (const owner of owners) {
       if (!this.learn(route, owner.shard, owner)) route.forget(owner.shard);
@@ -110,18 +110,18 @@ export class Routes {
     shard: number,
     told: { nodeId: string; addr: string | undefined | null; generation: bigint },
   ): boolean {
-    const address = parseToldAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
+    const address = parseAdvertisedAddress(told.addr) ?? this.#fleet.addressOfNode(told.nodeId);
     if (address === null) return false;
-    const toldMs = monotonicMs();
+    const reportedMs = monotonicMs();
     const known = route.owner(shard);
     if (known && known.generation < told.generation && known.address.text !== address.text) {
-      this.#fleet.broker(known.address).replacedMs = toldMs;
+      this.#fleet.broker(known.address).replacedMs = reportedMs;
     }
     return route.learn(shard, {
       nodeId: told.nodeId,
       address,
       generation: told.generation,
-      toldMs,
+      reportedMs,
     });
   }
 
@@ -153,7 +153,7 @@ export class Routes {
   }
 
   #search(route: Route): void {
-    if (!this.#hasOwnersToTell) return;
+    if (!this.#hasKnownOwners) return;
     let search = this.#searches.get(route);
     if (search === undefined) {
       const context = { core: this.#core, fleet: this.#fleet, queries: this.#queries };
@@ -164,7 +164,7 @@ export class Routes {
   }
 
   /** A broker without a topology stands alone: it may answer for owners, but never names one. */
-  get #hasOwnersToTell(): boolean {
+  get #hasKnownOwners(): boolean {
     return this.#queries.canAsk("shardOwners") && this.#queries.canAsk("topology");
   }
 
@@ -180,7 +180,7 @@ export class Routes {
       await guard.wait(this.#fleet.reach());
       await Promise.all([
         this.#quietly(route, () => guard.wait(this.#loadOwners(route))),
-        this.#quietly(route, () => guard.wait(this.#loadWidth(route))),
+        this.#quietly(route, () => guard.wait(this.#loadShardCount(route))),
       ]);
     } catch (error) {
       // Nobody could be reached: the request itself will find out and say so.
@@ -190,18 +190,18 @@ export class Routes {
     }
   }
 
-  async #loadWidth(route: Route): Promise<void> {
+  async #loadShardCount(route: Route): Promise<void> {
     const asks = route.kind === "stream" && route.width === null &&
       this.#queries.canAsk("streamShards");
     if (!asks) return;
-    route.widthAskedMs = monotonicMs();
+    route.shardCountAskedMs = monotonicMs();
     const routing = await this.#queries.streamRouting(route.namespace, route.name);
     route.width = routing.shards;
     route.mapping = routing.mapping;
   }
 
   async #loadOwners(route: Route): Promise<void> {
-    if (!this.#hasOwnersToTell) return;
+    if (!this.#hasKnownOwners) return;
     route.ownersAskedMs = monotonicMs();
     route.ownersLoaded = true;
     const owners = await this.#queries.shardOwners(route.kind, route.namespace, route.name);

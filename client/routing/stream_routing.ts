@@ -10,7 +10,7 @@ import type { Queries } from "./queries.ts";
 import type { Route } from "./route.ts";
 
 /** How long a width is used where no broker checks it; the stream may be recreated with another. */
-const WIDTH_TTL_MS = 5000;
+const SHARD_COUNT_TTL_MS = 5000;
 
 interface Parts {
   readonly core: ClientCore;
@@ -43,13 +43,13 @@ export async function askRouting(
 /** Asks again in the background for a width that is old. After a failure the old one stays. */
 export function refreshRouting({ queries }: Pick<Parts, "queries">, route: Route): void {
   if (!isOld(route)) return;
-  route.widthAskedMs = monotonicMs();
+  route.shardCountAskedMs = monotonicMs();
   queries.streamRouting(route.namespace, route.name)
     .then((known) => route.learnRouting(known), () => {});
 }
 
 function isOld(route: Route): boolean {
-  return monotonicMs() - route.widthAskedMs >= WIDTH_TTL_MS;
+  return monotonicMs() - route.shardCountAskedMs >= SHARD_COUNT_TTL_MS;
 }
 
 /** The shard of a key; asks for the width if that is unknown or old. */

@@ -9,7 +9,7 @@ import { publishDelayed } from "../jobs/delayed_publish.ts";
 import type { Jobs } from "../jobs/jobs.ts";
 import * as known from "../internal/known_options.ts";
 import type { ClientCore } from "../connection/client_core.ts";
-import type { Fleet } from "../connection/broker_set.ts";
+import type { BrokerSet } from "../connection/broker_set.ts";
 import { batcherWritable, RecordBatcher } from "../publish/batcher.ts";
 import type { Batcher, BatcherOptions, WritableRecord } from "../publish/batcher.ts";
 import { ACK_BYTE, checkPublishOptions } from "../publish/publish_options.ts";
@@ -146,7 +146,7 @@ export interface StreamParts {
   readonly routes: Routes;
   readonly queries: Queries;
   readonly core: ClientCore;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerSet;
   readonly subscriptions: Subscriptions;
   readonly jobs: Jobs;
   group(name: string, options: StreamGroupOptions): GroupHandle;

@@ -2,7 +2,7 @@
 // finds gaps, and opens the subscription again after moves, losses and lags. The rule: what is in
 // the buffer has no gap that is not counted, and history is never dropped (spec/client.md §7).
 
-import { parseToldAddress } from "../internal/address.ts";
+import { parseAdvertisedAddress } from "../internal/address.ts";
 import type { BrokerAddress } from "../internal/address.ts";
 import { CallGuard } from "../call/call_guard.ts";
 import { ClosedError, CursorError, NotFoundError, TimeoutError } from "../errors/classes.ts";
@@ -277,7 +277,7 @@ export class EventFeed implements EventSink {
       case "moved": {
         const { addr, generation, resume_from } = end.message;
         this.#moved(end.message.node_id, addr, generation);
-        return await this.#resume(resume_from, parseToldAddress(addr), end);
+        return await this.#resume(resume_from, parseAdvertisedAddress(addr), end);
       }
       case "lagged":
         this.#context.core.counters.subscribe.gaps++;

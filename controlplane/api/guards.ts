@@ -2,7 +2,7 @@
 // path's tenant or, outside the tenants, of any.
 
 import type { Context } from "@hono/hono";
-import { requireRight, requireScopes } from "../auth/caller.ts";
+import { requirePermission, requireScopes } from "../auth/caller.ts";
 import { allows } from "../auth/permissions.ts";
 import type { Action } from "../auth/permissions.ts";
 import { CLUSTER, formatObject, nodeObject, tenantObject } from "../auth/rbac_object.ts";
@@ -36,7 +36,7 @@ export function authorization(request: Context): string | null {
 export function demand(request: Context<ApiVariables>, action: Action, object: RbacObject): void {
   request.set("action", action);
   request.set("object", formatObject(object));
-  requireRight(request.get("caller").permissions, action, object);
+  requirePermission(request.get("caller").permissions, action, object);
 }
 
 /** A right over what the path names, or one of several, with a token of the path's tenant. */

@@ -5,7 +5,7 @@ import type { Node } from "../model/records.ts";
 import { isServing } from "../state/node_commands.ts";
 
 /** How a broker stands. */
-export interface NodeStanding {
+export interface NodeCondition {
   /** Whether new shards may go there. */
   readonly eligible: boolean;
   /** Whether other brokers may forward to it. */
@@ -23,11 +23,11 @@ export interface NodeClock {
 }
 
 /** Judges a broker at a moment. */
-export function standingOf(
+export function conditionOf(
   node: Node,
   { nowMs, lastHeardMs, expiryTimeoutMs }: NodeClock,
   health?: NodeHealth,
-): NodeStanding {
+): NodeCondition {
   const { spec: { capacity }, status: { lifecycle } } = node;
   const heartbeat_age_ms = Math.max(0, nowMs - lastHeardMs);
   const isFresh = heartbeat_age_ms <= expiryTimeoutMs;

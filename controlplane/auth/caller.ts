@@ -120,7 +120,7 @@ export function bearerToken(authorization: string | null): string {
  *
  * @throws {Refused} `forbidden`
  */
-export function requireRight(
+export function requirePermission(
   permissions: readonly Permission[],
   action: Action,
   object: RbacObject,
@@ -135,7 +135,7 @@ export function requireRight(
  */
 export function requireDelegate({ tenant, permissions, actor }: Caller): void {
   if (actor !== null) throw forbidden("token.delegate");
-  requireRight(permissions, "token.delegate", tenantObject("tenant", tenant));
+  requirePermission(permissions, "token.delegate", tenantObject("tenant", tenant));
 }
 
 /**

@@ -1,7 +1,7 @@
 // Who is let in to the API, and what he may do there.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { bearerToken, Callers, requireRight, requireScopes } from "./caller.ts";
+import { bearerToken, Callers, requirePermission, requireScopes } from "./caller.ts";
 import type { CallerOptions } from "./caller.ts";
 import { formatPermission, parsePermission } from "./permissions.ts";
 import type { Action } from "./permissions.ts";
@@ -110,7 +110,7 @@ const DECISIONS: [string, Action, RbacObject, boolean][] = [
 Deno.test("rights decide, whatever stands in a request's path", () => {
   for (const [held, action, object, allowed] of DECISIONS) {
     const permissions = [parsePermission("t1", held)!];
-    const demand = () => requireRight(permissions, action, object);
+    const demand = () => requirePermission(permissions, action, object);
     if (allowed) demand();
     else assertEquals(assertThrows(demand, Refused).reason, "forbidden", `${held} for ${action}`);
   }

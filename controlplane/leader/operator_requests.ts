@@ -10,7 +10,7 @@ import type { HeldShard } from "../placement/rules/eviction.ts";
 import type { PlacementInput, PlannedStep } from "../placement/input.ts";
 import { countBehind, listMoves, listReplication } from "../placement/listings.ts";
 import type { MoveItem, ReplicationListing } from "../placement/listings.ts";
-import { abandonShard, cancelMove, keepCopy, requestMove } from "../placement/operator_moves.ts";
+import { abandonShard, cancelMove, keepReplica, requestMove } from "../placement/operator_moves.ts";
 import type { RequestedStep } from "../placement/operator_moves.ts";
 import { planRestore } from "../placement/restore_plan.ts";
 import type { RestoreTarget } from "../placement/restore_plan.ts";
@@ -101,7 +101,7 @@ export class OperatorRequests {
       (asked: AbandonRequest | ShardKey) => {
         const { key, kept } = "key" in asked ? asked : { key: asked, kept: null };
         return this.#carryOut((input) =>
-          kept === null ? abandonShard(input, key) : keepCopy(input, key, kept)
+          kept === null ? abandonShard(input, key) : keepReplica(input, key, kept)
         );
       },
     );

@@ -148,8 +148,8 @@ export class ShardPlacement {
     const { state, reign } = store;
     const news = newsOf(state);
     // Copies are looked after as time passes; without any, what rests goes on resting.
-    const hasCopies = state.features.has(STREAMS) || state.features.has(CACHES);
-    if (news === this.#restingAt && !hasCopies) return;
+    const hasReplicas = state.features.has(STREAMS) || state.features.has(CACHES);
+    if (news === this.#restingAt && !hasReplicas) return;
     const input = this.input();
     this.#joins = trackJoins(this.#joins, input);
     this.#tails = trackTails(input);

@@ -26,7 +26,7 @@ const CopyBody = z.object({
   halted: z.enum(["diverged", "needs_bootstrap"]).optional().openapi({
     description: "Why its replication has halted",
   }),
-}).openapi("ShardCopy");
+}).openapi("ShardReplicaInfo");
 
 /** Who serves a shard, with the routing of its stream. */
 export const AssignmentBody = ShardKeyBody.extend({

@@ -6,7 +6,7 @@ import type { Broker, Fleet } from "./fleet.ts";
 import type { Shard } from "./shard.ts";
 
 /** Whether a broker has room for one more shard. */
-export function hasRoom(broker: Broker): boolean {
+export function hasCapacity(broker: Broker): boolean {
   return broker.roles < broker.maxRoles;
 }
 
@@ -34,13 +34,13 @@ function leastLoaded(fleet: Fleet, shard: Shard, brokers: readonly Broker[]): Br
 
 /** Who leads a shard that nobody holds. */
 export function chooseLeader(fleet: Fleet, shard: Shard): Broker | undefined {
-  const all = fleet.eligible(shard).filter(hasRoom);
+  const all = fleet.eligible(shard).filter(hasCapacity);
   const healthy = all.filter(({ id }) => fleet.isHealthy(id));
-  const withRoom = healthy.length > 0 ? healthy : all;
-  const underCap = withRoom.filter(({ roles }) => roles < fleet.cap);
+  const withCapacity = healthy.length > 0 ? healthy : all;
+  const underCap = withCapacity.filter(({ roles }) => roles < fleet.cap);
   const underShare = underCap.filter(({ leads }) => leads < fleet.leaderShare);
   return favourite(fleet, shard, underShare) ?? favourite(fleet, shard, underCap) ??
-    leastLoaded(fleet, shard, withRoom);
+    leastLoaded(fleet, shard, withCapacity);
 }
 
 /** The next of some candidates for a set: one in a domain that the set lacks, if there is one. */
@@ -69,7 +69,7 @@ export function chooseFollowers(
 ): string[] {
   const set = [leader];
   const held = holders.map((id) => ({ id }));
-  const fresh = fleet.eligible(shard).filter(hasRoom);
+  const fresh = fleet.eligible(shard).filter(hasCapacity);
   while (set.length <= count) {
     const next = chooseNext(fleet, shard, set, held) ?? chooseNext(fleet, shard, set, fresh);
     if (next === undefined) break;

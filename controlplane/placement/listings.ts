@@ -86,7 +86,7 @@ export function listMoves(input: PlacementInput): MoveItem[] {
   return openPass(input).shards.flatMap((shard) => describeMove(input, shard) ?? []);
 }
 
-function describeCopies(pass: Pass, shard: Shard): ReplicationItem {
+function describeReplicas(pass: Pass, shard: Shard): ReplicationItem {
   const { fleet } = pass;
   const remedy = remedyFor(pass, shard);
   const { key, owner, assignment, report } = shard;
@@ -127,7 +127,7 @@ export function listReplication(
   onlyUnderReplicated = false,
 ): ReplicationListing {
   const pass = openPass(input);
-  const items = pass.shards.map((shard) => describeCopies(pass, shard));
+  const items = pass.shards.map((shard) => describeReplicas(pass, shard));
   const lacking = items.filter((item) => item.under_replicated);
   return { under_replicated: lacking.length, items: onlyUnderReplicated ? lacking : items };
 }

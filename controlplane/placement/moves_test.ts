@@ -5,14 +5,14 @@ import { assert, assertEquals } from "@std/assert";
 import type { ReplicaReport, Stream } from "../model/records.ts";
 import { trackJoins } from "./join_progress.ts";
 import { listReplication } from "./listings.ts";
-import { keepCopy, requestMove } from "./operator_moves.ts";
+import { keepReplica, requestMove } from "./operator_moves.ts";
 import { cacheOf, Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
-const copiesOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
+const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const other = (cluster: Cluster) =>
-  [...cluster.nodes.keys()].find((id) => !copiesOf(cluster).includes(id))!;
+  [...cluster.nodes.keys()].find((id) => !replicasOf(cluster).includes(id))!;
 
 /** A shard whose leader drains. */
 function draining(brokers: number, changes: Partial<Stream> = {}): [Cluster, string] {
@@ -85,8 +85,8 @@ Deno.test("moves: a follower that is level takes over without copying; then it i
   assertEquals(cluster.pass(), { "s/0": "admit" });
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
-  assertEquals(copiesOf(cluster).length, 3);
-  assert(!copiesOf(cluster).includes(old));
+  assertEquals(replicasOf(cluster).length, 3);
+  assert(!replicasOf(cluster).includes(old));
 });
 
 Deno.test("moves: a majority's set takes a newcomer for exactly one member", () => {
@@ -113,8 +113,8 @@ Deno.test("moves: a majority's set takes a newcomer for exactly one member", () 
   cluster.pass();
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "cut_over" });
-  assertEquals(copiesOf(cluster).sort(), [successor!, ...followers].sort());
-  assert(!copiesOf(cluster).includes(old));
+  assertEquals(replicasOf(cluster).sort(), [successor!, ...followers].sort());
+  assert(!replicasOf(cluster).includes(old));
 });
 
 Deno.test("moves: the destination dies before the fence, after it, or halts", () => {
@@ -168,7 +168,7 @@ Deno.test("moves: an only replica dies in each step, and no acknowledged record 
   dieAndReturn();
   cluster.report("s");
   cluster.kill(old);
-  assertEquals([cluster.pass(), copiesOf(cluster)], [{ "s/0": "cut_over" }, [destination]]);
+  assertEquals([cluster.pass(), replicasOf(cluster)], [{ "s/0": "cut_over" }, [destination]]);
   const { state, successor, move_reason } = cluster.at("s");
   assertEquals([state, successor, move_reason], ["assigning", undefined, undefined]);
 });
@@ -177,14 +177,14 @@ Deno.test("failover: followers depose a leader at every step of a move", () => {
   for (const consistency of ["Quorum", "Leader"] as const) {
     for (const isFenced of [false, true]) {
       const [cluster] = draining(4, { ...QUORUM, consistency });
-      const [old, first, second] = copiesOf(cluster) as [string, string, string];
+      const [old, first, second] = replicasOf(cluster) as [string, string, string];
       cluster.apply([requestMove(cluster.input(), cluster.at("s"), other(cluster))]);
       cluster.report("s");
       if (isFenced) assertEquals(cluster.pass(), { "s/0": "fence" });
       cluster.suspects = { [first]: [old], [second]: [old] };
       assertEquals(cluster.pass(), { "s/0": "place" });
       assert([first, second].includes(cluster.at("s").leader));
-      assertEquals(copiesOf(cluster).sort(), [old, first, second].sort());
+      assertEquals(replicasOf(cluster).sort(), [old, first, second].sort());
     }
   }
 });
@@ -204,7 +204,7 @@ Deno.test("failover: a leader that has only restarted leads the next generation"
   for (const replication_factor of [2, 3]) {
     const [cluster, old] = draining(3, { replication_factor });
     cluster.set("live", [old]);
-    const before = copiesOf(cluster);
+    const before = replicasOf(cluster);
     const [[key, { leader_offset: _, ...report }]] = [...cluster.reports] as [
       [string, ReplicaReport],
     ];
@@ -213,7 +213,7 @@ Deno.test("failover: a leader that has only restarted leads the next generation"
     } as const;
     cluster.reports.set(key, { ...report, caught_up: [], offsets: { [old]: 7 }, halted });
     assertEquals([cluster.pass(), cluster.pass()], [{ "s/0": "place" }, {}]);
-    assertEquals([copiesOf(cluster), cluster.at("s").generation], [before, 2]);
+    assertEquals([replicasOf(cluster), cluster.at("s").generation], [before, 2]);
   }
 });
 
@@ -221,10 +221,10 @@ Deno.test("every later assignment says at which generation records were given up
   const [cluster, kept] = draining(3, QUORUM);
   const { replicas } = cluster.at("s");
   cluster.kill(...replicas);
-  cluster.apply([keepCopy(cluster.input(), cluster.at("s"), kept)]);
+  cluster.apply([keepReplica(cluster.input(), cluster.at("s"), kept)]);
   cluster.set("live", [kept, ...replicas]);
   cluster.settle();
-  assertEquals([copiesOf(cluster).length, cluster.at("s").abandoned_generation], [3, 1]);
+  assertEquals([replicasOf(cluster).length, cluster.at("s").abandoned_generation], [3, 1]);
 });
 
 Deno.test("first placement: brokers that are down count towards a quorum", () => {
@@ -235,12 +235,12 @@ Deno.test("first placement: brokers that are down count towards a quorum", () =>
   assertEquals(cluster.pass(), { "s/0": "unplaceable: too few live nodes for a quorum" });
   cluster.set("live", ["b"]);
   cluster.pass();
-  assertEquals(copiesOf(cluster).sort(), ["a", "b", "c"]);
+  assertEquals(replicasOf(cluster).sort(), ["a", "b", "c"]);
 
   const small = new Cluster(["a"]);
   small.streams = cluster.streams;
   small.pass();
-  assertEquals([copiesOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
+  assertEquals([replicasOf(small), listReplication(small.input()).under_replicated], [["a"], 1]);
 });
 
 Deno.test("failover: a leader that cannot go on is followed, also where reports must name", () => {
@@ -329,7 +329,7 @@ Deno.test("failover: a majority's shard keeps its set, whoever was caught up", (
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
-  const before = copiesOf(cluster);
+  const before = replicasOf(cluster);
   const [old, behind, ahead] = before as [string, string, string];
   cluster.report("s", { caught_up: [], offsets: { [behind]: 10, [ahead]: 11 } });
   cluster.wait(1e9);
@@ -338,7 +338,7 @@ Deno.test("failover: a majority's shard keeps its set, whoever was caught up", (
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no caught-up replica" });
   cluster.policy = { ...cluster.policy, promoteRequireReport: false };
   assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals([cluster.at("s").leader, copiesOf(cluster).sort()], [ahead, before.sort()]);
+  assertEquals([cluster.at("s").leader, replicasOf(cluster).sort()], [ahead, before.sort()]);
   // The dead one is replaced only after the delay, and it never is when it returns.
   cluster.report("s");
   assertEquals(cluster.pass(), {});
@@ -348,7 +348,7 @@ Deno.test("failover: a majority's shard keeps its set, whoever was caught up", (
   assertEquals(cluster.at("s").replacing, old);
   cluster.join(old);
   assertEquals(cluster.pass(), { "s/0": "abandon" });
-  assertEquals(copiesOf(cluster).sort(), before);
+  assertEquals(replicasOf(cluster).sort(), before);
 });
 
 Deno.test("failover: a learner never leads a majority's shard", () => {
@@ -362,13 +362,13 @@ Deno.test("failover: a learner never leads a majority's shard", () => {
   growing.streams = [streamOf("s", QUORUM)];
   growing.pass();
   growing.report("s");
-  const [leader, follower] = copiesOf(growing) as [string, string];
+  const [leader, follower] = replicasOf(growing) as [string, string];
   growing.join("new");
   growing.pass();
   growing.report("s", { caught_up: ["new"], offsets: { new: 5000, [follower]: 1 } });
   growing.kill(leader);
   assertEquals(growing.pass(), { "s/0": "place" });
-  assertEquals(copiesOf(growing), [follower, leader]);
+  assertEquals(replicasOf(growing), [follower, leader]);
 });
 
 Deno.test("failover: a joining copy counts beside an even set only", () => {
@@ -377,7 +377,7 @@ Deno.test("failover: a joining copy counts beside an even set only", () => {
     cluster.streams = [streamOf("s", { consistency: "Quorum", replication_factor: factor })];
     cluster.pass();
     cluster.report("s");
-    const [old] = copiesOf(cluster);
+    const [old] = replicasOf(cluster);
     cluster.join("new");
     assertEquals(cluster.pass(), { "s/0": "restore" });
     cluster.report("s");
@@ -385,7 +385,7 @@ Deno.test("failover: a joining copy counts beside an even set only", () => {
     cluster.report("s", { caught_up: [], offsets: { new: 9000 } });
     cluster.kill(old!);
     assertEquals(cluster.pass(), { "s/0": "place" });
-    assertEquals(copiesOf(cluster).includes("new"), stays);
+    assertEquals(replicasOf(cluster).includes("new"), stays);
     assertEquals([cluster.at("s").leader === "new", cluster.at("s").joining], [stays, undefined]);
   }
 });
@@ -394,18 +394,18 @@ Deno.test("failover: Leader consistency elects the furthest of three, and keeps 
   const cluster = new Cluster(["a", "b", "c", "d"]);
   cluster.caches = [cacheOf("s", { replication_factor: 3 })];
   cluster.pass();
-  const [old, behind, ahead] = copiesOf(cluster) as [string, string, string];
+  const [old, behind, ahead] = replicasOf(cluster) as [string, string, string];
   cluster.report("s", { caught_up: [], offsets: { [behind]: 1, [ahead]: 2 } });
   cluster.kill(old);
   assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals(copiesOf(cluster), [ahead, old, behind]);
+  assertEquals(replicasOf(cluster), [ahead, old, behind]);
 });
 
 Deno.test("failover: half of a Leader pair goes on alone, if it was recently in sync", () => {
   const cluster = new Cluster(["a", "b"]);
   cluster.caches = [cacheOf("s", { replication_factor: 2 })];
   cluster.pass();
-  const [old, follower] = copiesOf(cluster) as [string, string];
+  const [old, follower] = replicasOf(cluster) as [string, string];
   cluster.report("s");
   cluster.set("left", [old]);
   assertEquals(cluster.pass(), { "s/0": "waiting: leader stopping" });
@@ -413,7 +413,7 @@ Deno.test("failover: half of a Leader pair goes on alone, if it was recently in 
   cluster.nowMillis += 35_001;
   assertEquals(cluster.pass(), { "s/0": "unplaceable: no caught-up replica" });
   cluster.nowMillis -= 1;
-  assertEquals([cluster.pass(), copiesOf(cluster)], [{ "s/0": "place" }, [follower]]);
+  assertEquals([cluster.pass(), replicasOf(cluster)], [{ "s/0": "place" }, [follower]]);
 });
 
 Deno.test("failover: followers that cannot reach a live leader depose it", () => {
@@ -421,12 +421,12 @@ Deno.test("failover: followers that cannot reach a live leader depose it", () =>
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
   cluster.report("s");
-  const [old, first, second] = copiesOf(cluster) as [string, string, string];
+  const [old, first, second] = replicasOf(cluster) as [string, string, string];
   cluster.suspects = { [first]: [old] };
   assertEquals(cluster.pass(), {});
   cluster.suspects = { [first]: [old], [second]: [old] };
   assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals(copiesOf(cluster).sort(), ["a", "b", "c"]);
+  assertEquals(replicasOf(cluster).sort(), ["a", "b", "c"]);
   assertEquals(cluster.pass(), {});
 });
 
@@ -435,12 +435,12 @@ Deno.test("failover: also while a copy joins, and where it says that it cannot l
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 4 })];
   cluster.pass();
   cluster.report("s");
-  const [old, first, second] = copiesOf(cluster) as [string, string, string];
+  const [old, first, second] = replicasOf(cluster) as [string, string, string];
   cluster.join("new");
   assertEquals(cluster.pass(), { "s/0": "restore" });
   cluster.suspects = { [first]: [old], [second]: [old] };
   assertEquals(cluster.pass(), { "s/0": "place" });
-  assertEquals(copiesOf(cluster).sort(), ["a", "b", "c"]);
+  assertEquals(replicasOf(cluster).sort(), ["a", "b", "c"]);
 
   cluster.suspects = {};
   const { leader, generation } = cluster.at("s");
@@ -456,9 +456,9 @@ Deno.test("failover: a leader that leaves is followed at once where a majority d
     cluster.streams = [streamOf("s", { ...QUORUM, consistency })];
     cluster.pass();
     cluster.report("s");
-    const [old] = copiesOf(cluster) as [string];
+    const [old] = replicasOf(cluster) as [string];
     cluster.set("left", [old]);
     assertEquals(cluster.pass(), { "s/0": "place" });
-    assertEquals([cluster.at("s").leader === old, copiesOf(cluster).length], [false, 3]);
+    assertEquals([cluster.at("s").leader === old, replicasOf(cluster).length], [false, 3]);
   }
 });

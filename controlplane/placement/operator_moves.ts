@@ -3,7 +3,7 @@
 // and a pass that want the last slot one wins and the other plans anew.
 
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
-import { hasRoom } from "./choose.ts";
+import { hasCapacity } from "./choose.ts";
 import { followersUnder } from "./rules/cut_over.ts";
 import { assign, type Decision, revise, UNPLACEABLE } from "./decision.ts";
 import { currentReport, isHalted, lastOffset, learnerOf, mayReceive, members } from "./evidence.ts";
@@ -87,7 +87,7 @@ function checkDestination(
   if (isMember ? isHalted(shard, destination) : !mayReceive(pass, shard, current, destination)) {
     refuse("destination_halted", "has a halted replica");
   }
-  if (!isMember && !hasRoom(broker)) {
+  if (!isMember && !hasCapacity(broker)) {
     refuse("at_capacity", "has reached max_shards");
   }
 }
@@ -169,7 +169,7 @@ export function cancelMove(input: PlacementInput, key: ShardKey): RequestedStep 
  * too many of those that count are gone: what only they had is lost. They come back as newcomers.
  * Throws {@linkcode PlacementRefusal}.
  */
-export function keepCopy(input: PlacementInput, key: ShardKey, kept: string): RequestedStep {
+export function keepReplica(input: PlacementInput, key: ShardKey, kept: string): RequestedStep {
   const [pass, shard, current] = findPlaced(input, key);
   const counted = members(current);
   const refuse = (code: PlacementRefusal["code"], why: string) => {

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import type { ShardKey } from "../model/records.ts";
 import type { PlacementInput } from "./input.ts";
 import { listMoves, listReplication } from "./listings.ts";
-import { abandonShard, cancelMove, keepCopy, requestMove } from "./operator_moves.ts";
+import { abandonShard, cancelMove, keepReplica, requestMove } from "./operator_moves.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { PlacementRefusal, type RefusalCode } from "./refusal.ts";
 
@@ -201,7 +201,7 @@ Deno.test("operator: of a majority that is gone for good the last copy goes on a
     state: "assigning",
   });
   cluster.report("s");
-  const keep = (id: string) => keepCopy(cluster.input(), KEY, id);
+  const keep = (id: string) => keepReplica(cluster.input(), KEY, id);
   assertRefused("not_stranded", () => keep("c"));
   cluster.kill("a");
   assertRefused("not_stranded", () => keep("c"));

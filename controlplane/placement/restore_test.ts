@@ -9,7 +9,7 @@ import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 import { plan } from "./plan.ts";
 
 const QUORUM: Partial<Stream> = { consistency: "Quorum", replication_factor: 3 };
-const copiesOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
+const replicasOf = (cluster: Cluster) => [cluster.at("s").leader, ...cluster.at("s").replicas];
 const WAITS = { "s/0": "waiting: destination catching up" };
 
 Deno.test("restore: a copy learns, counts and is seated, each once the set has settled", () => {
@@ -17,7 +17,7 @@ Deno.test("restore: a copy learns, counts and is seated, each once the set has s
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
   cluster.report("s");
-  const [, old] = copiesOf(cluster) as [string, string];
+  const [, old] = replicasOf(cluster) as [string, string];
   cluster.join("new");
   const report = (offsets: Record<string, number>) =>
     cluster.report("s", { caught_up: [], offsets, leader_offset: 5000 });
@@ -108,7 +108,7 @@ Deno.test("restore: a broker that lost its volume copies anew when there is no o
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
   cluster.report("s");
-  assertEquals([cluster.pass(), copiesOf(cluster).length], [{}, 3]);
+  assertEquals([cluster.pass(), replicasOf(cluster).length], [{}, 3]);
 });
 
 Deno.test("restore: beside an even set a copy is not dropped while the others cannot go on", () => {
@@ -116,7 +116,7 @@ Deno.test("restore: beside an even set a copy is not dropped while the others ca
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
   cluster.pass();
   cluster.report("s");
-  const [, lost] = copiesOf(cluster) as [string, string];
+  const [, lost] = replicasOf(cluster) as [string, string];
   cluster.kill(lost);
   cluster.join("c");
   cluster.join("d");
@@ -133,14 +133,14 @@ Deno.test("restore: beside an even set a copy is not dropped while the others ca
   cluster.join(joining);
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
-  assert(!copiesOf(cluster).includes(lost));
+  assert(!replicasOf(cluster).includes(lost));
 });
 
 Deno.test("fewer copies: they go one at a time, and none that the others would miss", () => {
   const cluster = new Cluster(["a", "b", "c"]);
   cluster.streams = [streamOf("s", QUORUM)];
   cluster.pass();
-  const [leader, level, behind] = copiesOf(cluster) as [string, string, string];
+  const [leader, level, behind] = replicasOf(cluster) as [string, string, string];
   cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 1 })];
   assertEquals(cluster.pass(), {}, "the leader has not reported");
   const offsets = { [level]: 5000, [behind]: 5000 };
@@ -148,11 +148,11 @@ Deno.test("fewer copies: they go one at a time, and none that the others would m
   assertEquals(cluster.pass(), { "s/0": "waiting: followers catching up" });
   cluster.report("s", { caught_up: [level], offsets });
   assertEquals(cluster.pass(), { "s/0": "seat" });
-  assertEquals(copiesOf(cluster), [leader, level]);
+  assertEquals(replicasOf(cluster), [leader, level]);
   assertEquals(cluster.pass(), {});
   cluster.report("s");
   assertEquals(cluster.pass(), { "s/0": "seat" });
-  assertEquals([copiesOf(cluster), cluster.pass()], [[leader], {}]);
+  assertEquals([replicasOf(cluster), cluster.pass()], [[leader], {}]);
 });
 
 Deno.test("restore: what is left of a pair goes on alone if it is known to have everything", () => {
@@ -160,16 +160,16 @@ Deno.test("restore: what is left of a pair goes on alone if it is known to have 
     const cluster = new Cluster(["a", "b"]);
     cluster.streams = [streamOf("s", { ...QUORUM, replication_factor: 2 })];
     cluster.pass();
-    const [lost, left] = copiesOf(cluster) as [string, string];
+    const [lost, left] = replicasOf(cluster) as [string, string];
     cluster.report("s", { caught_up: [], offsets: { [left]: isSettled ? 5000 : 4999 } });
     cluster.kill(lost);
     assertEquals(cluster.pass(), { "s/0": "place" });
-    assertEquals(copiesOf(cluster), [left, lost]);
+    assertEquals(replicasOf(cluster), [left, lost]);
     // It cannot open: a majority of two is both.
     cluster.wait(279_999);
     assertEquals(cluster.pass(), {});
     cluster.wait(1);
     assertEquals(cluster.pass(), isSettled ? { "s/0": "halted" } : {});
-    assertEquals(copiesOf(cluster), isSettled ? [left] : [left, lost]);
+    assertEquals(replicasOf(cluster), isSettled ? [left] : [left, lost]);
   }
 });

@@ -8,7 +8,7 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import type { ShardAssignment, ShardKey } from "../model/records.ts";
 import { learnerOf, members } from "./evidence.ts";
-import { markLostCopy } from "./stored_report.ts";
+import { markLostReplica } from "./stored_report.ts";
 import { cancelMove, requestMove } from "./operator_moves.ts";
 import { isMoving } from "./pass.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
@@ -101,9 +101,9 @@ class Shard {
     if (!this.#takesPart(leader, current)) return false;
     const open = this.#open;
     if (open?.generation === generation) return true;
-    const goesOn = open?.leader === leader && open.generation === generation - 1 &&
+    const continues = open?.leader === leader && open.generation === generation - 1 &&
       (open.state !== "draining" || state === "draining");
-    if (!goesOn) {
+    if (!continues) {
       const voters = members(current);
       const others = voters.filter((id) => id !== leader && this.#takesPart(id, current));
       const needed = Math.floor(voters.length / 2);
@@ -165,7 +165,7 @@ class Shard {
     this.wiped.set(id, generation);
     const text = keyText(KEY);
     const { reports, nowMillis } = this.cluster;
-    reports.set(text, markLostCopy(reports.get(text), this.cluster.at("s"), id, nowMillis));
+    reports.set(text, markLostReplica(reports.get(text), this.cluster.at("s"), id, nowMillis));
   }
 
   #operator(id: string): void {

@@ -61,7 +61,7 @@ export class Shard {
 type Named = Pick<ShardKey, "tenant_id" | "namespace" | "stream" | "kind">;
 
 /** How many copies are to be made now of those that are asked for. */
-function copiesOf(asked: number, feature: string | undefined) {
+function replicasOf(asked: number, feature: string | undefined) {
   const awaits = asked > 1 ? feature : undefined;
   return { factor: awaits === undefined ? Math.max(1, asked) : 1, awaits };
 }
@@ -71,7 +71,7 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
     // Its restore assigns the shards, to the brokers that it has sent the records to.
     if (stream.restoring) continue;
     const { tenant_id, namespace, shards, durable, region } = stream;
-    const copies = copiesOf(stream.replication_factor, input.copiesAwait?.stream);
+    const copies = replicasOf(stream.replication_factor, input.copiesAwait?.stream);
     const isQuorum = durable && stream.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: stream.stream, kind: "stream" };
     const storage = durable ? "needed" : "any";
@@ -80,7 +80,7 @@ function* owners(input: PlacementInput): Generator<[Named, ShardOwner]> {
   for (const cache of input.caches) {
     if (cache.restoring) continue;
     const { tenant_id, namespace, shards } = cache;
-    const copies = copiesOf(cache.replication_factor, input.copiesAwait?.cache);
+    const copies = replicasOf(cache.replication_factor, input.copiesAwait?.cache);
     const isQuorum = cache.consistency === "Quorum";
     const named: Named = { tenant_id, namespace, stream: cache.cache, kind: "cache" };
     const rest = { durable: true, storage: "preferred", region: undefined } as const;

@@ -37,7 +37,7 @@ function withoutWord(report: ReplicaReport, nodeId: string): ReplicaReport {
  * The report to keep of a shard when a broker that leads or follows it registers with another
  * volume than before: its copy is gone, whatever its leader said.
  */
-export function markLostCopy(
+export function markLostReplica(
   held: ReplicaReport | undefined,
   assignment: ShardAssignment,
   nodeId: string,

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import type { ReplicaReport } from "../model/records.ts";
-import { keepReport, markLostCopy } from "./stored_report.ts";
+import { keepReport, markLostReplica } from "./stored_report.ts";
 import { Cluster, streamOf } from "./testing/placement_fixture.ts";
 
 const { now, at } = (() => {
@@ -42,11 +42,11 @@ Deno.test("kept report: a copy is halted since it was first said, until it goes 
 Deno.test("kept report: a copy that went with its volume counts for nothing", () => {
   const halted = { [follower]: { reason: "needs_bootstrap", generation: 1, since_millis: 7 } };
   const held = reportOf(100, { caught_up: [follower] });
-  const marked = markLostCopy(held, at, follower, 7);
+  const marked = markLostReplica(held, at, follower, 7);
   assertEquals<unknown>([marked.caught_up, marked.offsets, marked.halted], [[], {}, halted]);
   const reached = keepReport(marked, reportOf(0, { caught_up: [follower] }), at, [follower]);
   assertEquals<unknown>([reached.caught_up, reached.offsets, reached.halted], [[], {}, halted]);
-  const fresh = markLostCopy(undefined, at, follower, 7);
+  const fresh = markLostReplica(undefined, at, follower, 7);
   assertEquals<unknown>([fresh.halted, fresh.reported_at_millis], [halted, 0]);
 });
 

@@ -10,7 +10,7 @@ import { bareShardKey, shardKey } from "../state/metadata.ts";
 import type { Metadata } from "../state/metadata.ts";
 import { removalOf } from "../state/removed_members.ts";
 import { applySetting } from "../state/setting_commands.ts";
-import { isKeptOnDisk } from "../state/shard_commands.ts";
+import { isStoredOnDisk } from "../state/shard_commands.ts";
 
 /** More generations than a shard goes through between a backup and the loss of the cluster. */
 export const GENERATION_GAP = 1_000_000;
@@ -113,7 +113,7 @@ function reassign(
 ): ShardOutcome | null {
   const at = shardKey(before);
   const report = state.reports.get(at);
-  const isDurable = isKeptOnDisk(state, before);
+  const isDurable = isStoredOnDisk(state, before);
   if (!isDurable) {
     state.dropAssignment(before);
     return null;

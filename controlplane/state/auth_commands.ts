@@ -2,7 +2,7 @@
 // Rule: whether a caller may hand out a right is decided here, against the rules of this very
 // moment, so that no role can gain a right between the check and the write.
 
-import { needsClusterRight } from "../auth/providers/issuer_administration.ts";
+import { needsClusterPermission } from "../auth/providers/issuer_administration.ts";
 import { mayAssignRole, mayUnassignRole, mayWritePolicy } from "../auth/rbac_administration.ts";
 import { namesPrefix, parseObject, parseObjectOf } from "../auth/rbac_object.ts";
 import type { RbacObject } from "../auth/rbac_object.ts";
@@ -100,7 +100,9 @@ function putIssuer(
   const isElsewhere = state.issuers.entries().some(([key, other]) =>
     key !== at && other.issuer === issuer.issuer
   );
-  if (!may_take_over && needsClusterRight(issuer, state.issuers.get(at) ?? null, isElsewhere)) {
+  if (
+    !may_take_over && needsClusterPermission(issuer, state.issuers.get(at) ?? null, isElsewhere)
+  ) {
     throw new CommandRefused(
       "forbidden",
       "the issuer is already trusted: this requires an operator",

@@ -111,7 +111,7 @@ export function bareShardKey({ tenant_id, namespace, stream, shard, kind }: Shar
 }
 
 /** Changes that each feed keeps. No setting: members that kept other numbers would part. */
-const CHANGES_KEPT = 10_000;
+const RETAINED_CHANGES = 10_000;
 
 /** The state. */
 export class Metadata {
@@ -148,15 +148,15 @@ export class Metadata {
   readonly assignmentFeed: Feed<AssignmentChange>;
   readonly revocationFeed: Feed<RevocationChange>;
 
-  /** An empty state. `changesKept`: another number of changes, for tests. */
-  constructor(changesKept: number = CHANGES_KEPT) {
-    this.tenantFeed = new Feed(changesKept);
-    this.namespaceFeed = new Feed(changesKept);
-    this.streamFeed = new Feed(changesKept);
-    this.cacheFeed = new Feed(changesKept);
-    this.nodeFeed = new Feed(changesKept);
-    this.assignmentFeed = new Feed(changesKept);
-    this.revocationFeed = new Feed(changesKept);
+  /** An empty state. `retainedChanges`: another number of changes, for tests. */
+  constructor(retainedChanges: number = RETAINED_CHANGES) {
+    this.tenantFeed = new Feed(retainedChanges);
+    this.namespaceFeed = new Feed(retainedChanges);
+    this.streamFeed = new Feed(retainedChanges);
+    this.cacheFeed = new Feed(retainedChanges);
+    this.nodeFeed = new Feed(retainedChanges);
+    this.assignmentFeed = new Feed(retainedChanges);
+    this.revocationFeed = new Feed(retainedChanges);
   }
 
   /** Stores a stream and tells. */

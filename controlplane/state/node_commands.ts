@@ -4,11 +4,11 @@
 
 import type { Lifecycle, Node, NodeSpec, ShardAssignment } from "../model/records.ts";
 import type { Moment, NodeCommand } from "./command.ts";
-import { markLostCopy } from "../placement/stored_report.ts";
+import { markLostReplica } from "../placement/stored_report.ts";
 import { shardKey } from "./metadata.ts";
 import type { Metadata } from "./metadata.ts";
 import { CommandRefused } from "./command_refused.ts";
-import { isKeptOnDisk } from "./shard_commands.ts";
+import { isStoredOnDisk } from "./shard_commands.ts";
 import { checkNodeSpec } from "./node_spec.ts";
 
 /** What may follow what by request; `down` comes by silence and goes by registering. */
@@ -145,7 +145,7 @@ function register(
     },
   };
   state.putNode(node, known === undefined ? "registered" : "updated");
-  if (level >= 2) judgeCopies(state, node_id, before, nowMs);
+  if (level >= 2) checkReplicas(state, node_id, before, nowMs);
   else if (isOther) markLost(state, node_id, nowMs);
   return node;
 }
@@ -154,14 +154,14 @@ function register(
  * Which of the shards that name a broker have their copy in the directory that it came with. What
  * an assignment of an earlier release does not say was in the one that it had `before`.
  */
-function judgeCopies(
+function checkReplicas(
   state: Metadata,
   node_id: string,
   before: string | undefined,
   nowMs: number,
 ): void {
   const now = state.nodes.get(node_id)!.status.store_id;
-  for (const held of keptShardsOf(state, node_id)) {
+  for (const held of storedShardsOf(state, node_id)) {
     const at = shardKey(held);
     const store = held.stores?.[node_id] ?? before;
     if (store === undefined) continue;
@@ -169,7 +169,7 @@ function judgeCopies(
       state.assignments.set(at, { ...held, stores: { ...held.stores, [node_id]: store } });
     }
     const report = state.reports.get(at);
-    if (store !== now) state.reports.set(at, markLostCopy(report, held, node_id, nowMs));
+    if (store !== now) state.reports.set(at, markLostReplica(report, held, node_id, nowMs));
     else if (report?.halted[node_id]?.reason === "needs_bootstrap") {
       const { [node_id]: _, ...halted } = report.halted;
       state.reports.set(at, { ...report, halted });
@@ -177,18 +177,18 @@ function judgeCopies(
   }
 }
 
-function keptShardsOf(state: Metadata, node_id: string): ShardAssignment[] {
+function storedShardsOf(state: Metadata, node_id: string): ShardAssignment[] {
   return [...state.assignments.values()].filter((assignment) => {
     const { leader, replicas } = assignment;
-    return (leader === node_id || replicas.includes(node_id)) && isKeptOnDisk(state, assignment);
+    return (leader === node_id || replicas.includes(node_id)) && isStoredOnDisk(state, assignment);
   });
 }
 
 /** The broker came back without the records that it had: none of its copies counts. */
 function markLost(state: Metadata, node_id: string, nowMs: number): void {
-  for (const assignment of keptShardsOf(state, node_id)) {
+  for (const assignment of storedShardsOf(state, node_id)) {
     const at = shardKey(assignment);
-    state.reports.set(at, markLostCopy(state.reports.get(at), assignment, node_id, nowMs));
+    state.reports.set(at, markLostReplica(state.reports.get(at), assignment, node_id, nowMs));
   }
 }
 

@@ -105,7 +105,7 @@ export function putAssignment(
   }
   checkShape(state, wanted, held);
   const generation = (state.generations.get(at) ?? 0) + 1;
-  const isKept = level >= 2 && isKeptOnDisk(state, wanted);
+  const isKept = level >= 2 && isStoredOnDisk(state, wanted);
   const stores = isKept ? storesOf(state, wanted, write.is_anew ? undefined : held) : {};
   const assignment = { ...wanted, generation, ...stores };
   state.generations.set(at, generation);
@@ -115,7 +115,7 @@ export function putAssignment(
     state.reports.set(at, carrySettled(report, held, assignment));
   }
   // Another one may move now.
-  if (held !== undefined && isUnderWay(held) && !isUnderWay(assignment)) state.placementNews++;
+  if (held !== undefined && isInProgress(held) && !isInProgress(assignment)) state.placementNews++;
   const key = bareShardKey(wanted);
   const op = held === undefined ? "assigned" : "updated";
   state.assignmentFeed.add((seq) => ({ seq, op, key, assignment }));
@@ -123,7 +123,7 @@ export function putAssignment(
 }
 
 /** Whether brokers keep what a shard holds. */
-export function isKeptOnDisk(state: Metadata, key: ShardKey): boolean {
+export function isStoredOnDisk(state: Metadata, key: ShardKey): boolean {
   const { kind, tenant_id, namespace, stream } = key;
   return kind === "cache" ||
     state.streams.get(keyOf(tenant_id, namespace, stream))?.durable === true;
@@ -188,7 +188,7 @@ function stamped(
 }
 
 /** Brokers that came with another directory than the one with their copy. */
-function lostCopies(state: Metadata, { stores = {} }: ShardAssignment): string[] {
+function lostReplicas(state: Metadata, { stores = {} }: ShardAssignment): string[] {
   return Object.keys(stores).filter((node) =>
     state.nodes.get(node)?.status.store_id !== stores[node]
   );
@@ -206,13 +206,13 @@ function record(state: Metadata, node_id: string, report: ReplicaReport): Report
     const [before, now] = [held.leader_offset, report.leader_offset];
     if (before !== undefined && now !== undefined && now < before) return "stale";
   }
-  state.reports.set(at, keepReport(held, report, assignment, lostCopies(state, assignment)));
+  state.reports.set(at, keepReport(held, report, assignment, lostReplicas(state, assignment)));
   const cannotLead = Object.hasOwn(report.halted, node_id);
-  if (isUnderWay(assignment) || cannotLead) state.placementNews++;
+  if (isInProgress(assignment) || cannotLead) state.placementNews++;
   return "accepted";
 }
 
 /** Whether a shard moves, or its set changes. */
-function isUnderWay({ successor, joining, state }: ShardAssignment): boolean {
+function isInProgress({ successor, joining, state }: ShardAssignment): boolean {
   return successor !== undefined || joining !== undefined || state === "draining";
 }

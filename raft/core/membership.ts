@@ -124,7 +124,7 @@ export function settleMembership(state: MemberState): void {
     const staying = new Set(membersOf(configuration).map(({ id }) => id));
     for (const [id, peer] of peers) {
       // Whoever leaves is told that it is committed, so that it does not stand for election.
-      const told = peer.match >= configurationIndex && peer.toldCommit >= configurationIndex;
+      const told = peer.match >= configurationIndex && peer.sentCommit >= configurationIndex;
       const gone = nowMs - peer.heardMs >= timing.electionMaxMs;
       if (!staying.has(id) && (told || gone)) peers.delete(id);
     }

@@ -6,7 +6,7 @@ import type { Snapshot } from "./journal_record.ts";
 import type { AppendResponse } from "./messages.ts";
 
 /** Batches that may be under way to a follower whose log is known to agree. */
-const MAX_UNDER_WAY = 4;
+const MAX_INFLIGHT = 4;
 
 /** A snapshot on its way to a follower. */
 export interface SnapshotTransfer {
@@ -24,7 +24,7 @@ export class Progress {
   /** `probe`: where the logs part is being looked for, one message at a time. */
   state: "probe" | "replicate" | "snapshot" = "probe";
   /** Last index of every batch that is under way. */
-  underWay: number[] = [];
+  inflight: number[] = [];
   transfer: SnapshotTransfer | null = null;
   /** When anything of this term came from it. */
   heardMs: number;
@@ -33,7 +33,7 @@ export class Progress {
   /** The newest round in which its log agreed. */
   agreedRound = 0;
   /** The commit index that it was told last. */
-  toldCommit = 0;
+  sentCommit = 0;
   /** The journal that its answers are about; empty until the first one. */
   journalId = "";
   /** The newest level of commands that it knows; 1 until it says. */
@@ -51,29 +51,29 @@ export class Progress {
    * Whether a batch may be sent. One that is not `full` waits for the answer to the one before it:
    * until then more comes to it, and the follower's disk is busy anyway.
    */
-  hasRoom(full: boolean): boolean {
+  hasCapacity(full: boolean): boolean {
     if (this.state === "snapshot") return false;
-    const most = full && this.state === "replicate" ? MAX_UNDER_WAY : 1;
-    return this.underWay.length < most;
+    const most = full && this.state === "replicate" ? MAX_INFLIGHT : 1;
+    return this.inflight.length < most;
   }
 
   /** A batch that ends with `last` has been sent. */
   sent(last: number): void {
-    this.underWay.push(last);
+    this.inflight.push(last);
     if (this.state === "replicate") this.next = last + 1;
   }
 
   /** The follower's log agrees up to `index`. */
   matches(index: number): void {
     this.match = Math.max(this.match, index);
-    this.underWay = this.underWay.filter((last) => last > this.match);
+    this.inflight = this.inflight.filter((last) => last > this.match);
     const found = this.state === "probe"
       ? index >= this.next - 1
       : this.state === "snapshot" && this.match >= this.transfer!.snapshot.index;
     if (found) {
       this.state = "replicate";
       this.transfer = null;
-      this.underWay = [];
+      this.inflight = [];
       this.next = this.match + 1;
     } else if (this.state !== "snapshot") {
       this.next = Math.max(this.next, this.match + 1);
@@ -98,14 +98,14 @@ export class Progress {
   probe(next = this.match + 1): void {
     this.state = "probe";
     this.transfer = null;
-    this.underWay = [];
+    this.inflight = [];
     this.next = Math.max(next, this.match + 1);
   }
 
   /** The log no longer holds what the follower needs: it gets `snapshot`. */
   sendSnapshot(snapshot: Snapshot): void {
     this.state = "snapshot";
-    this.underWay = [];
+    this.inflight = [];
     this.transfer = { snapshot, offset: 0, sentMs: null };
   }
 

@@ -12,7 +12,7 @@ const MAX_OPEN_ENTRIES = 1024;
 const MAX_OPEN_BYTES = 16 * 1024 * 1024;
 
 /** Why a member does not take a proposal now. */
-export type Refusal =
+export type ProposalRefusal =
   /** Ask the leader. */
   | "not_leader"
   /** Another member is taking over. */
@@ -21,7 +21,7 @@ export type Refusal =
   | "busy";
 
 /** Puts a command into the log; its index, or why not. */
-export function propose(state: MemberState, command: Uint8Array): number | Refusal {
+export function propose(state: MemberState, command: Uint8Array): number | ProposalRefusal {
   const { leadership, log, commit } = state;
   if (leadership === null) return "not_leader";
   if (leadership.transfer !== null) return "transferring";

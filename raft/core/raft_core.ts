@@ -15,7 +15,7 @@ import type { Message } from "./messages.ts";
 import { Outbox } from "./outbox.ts";
 import type { Write } from "./outbox.ts";
 import { propose } from "./proposing.ts";
-import type { Refusal } from "./proposing.ts";
+import type { ProposalRefusal } from "./proposing.ts";
 import { expireReads, onReadRequest, onReadResponse, read, settleReads } from "./reading.ts";
 import { askForTarget, beginRejoin, mustBeQuiet, onTarget, settleRejoin } from "./rejoin.ts";
 import { beginRound, feed, MESSAGE_LIMITS } from "./replicating.ts";
@@ -188,7 +188,7 @@ export class RaftCore {
   }
 
   /** Puts a command into the log; its index, or why not. It is sent with the next `take`. */
-  propose(command: Uint8Array): number | Refusal {
+  propose(command: Uint8Array): number | ProposalRefusal {
     return propose(this.#state, command);
   }
 

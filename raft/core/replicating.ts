@@ -25,17 +25,19 @@ export function beginRound(state: MemberState): void {
 /** Sends `id` whatever it may get now. */
 export function feed(state: MemberState, id: MemberId, progress: Progress): void {
   const { log: { last }, limits } = state;
-  while (progress.next <= last && progress.hasRoom(last - progress.next >= limits.entries - 1)) {
+  while (
+    progress.next <= last && progress.hasCapacity(last - progress.next >= limits.entries - 1)
+  ) {
     sendBatch(state, id, progress);
   }
   if (progress.state === "snapshot") sendPiece(state, id, progress);
-  const idle = progress.underWay.length === 0 && progress.state === "replicate";
-  if (idle && progress.toldCommit < state.commit) heartbeat(state, id, progress);
+  const idle = progress.inflight.length === 0 && progress.state === "replicate";
+  if (idle && progress.sentCommit < state.commit) heartbeat(state, id, progress);
 }
 
 function heartbeat(state: MemberState, id: MemberId, progress: Progress): void {
   if (progress.state === "probe") {
-    progress.underWay = [];
+    progress.inflight = [];
     return sendBatch(state, id, progress);
   }
   // Of a follower that waits for a snapshot nothing is known: the heartbeat claims nothing.
@@ -63,7 +65,7 @@ function sendAppend(
   const prevTerm = log.termAt(prevIndex) ?? 0;
   const { round } = leadership!;
   send(state, id, { kind: "append_request", prevIndex, prevTerm, entries, commit, round });
-  progress.toldCommit = commit;
+  progress.sentCommit = commit;
 }
 
 function sendPiece(state: MemberState, id: MemberId, { transfer }: Progress): void {

@@ -119,8 +119,8 @@ function foldSnapshot(state: JournalState, snapshot: SnapshotReference): Journal
   const { before, entries } = state;
   const { index, term } = snapshot;
   if (index < (state.snapshot?.index ?? 0)) return state;
-  const goesOn = index <= before.index || entries[index - before.index - 1]?.term === term;
-  if (goesOn) return { ...state, snapshot };
+  const continues = index <= before.index || entries[index - before.index - 1]?.term === term;
+  if (continues) return { ...state, snapshot };
   return { ...state, snapshot, before: { index, term }, entries: [] };
 }
 

@@ -40,7 +40,7 @@ const HEAD_BYTES = 2;
 const PREFIX_BYTES = 4;
 const FIRST_BYTES = 1024;
 /** A buffer that one large append made larger is not kept. */
-const KEPT_BYTES = 1024 * 1024;
+const RETAINED_BYTES = 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** The byte of each kind, and the bytes of a payload before its field of any size. */
@@ -78,7 +78,7 @@ export class RecordBatch {
   /** Makes room for the next append. */
   clear(): void {
     this.#length = this.#count = 0;
-    if (this.#bytes.length > KEPT_BYTES) this.#replace(new Uint8Array(FIRST_BYTES));
+    if (this.#bytes.length > RETAINED_BYTES) this.#replace(new Uint8Array(FIRST_BYTES));
   }
 
   /** Adds a record behind the others. */

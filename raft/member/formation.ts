@@ -26,7 +26,7 @@ export type InitialState = "new" | "existing";
  * `patient` one founds with everybody, so that nobody has to join right after; else a majority is
  * enough.
  */
-export function judgeStandings(
+export function classifyMembers(
   standings: readonly (Standing | null)[],
   initial: InitialState,
   patient: boolean,

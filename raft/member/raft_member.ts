@@ -18,7 +18,7 @@ import type { PeerAnswer } from "../peers/requests.ts";
 import { RaftError } from "../raft_error.ts";
 import { Replica } from "../replica.ts";
 import { pause, within } from "./deadline.ts";
-import { foundingRecords, judgeStandings } from "./formation.ts";
+import { classifyMembers, foundingRecords } from "./formation.ts";
 import type { Standing } from "./formation.ts";
 import { ENVELOPE_BYTES } from "../machine/envelope.ts";
 import { MemberCounters, timed } from "./member_counters.ts";
@@ -321,14 +321,14 @@ export class RaftMember {
     const { members, memberId, initialState, clusterId, foundsWithAll = false } = settings;
     const others = members.filter(({ id }) => id !== memberId);
     for (let asked = 0; !this.#closed; asked++) {
-      const standings = await Promise.all(others.map(({ id }) => this.#standingOf(id)));
+      const standings = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
       // A sole founder has nobody to ask, so it listens for a group that has grown around it.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < PATIENCE || this.#isExpected);
       const verdict = isListening
         ? "wait"
-        : judgeStandings(standings, initialState, foundsWithAll || asked < PATIENCE);
+        : classifyMembers(standings, initialState, foundsWithAll || asked < PATIENCE);
       if (verdict === "found") await this.#journal.write(foundingRecords(clusterId, members));
       if (verdict !== "wait") {
         tell(verdict === "found" ? "group_founded" : "group_joined", { memberId });
@@ -365,7 +365,7 @@ export class RaftMember {
     }
   }
 
-  async #standingOf(id: MemberId): Promise<Standing | null> {
+  async #conditionOf(id: MemberId): Promise<Standing | null> {
     const answer = await this.request(id, "standing", new Uint8Array(0));
     if (answer?.status !== 200) return null;
     return JSON.parse(new TextDecoder().decode(answer.body)) as Standing;

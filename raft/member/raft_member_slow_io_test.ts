@@ -193,14 +193,14 @@ for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
     for (let at = 1; at <= writes; at++) await members[leader - 1]!.write(put("count", `${at}`));
     follower.disk = copy;
     const restored = await group.start(follower.id);
-    const isLevel = () => follower.machine.get("count") === `${writes}`;
+    const isInSync = () => follower.machine.get("count") === `${writes}`;
     // It catches up faster than anybody polls: it is asked whenever it touches its disk.
     const said = new Set<string | null>();
     copy.beforeOperation = () => {
-      if (!isLevel()) said.add(restored.notReady);
+      if (!isInSync()) said.add(restored.notReady);
     };
     await ready([restored]);
-    assert(isLevel());
+    assert(isInSync());
     assert(said.has("the member lags behind") && !said.has(null), JSON.stringify([...said]));
   });
 }

@@ -9,7 +9,7 @@ import type { MemberId } from "../core/entry.ts";
 import type { Snapshot } from "../core/journal_record.ts";
 import type { Message } from "../core/messages.ts";
 import type { Write } from "../core/outbox.ts";
-import type { Refusal } from "../core/proposing.ts";
+import type { ProposalRefusal } from "../core/proposing.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { Outcome, Replica } from "../replica.ts";
 import { timed } from "./member_counters.ts";
@@ -84,7 +84,7 @@ export class ReplicaLoop {
   }
 
   /** Puts a sealed command into the log; what became of it, or why it is not there. */
-  propose(sealed: Uint8Array): Promise<Outcome> | Refusal | "upgrade_in_progress" {
+  propose(sealed: Uint8Array): Promise<Outcome> | ProposalRefusal | "upgrade_in_progress" {
     const { promise, ticket } = this.#ticket();
     const refusal = this.#do(() => this.replica.propose(ticket, sealed, this.#options.wallMs()));
     if (refusal === null) return promise;

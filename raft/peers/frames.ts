@@ -22,7 +22,7 @@ const HEAD_BYTES = 5;
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 
 /** Puts frames together from the pieces in which a connection brings them. */
-export class FrameReader {
+export class RaftFrameReader {
   readonly #head = new Uint8Array(HEAD_BYTES);
   #headBytes = 0;
   #payload: Uint8Array | null = null;

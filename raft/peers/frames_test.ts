@@ -4,7 +4,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { RaftError } from "../raft_error.ts";
 import { ByteWriter } from "./byte_writer.ts";
-import { FrameKind, FrameReader, MAX_FRAME_BYTES } from "./frames.ts";
+import { FrameKind, MAX_FRAME_BYTES, RaftFrameReader } from "./frames.ts";
 import type { Frame } from "./frames.ts";
 import { writeFrame } from "./requests.ts";
 
@@ -29,23 +29,23 @@ function head(length: number, kind: number): Uint8Array {
 }
 
 Deno.test("several frames in one piece, the last one without a payload", () => {
-  assertEquals([...new FrameReader().push(encode(FRAMES))], FRAMES);
+  assertEquals([...new RaftFrameReader().push(encode(FRAMES))], FRAMES);
 });
 
 Deno.test("frames that are cut anywhere come together", () => {
   const bytes = encode(FRAMES);
   for (let cut = 0; cut <= bytes.length; cut++) {
-    const reader = new FrameReader();
+    const reader = new RaftFrameReader();
     const first = [...reader.push(bytes.subarray(0, cut))];
     assertEquals([...first, ...reader.push(bytes.subarray(cut))], FRAMES, `cut at ${cut}`);
   }
-  const reader = new FrameReader();
+  const reader = new RaftFrameReader();
   const single = [...bytes].flatMap((byte) => [...reader.push(new Uint8Array([byte]))]);
   assertEquals(single, FRAMES);
 });
 
 Deno.test("a frame is there as soon as its last byte is", () => {
-  const reader = new FrameReader();
+  const reader = new RaftFrameReader();
   assertEquals([...reader.push(head(0, FrameKind.request))].length, 1);
   assertEquals([...reader.push(head(1, FrameKind.request))].length, 0);
   assertEquals([...reader.push(new Uint8Array(1))].length, 1);
@@ -53,15 +53,18 @@ Deno.test("a frame is there as soon as its last byte is", () => {
 
 Deno.test("a payload is memory of its own", () => {
   const bytes = encode(FRAMES.slice(0, 1));
-  const [frame] = new FrameReader().push(bytes);
+  const [frame] = new RaftFrameReader().push(bytes);
   bytes.fill(0xFF);
   assertEquals(frame, FRAMES[0]);
 });
 
 Deno.test("a length beyond the bound and an unknown kind are refused with the head", () => {
   for (const [length, kind] of [[MAX_FRAME_BYTES + 1, 0], [2 ** 32 - 1, 1], [0, 3], [9, 255]]) {
-    const error = assertThrows(() => [...new FrameReader().push(head(length!, kind!))], RaftError);
+    const error = assertThrows(
+      () => [...new RaftFrameReader().push(head(length!, kind!))],
+      RaftError,
+    );
     assertEquals(error.code, "corrupt");
   }
-  assertEquals([...new FrameReader().push(head(MAX_FRAME_BYTES, 2))], []);
+  assertEquals([...new RaftFrameReader().push(head(MAX_FRAME_BYTES, 2))], []);
 });

@@ -8,7 +8,7 @@ import type { Socket } from "node:net";
 import type { Message } from "../core/messages.ts";
 import { RaftError } from "../raft_error.ts";
 import { ByteWriter } from "./byte_writer.ts";
-import { FrameKind, FrameReader } from "./frames.ts";
+import { FrameKind, RaftFrameReader } from "./frames.ts";
 import { encodeMessage } from "./message_codec.ts";
 import { decodeAnswer, encodeRequest, writeFrame } from "./requests.ts";
 import type { PeerAnswer } from "./requests.ts";
@@ -144,7 +144,7 @@ export class PeerLink {
     socket.on("close", ended);
     socket.on("end", ended);
     socket.setNoDelay(true);
-    const frames = new FrameReader();
+    const frames = new RaftFrameReader();
     socket.on("data", (piece: Uint8Array) => {
       try {
         for (const { payload } of frames.push(piece)) {

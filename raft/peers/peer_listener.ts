@@ -12,7 +12,7 @@ import type { MemberId } from "../core/entry.ts";
 import { PeerHeader, refuse } from "./access.ts";
 import type { AccessReason, Headers, PeerIdentity } from "./access.ts";
 import { ByteWriter } from "./byte_writer.ts";
-import { FrameKind, FrameReader, MAX_FRAME_BYTES } from "./frames.ts";
+import { FrameKind, MAX_FRAME_BYTES, RaftFrameReader } from "./frames.ts";
 import type { Frame } from "./frames.ts";
 import { decodeMessage } from "./message_codec.ts";
 import type { PeerTls } from "./peer_link.ts";
@@ -120,7 +120,7 @@ export class PeerListener {
       bytes += length;
       if (bytes > MAX_BODY_BYTES && this.#options.tls !== null) request.destroy();
     });
-    const answer = this.#turnAway(request.socket, request.headers, false) ??
+    const answer = this.#reject(request.socket, request.headers, false) ??
       await this.#ask(request);
     response.writeHead(answer.status, { "content-type": "application/json" });
     response.end(answer.body);
@@ -152,7 +152,7 @@ export class PeerListener {
     }
   }
 
-  #turnAway(socket: Socket, headers: Headers, member: boolean): PeerAnswer | null {
+  #reject(socket: Socket, headers: Headers, member: boolean): PeerAnswer | null {
     const refusal = refuse(headers, this.#options.identity, member);
     if (refusal === null) {
       clearTimeout(this.#deadlines.get(endsOf(socket)));
@@ -169,7 +169,7 @@ export class PeerListener {
     // A half that is open would stay so for ever.
     socket.on("end", end);
     socket.setTimeout(IDLE_MS, end);
-    const refusal = this.#turnAway(socket, headers, true);
+    const refusal = this.#reject(socket, headers, true);
     if (refusal !== null) {
       socket.end(`HTTP/1.1 ${refusal.status} Refused\r\nContent-Length: 0\r\n\r\n`, end);
       return;
@@ -179,7 +179,7 @@ export class PeerListener {
     );
     socket.setNoDelay(true);
     const from = Number(headers[PeerHeader.from]);
-    const frames = new FrameReader();
+    const frames = new RaftFrameReader();
     const writer = new ByteWriter();
     const receive = (piece: Uint8Array) => {
       try {

@@ -25,10 +25,10 @@ export interface Credentials extends KeyPair {
 }
 
 /** How long a connection may take to agree on a secret, and stay without a request. */
-export type Patience = Readonly<Record<"handshakeMs" | "idleMs", number>>;
+export type ListenerTimeouts = Readonly<Record<"handshakeMs" | "idleMs", number>>;
 
 /** Load balancers use an idle connection again for up to a minute. */
-const PATIENCE: Patience = { handshakeMs: 10_000, idleMs: 75_000 };
+const PATIENCE: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
 
 /** Fits the largest token that a control plane issues (22 KiB) beside the headers of proxies. */
 const MAX_HEADER_BYTES = 64 * 1024;
@@ -54,8 +54,8 @@ export class Listener {
   #answering = 0;
   #isStopping = false;
 
-  private constructor(answer: Answer, credentials: Credentials | null, patience: Patience) {
-    const { handshakeMs, idleMs } = patience;
+  private constructor(answer: Answer, credentials: Credentials | null, timeouts: ListenerTimeouts) {
+    const { handshakeMs, idleMs } = timeouts;
     const ca = credentials?.ca;
     const asks = ca !== undefined;
     this.#authority = asks ? { ca } : {};
@@ -94,9 +94,9 @@ export class Listener {
     address: { readonly hostname: string; readonly port: number },
     answer: Answer,
     credentials: Credentials | null = null,
-    patience: Partial<Patience> = {},
+    timeouts: Partial<ListenerTimeouts> = {},
   ): Promise<Listener> {
-    const listener = new Listener(answer, credentials, { ...PATIENCE, ...patience });
+    const listener = new Listener(answer, credentials, { ...PATIENCE, ...timeouts });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     // Stays: a later error, as of a process without free descriptors, must not end the process.
     listener.#server.on("error", reject);

@@ -9,7 +9,7 @@ import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
 /** Files that stay open without need. */
 const OPEN_FILES = 512;
 /** Files that are looked at for one that can rest, whenever another wakes. */
-const MOST_LOOKS = 16;
+const MAX_LOOKS = 16;
 
 /** A disk with a bounded number of files open for writing; what they cost at rest is an object. */
 export class RestingFiles implements Disk {
@@ -42,7 +42,7 @@ export class RestingFiles implements Disk {
   /** A file was opened: others may have to rest for it. */
   woke(file: RestingFile): void {
     this.#awake.add(file);
-    this.#restOthers(file, MOST_LOOKS);
+    this.#restOthers(file, MAX_LOOKS);
   }
 
   /** Opens a file of the disk, in place of others if need be. */
@@ -79,8 +79,8 @@ export class RestingFiles implements Disk {
     return this.#awake.size < size;
   }
 
-  #restOthers(file: RestingFile | null, mostLooks: number): void {
-    for (let looks = 0; this.#awake.size > this.limit && looks < mostLooks; looks++) {
+  #restOthers(file: RestingFile | null, maxLooks: number): void {
+    for (let looks = 0; this.#awake.size > this.limit && looks < maxLooks; looks++) {
       const [oldest] = this.#awake as Iterable<RestingFile> as [RestingFile];
       this.#awake.delete(oldest);
       // Who was used since it was looked at last goes to the end of the row once more.

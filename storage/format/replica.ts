@@ -12,7 +12,7 @@ const VERSION = 1;
 const REPLICA_BYTES = 28;
 
 /** What a replica has promised. A shard without the file is at `{ generation: 0, commit: 0 }`. */
-export interface Replica {
+export interface ReplicaState {
   /** Highest leadership generation accepted, 0 to 2^53 - 1. */
   readonly generation: number;
   /** One past the last record known to be on a majority, 0 to 2^53 - 1. */
@@ -20,7 +20,7 @@ export interface Replica {
 }
 
 /** The bytes of the file. */
-export function encodeReplica({ generation, commit }: Replica): Uint8Array {
+export function encodeReplica({ generation, commit }: ReplicaState): Uint8Array {
   const bytes = new Uint8Array(REPLICA_BYTES);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, MAGIC);
@@ -35,7 +35,7 @@ export function encodeReplica({ generation, commit }: Replica): Uint8Array {
  * Reads the file; `null` when it cannot be believed: another size, magic or version, a checksum
  * that fails, or a number above 2^53 - 1. The caller then refuses to open the shard.
  */
-export function decodeReplica(bytes: Uint8Array): Replica | null {
+export function decodeReplica(bytes: Uint8Array): ReplicaState | null {
   if (bytes.length !== REPLICA_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, REPLICA_BYTES);
   if (view.getUint32(0) !== MAGIC || view.getUint16(4) !== VERSION) return null;

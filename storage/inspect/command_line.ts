@@ -33,7 +33,7 @@ export type Command =
     readonly directory: string;
     readonly json: boolean;
     readonly apply: boolean;
-    readonly isLastCopy: boolean;
+    readonly isLastReplica: boolean;
   };
 
 /** Understands `log VERB DIR ...`, DIR taken from `here` on, or says what is wrong. */
@@ -71,18 +71,18 @@ export function parseCommand(
   }
   const { json, yes, from, until, limit } = values;
   const dryRun = values["dry-run"];
-  const isLastCopy = values["last-copy"];
+  const isLastReplica = values["last-copy"];
   if (verb !== "dump" && (from ?? until ?? limit) !== undefined) {
     return { problem: `${verb} takes no --from, --until or --limit` };
   }
-  if (verb !== "repair" && (yes || dryRun || isLastCopy)) {
+  if (verb !== "repair" && (yes || dryRun || isLastReplica)) {
     return { problem: `${verb} takes no --yes, --dry-run or --last-copy` };
   }
   const directory = resolve(here, path);
   if (verb === "verify") return { verb, directory, json };
   if (verb === "repair") {
     if (yes === dryRun) return { problem: "repair takes one of --dry-run and --yes" };
-    return { verb, directory, json, apply: yes, isLastCopy };
+    return { verb, directory, json, apply: yes, isLastReplica };
   }
   const range = rangeOf({ from, until, limit });
   return "problem" in range ? range : { verb, directory, json, range };

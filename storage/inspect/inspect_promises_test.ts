@@ -65,7 +65,7 @@ async function hold(
     settings: DEFAULT_LOG_SETTINGS,
     nowMicros: () => 1,
     owner: "test",
-    isLastCopy: false,
+    isLastReplica: false,
   });
   const after = await inspectLog(disk, directory, DEFAULT_LOG_SETTINGS);
   assertEquals([after.damage, after.repairs, after.missing], [[], [], null], what);

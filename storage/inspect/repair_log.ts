@@ -19,7 +19,7 @@ import { salvageLog } from "./salvage_log.ts";
 import { planSalvage } from "./salvage_plan.ts";
 import type { LostRecords, SalvagePlan } from "./salvage_plan.ts";
 
-const WAIT_FOR_COPY =
+const WAIT_FOR_REPLICA =
   "other brokers have replicas of this log: start the broker, which rebuilds it from them; use " +
   "--last-copy if no other replica is left";
 
@@ -34,7 +34,7 @@ export interface RepairRequest {
   /** Written into the lock file. */
   readonly owner: string;
   /** No other broker has a copy of it. */
-  readonly isLastCopy: boolean;
+  readonly isLastReplica: boolean;
 }
 
 /** What a repair did. */
@@ -76,8 +76,8 @@ export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
   try {
     const salvage = await salvageOf(disk, await inspectLog(disk, directory, settings));
     if (salvage !== null) {
-      if (!request.isLastCopy && disk.fileSize(`${directory}/${REPLICA_FILE}`) !== null) {
-        throw new StorageError("corruption", WAIT_FOR_COPY);
+      if (!request.isLastReplica && disk.fileSize(`${directory}/${REPLICA_FILE}`) !== null) {
+        throw new StorageError("corruption", WAIT_FOR_REPLICA);
       }
       await salvageLog(disk, directory, salvage, request.nowMicros());
     }

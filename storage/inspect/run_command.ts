@@ -132,10 +132,10 @@ async function planRepair(
 
 async function repair(
   host: CommandHost,
-  { directory, json, isLastCopy }: Verb<"repair">,
+  { directory, json, isLastReplica }: Verb<"repair">,
 ): Promise<ExitCode> {
   checkLog(host, directory);
-  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastCopy });
+  const result = await repairLog({ ...host, directory, settings: SETTINGS, isLastReplica });
   const inspection = await inspectLog(host.disk, directory, SETTINGS);
   if (json) {
     host.out(document({ ...result, after: inspection }));

@@ -12,7 +12,7 @@ import { StorageError } from "../storage_error.ts";
 import { SegmentWalk } from "./segment_walk.ts";
 
 /** Most offsets in a row that can be filled: each takes 36 bytes. */
-const MOST_LOST = 2 ** 24;
+const MAX_LOST = 2 ** 24;
 
 /** Records that are given up, by their offsets. */
 export interface LostRecords {
@@ -129,7 +129,7 @@ class SegmentSalvage {
   }
 
   #lose(from: number, until: number): void {
-    if (until - from > MOST_LOST) {
+    if (until - from > MAX_LOST) {
       throw new StorageError(
         "corruption",
         `offsets ${from} to ${until} are missing: too many to repair`,
@@ -146,7 +146,7 @@ class SegmentSalvage {
     const { file, length } = this;
     const window = new FileWindow(file, length);
     const cursor = new RecordCursor();
-    const most = least === null ? Infinity : least + MOST_LOST;
+    const most = least === null ? Infinity : least + MAX_LOST;
     for (let position = from; position + RECORD_HEADER_BYTES <= length; position++) {
       if (!window.holds(position, RECORD_HEADER_BYTES)) {
         await window.load(position, RECORD_HEADER_BYTES);

@@ -3,7 +3,7 @@
 // larger than that gets a buffer of its own.
 
 const FIRST_BYTES = 64 * 1024;
-const KEPT_BYTES = 4 * 1024 * 1024;
+const RETAINED_BYTES = 4 * 1024 * 1024;
 
 /** Bytes to encode into. */
 export interface EncodeSpace {
@@ -17,7 +17,7 @@ export class EncodeBuffer {
 
   /** Space of at least `size` bytes. */
   take(size: number): EncodeSpace {
-    if (size > KEPT_BYTES) return space(size);
+    if (size > RETAINED_BYTES) return space(size);
     let kept = this.#kept?.bytes.length ?? FIRST_BYTES;
     while (kept < size) kept *= 2;
     if (this.#kept?.bytes.length !== kept) this.#kept = space(kept);

@@ -4,7 +4,7 @@
 // waited when it began.
 
 import { StorageError } from "../storage_error.ts";
-import type { SyncPace } from "./inline_sync_policy.ts";
+import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
 
 interface Waiter {
   readonly target: number;
@@ -21,7 +21,7 @@ export class GroupCommit {
   failure: StorageError | null = null;
 
   readonly #flush: (isForOne: boolean) => Promise<number>;
-  readonly #pace: SyncPace | undefined;
+  readonly #pace: InlineSyncPolicy | undefined;
   #waiters: Waiter[] = [];
   #running: Promise<void> | null = null;
 
@@ -33,7 +33,7 @@ export class GroupCommit {
   constructor(
     durable: number,
     flush: (isForOne: boolean) => Promise<number>,
-    pace?: SyncPace,
+    pace?: InlineSyncPolicy,
   ) {
     this.durable = durable;
     this.#flush = flush;

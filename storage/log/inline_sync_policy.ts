@@ -10,7 +10,7 @@ const SLOW_MICROS = 8000;
 const QUICK_FLUSHES = { least: 4, most: 128 };
 
 /** What the logs of one disk know of its pace. */
-export class SyncPace {
+export class InlineSyncPolicy {
   /** Logs that are being flushed or about to be. */
   #logs = 0;
   #quick = 0;

@@ -145,8 +145,8 @@ export function readRun(state: LogState, start: number, limits: ReadLimits): Pro
       const run = collector.finish();
       runs.push(run);
       bytes -= run.body.length + run.extensionBytes;
-      const goesOn = next === end && next < Math.min(limits.until ?? Infinity, state.readable);
-      if (!goesOn || bytes <= 0) return { records: RecordRun.join(runs), next };
+      const continues = next === end && next < Math.min(limits.until ?? Infinity, state.readable);
+      if (!continues || bytes <= 0) return { records: RecordRun.join(runs), next };
     }
   });
 }

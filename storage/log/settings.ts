@@ -8,7 +8,7 @@ import { StorageError } from "../storage_error.ts";
 import type { EncodeBuffer } from "./encode_buffer.ts";
 import type { OpenSegments } from "./open_segments.ts";
 import type { StorageCounters } from "./storage_counters.ts";
-import type { SyncPace } from "./inline_sync_policy.ts";
+import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
 
 /** When written bytes are made to reach the device (spec/storage.md §8.1). */
 export type FsyncMode = "none" | "periodic" | "on_commit";
@@ -58,7 +58,7 @@ export interface LogEnvironment {
   readonly openSegments: OpenSegments;
   readonly counters: StorageCounters;
   /** Shared by the logs of one disk; absent: no flush holds up the turn that asks for it. */
-  readonly pace?: SyncPace;
+  readonly pace?: InlineSyncPolicy;
   /** What `checkSpace` asks; absent: the log may use the reserve. */
   readonly reserve?: DiskReserve;
   /** Plans of directories that nobody has changed since, by path; each is used once. */

@@ -6,7 +6,7 @@
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 import type { OrderedWrites } from "./ordered_writes.ts";
-import type { Pace } from "./throttle.ts";
+import type { Throttle } from "./throttle.ts";
 
 /** A log is compacted when it holds more than this many times its live bytes. */
 const WASTE_FACTOR = 4;
@@ -37,7 +37,7 @@ export interface Compactable {
 
 /** What the compactions of one broker share. */
 export interface CompactionEnvironment {
-  readonly pace: Pace;
+  readonly pace: Throttle;
   /** Told why a pass of the log called `label` failed; it is tried again when the log has grown. */
   readonly onCompactionFailed: (label: string, error: unknown) => void;
   /** Compact logs larger than this; by default what spec/storage.md §14.1 says. */

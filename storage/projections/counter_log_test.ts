@@ -5,7 +5,7 @@ import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { StorageError } from "../storage_error.ts";
 import { LogStore } from "../store.ts";
 import { CounterLog } from "./counter_log.ts";
-import { Pace } from "./throttle.ts";
+import { Throttle } from "./throttle.ts";
 
 const KEY = { tenant: "t1", namespace: "default", name: "hits", shard: 0 };
 
@@ -17,7 +17,7 @@ async function open(disk: SimulatedDisk): Promise<{ counters: CounterLog; store:
     nowMicros: () => 1,
     owner: "test",
   });
-  const pace = new Pace(0, () => 0, () => Promise.resolve());
+  const pace = new Throttle(0, () => 0, () => Promise.resolve());
   const log = await store.openLog("counters", KEY);
   const onCompactionFailed = (_label: string, error: unknown): never => {
     throw error;

@@ -11,7 +11,7 @@ const MAX_BATCH_RECORDS = 1024;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
 /** Says when what is in a log is kept. */
-export interface LogKeeper {
+export interface LogCommitter {
   /** Resolves when everything below `next` is. @throws {StorageError} nobody can say */
   commit(staged: Pick<StagedAppend, "next">): Promise<void>;
   /**
@@ -21,8 +21,8 @@ export interface LogKeeper {
   secure(next: number): Promise<void>;
 }
 
-/** The keeper of a log that has no copies. */
-export function ownKeeper(log: SegmentLog): LogKeeper {
+/** The committer of a log that has no copies. */
+export function localCommitter(log: SegmentLog): LogCommitter {
   return {
     commit: (staged) => log.commit(staged),
     secure: async () => void await log.flush(),
@@ -63,7 +63,7 @@ export class OrderedWrites {
 
   readonly #log: SegmentLog;
   readonly #onApplied: () => void;
-  #keeper: LogKeeper;
+  #committer: LogCommitter;
   #gathered: Write[] = [];
   /** In the log and not applied, oldest first. */
   #batches: Batch[] = [];
@@ -76,18 +76,20 @@ export class OrderedWrites {
     this.#log = log;
     this.applied = log.tail;
     this.#onApplied = onApplied;
-    this.#keeper = ownKeeper(log);
+    this.#committer = localCommitter(log);
   }
 
-  /** The log has been applied as far as it goes; from now on `keeper` says when writes are kept. */
-  begin(keeper: LogKeeper): void {
-    this.#keeper = keeper;
+  /**
+   * The log has been applied as far as it goes; from now on `committer` says when writes are kept.
+   */
+  begin(committer: LogCommitter): void {
+    this.#committer = committer;
     if (this.#batches.length === 0) this.applied = this.#log.tail;
   }
 
   /** Resolves when what is in the log stays whoever goes on from it. @throws {StorageError} */
   secure(): Promise<void> {
-    return this.#keeper.secure(this.#log.tail);
+    return this.#committer.secure(this.#log.tail);
   }
 
   /** Resolves when everything that was submitted before has its outcome. */
@@ -189,7 +191,7 @@ export class OrderedWrites {
 
   #commit(batch: Batch): void {
     this.#batches.push(batch);
-    this.#keeper.commit({ next: batch.first + batch.writes.length }).then(() => {
+    this.#committer.commit({ next: batch.first + batch.writes.length }).then(() => {
       batch.kept = true;
       this.#apply();
     }, (error) => this.#lost(error));

@@ -4,8 +4,8 @@
 import type { SegmentLog } from "../log/segment_log.ts";
 import { Compactor } from "./compactor.ts";
 import type { Compactable, CompactionEnvironment } from "./compactor.ts";
-import { OrderedWrites, ownKeeper } from "./ordered_writes.ts";
-import type { LogKeeper } from "./ordered_writes.ts";
+import { localCommitter, OrderedWrites } from "./ordered_writes.ts";
+import type { LogCommitter } from "./ordered_writes.ts";
 import { Replay } from "./replay.ts";
 import type { Replayed } from "./replay.ts";
 
@@ -46,16 +46,16 @@ export class Projection {
   }
 
   /**
-   * Reads the rest, unless it has. From now on nobody else appends, and `keeper` says when writes
-   * are kept, the log itself where it has no copies. @throws {StorageError}
+   * Reads the rest, unless it has. From now on nobody else appends, and `committer` says when
+   * writes are kept, the log itself where it has no copies. @throws {StorageError}
    */
-  async begin(keeper: LogKeeper = ownKeeper(this.#log)): Promise<void> {
+  async begin(committer: LogCommitter = localCommitter(this.#log)): Promise<void> {
     if (!this.#isBegun) {
       await this.#replay.catchUp(this.#log.tail);
       this.compactor.begin();
     }
     this.#isBegun = true;
-    this.writes.begin(keeper);
+    this.writes.begin(committer);
     this.#consider();
   }
 

@@ -2,7 +2,7 @@
 // store (spec/storage.md §14.2), so that background work leaves the disk to those who wait for it.
 
 /** An allowance that is spent as it accrues. */
-export class Pace {
+export class Throttle {
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
   readonly #sleep: (ms: number, signal: AbortSignal) => Promise<void>;

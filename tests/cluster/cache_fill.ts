@@ -1,7 +1,7 @@
 // For `cache_memory_test.ts`: fills a durable cache with keys that expire, and
 // prints the bytes of heap and buffers that a key takes beyond the key and its value.
 
-import { CacheLog, LogStore, Pace, RealDisk, ValueMemory } from "@felix/storage";
+import { CacheLog, LogStore, RealDisk, Throttle, ValueMemory } from "@felix/storage";
 import { collectGarbage } from "../support/collect_garbage.ts";
 import { print } from "../support/print.ts";
 import { temporaryFolder } from "../support/temporary_folder.ts";
@@ -35,7 +35,7 @@ const store = await LogStore.open({ disk, root: folder.path, nowMicros, owner: "
 const shard = { tenant: "t1", namespace: "default", name: "sessions", shard: 0 };
 const cache = await CacheLog.open(await store.openLog("caches", shard), {
   values: new ValueMemory(2 ** 30),
-  pace: new Pace(0, () => 0, () => Promise.resolve()),
+  pace: new Throttle(0, () => 0, () => Promise.resolve()),
   nowMs: Date.now,
   onCompactionFailed: (label, error) => print(`${label}: ${error}`),
 });

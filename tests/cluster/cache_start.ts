@@ -1,7 +1,7 @@
 // Measures the time from starting a broker process to its first answer from a large cache:
 // `deno run -A tests/cluster/cache_start.ts [KEYS]`, with and without the index snapshot.
 
-import { CacheLog, LogStore, Pace, RealDisk, ValueMemory } from "@felix/storage";
+import { CacheLog, LogStore, RealDisk, Throttle, ValueMemory } from "@felix/storage";
 import { connectTo } from "../support/dev_client.ts";
 import { print } from "../support/print.ts";
 import { DevBroker } from "../support/servers.ts";
@@ -15,7 +15,7 @@ async function fill(root: string): Promise<void> {
   const shard = { tenant: "t1", namespace: "default", name: "sessions", shard: 0 };
   const cache = await CacheLog.open(await store.openLog("caches", shard), {
     values: new ValueMemory(0),
-    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    pace: new Throttle(0, () => 0, () => Promise.resolve()),
     nowMs: Date.now,
     onCompactionFailed: (label, error) => print(`${label}: ${error}`),
   });

@@ -5,7 +5,7 @@
 import { createBrokerMetrics, ListedCatalog, startBroker } from "@felix/broker";
 import { connect } from "@felix/client";
 import type { FelixEvent } from "@felix/client";
-import { LogStore, Pace, RealDisk, ValueMemory } from "@felix/storage";
+import { LogStore, RealDisk, Throttle, ValueMemory } from "@felix/storage";
 import { nativeTransport } from "@felix/transport";
 import { assertEquals } from "@std/assert";
 import { testCertificates } from "../support/certificates.ts";
@@ -27,7 +27,7 @@ Deno.test("an offset without an event is said to be one, live and in history", a
     store,
     cacheEnvironment: {
       values: new ValueMemory(1 << 20),
-      pace: new Pace(Infinity, () => 0, () => Promise.resolve()),
+      pace: new Throttle(Infinity, () => 0, () => Promise.resolve()),
       nowMs: () => 0,
       onCompactionFailed: () => {},
     },

@@ -239,7 +239,7 @@ export class QuicheStream implements ByteStream {
    * 0.18 never gives back the stream credit of a stream that was stopped (T9), so one that its peer
    * was about to end anyway is better read to its end.
    */
-  #discard(tellPeer: boolean): void {
+  #discard(notifyPeer: boolean): void {
     let discarded = 0;
     try {
       for (;;) {
@@ -252,7 +252,7 @@ export class QuicheStream implements ByteStream {
       this.#streamError(error);
       this.#receiveDone = true; // reset by the peer, or gone: nothing more will come
     }
-    if (tellPeer && discarded > 0 && !this.#receiveDone) {
+    if (notifyPeer && discarded > 0 && !this.#receiveDone) {
       this.#receiveDone = true;
       this.#shutdown(SHUTDOWN_READ, 0);
     }

@@ -33,9 +33,9 @@ const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
  */
 export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
   if (key === undefined && headers.length === 0) return new Uint8Array(0);
-  let mostBytes = 9 + (key?.length ?? 0);
-  for (const { name, value } of headers) mostBytes += 6 + 3 * name.length + value.length;
-  const out = new ByteWriter(mostBytes);
+  let maxBytes = 9 + (key?.length ?? 0);
+  for (const { name, value } of headers) maxBytes += 6 + 3 * name.length + value.length;
+  const out = new ByteWriter(maxBytes);
   out.u8(key === undefined ? 0 : 1);
   if (key !== undefined) {
     out.u32(key.length);

@@ -1,6 +1,6 @@
 // An empty catalog for tests, with small bounds and a clock that stands still. Used by tests only.
 
-import { type LogStore, Pace, ValueMemory } from "@felix/storage";
+import { type LogStore, Throttle, ValueMemory } from "@felix/storage";
 import { groupCounters } from "../../core/mod.ts";
 import { type CatalogShard, ListedCatalog } from "../catalog.ts";
 
@@ -31,7 +31,7 @@ export function freshCatalog(
     },
     cacheEnvironment: {
       values: new ValueMemory(0),
-      pace: new Pace(0, () => 0, () => Promise.resolve()),
+      pace: new Throttle(0, () => 0, () => Promise.resolve()),
       nowMs: () => 0,
       onCompactionFailed: () => {},
     },

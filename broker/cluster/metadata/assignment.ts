@@ -2,7 +2,7 @@
 // Rule: only what a broker acts on is here; what else an answer holds is ignored.
 
 /** One shard of a stream or cache. */
-export interface ShardKey {
+export interface AssignmentKey {
   readonly tenant_id: string;
   readonly namespace: string;
   /** Name of the stream or cache. */
@@ -12,7 +12,7 @@ export interface ShardKey {
 }
 
 /** Who serves a shard. */
-export interface Assignment extends ShardKey {
+export interface Assignment extends AssignmentKey {
   readonly leader: string;
   readonly replicas: readonly string[];
   readonly generation: number;
@@ -36,12 +36,12 @@ export interface Assignment extends ShardKey {
 export interface AssignmentChange {
   readonly seq: number;
   readonly op: "assigned" | "updated" | "unassigned";
-  readonly key: ShardKey;
+  readonly key: AssignmentKey;
   /** `null` when the shard has no broker any more. */
   readonly assignment: Assignment | null;
 }
 
 /** One text per shard; names hold no `/`. */
-export function shardText(key: ShardKey): string {
+export function shardText(key: AssignmentKey): string {
   return `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}/${key.kind}`;
 }

@@ -1,16 +1,16 @@
 // Which broker serves which shard, as far as this broker has heard (spec/controlplane.md §6,
 // §11.3). Rule: a shard's generation never goes back.
 
-import type { Assignment, AssignmentChange, ShardKey } from "./assignment.ts";
+import type { Assignment, AssignmentChange, AssignmentKey } from "./assignment.ts";
 import { shardText } from "./assignment.ts";
-import { judgePage } from "./feed_page.ts";
+import { checkPage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 import type { FollowedTable } from "./follow_feed.ts";
 
 /** The assignments, and where in the feed they are from. */
 export class AssignmentTable implements FollowedTable<Assignment, AssignmentChange> {
   /** Shards whose assignment is another one since this was last emptied, by their text. */
-  readonly changed: Map<string, ShardKey> = new Map();
+  readonly changed: Map<string, AssignmentKey> = new Map();
   #held = new Map<string, Assignment>();
   #next: number | null = null;
 
@@ -24,7 +24,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
   }
 
   /** Who serves a shard. */
-  get(key: ShardKey): Assignment | undefined {
+  get(key: AssignmentKey): Assignment | undefined {
     return this.#held.get(shardText(key));
   }
 
@@ -57,7 +57,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
   }
 
   applyChanges(page: FeedChanges<AssignmentChange>): ResyncReason | { readonly hasMore: boolean } {
-    const judged = judgePage(this.#next, page);
+    const judged = checkPage(this.#next, page);
     if (typeof judged === "string") return judged;
     for (const { key, assignment, op } of page.items) {
       const text = shardText(key);

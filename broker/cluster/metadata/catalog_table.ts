@@ -1,6 +1,6 @@
 // One kind of thing in the control plane's catalog: tenants, streams, caches or revocations.
 
-import { judgePage } from "./feed_page.ts";
+import { checkPage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 import type { FollowedTable } from "./follow_feed.ts";
 
@@ -85,7 +85,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   }
 
   applyChanges(page: FeedChanges<CatalogChange>): ResyncReason | { readonly hasMore: boolean } {
-    const judged = judgePage(this.#next, page);
+    const judged = checkPage(this.#next, page);
     if (typeof judged === "string") return judged;
     for (const change of page.items) {
       const item = (change as unknown as Record<string, Item | null>)[this.#kind] ?? null;

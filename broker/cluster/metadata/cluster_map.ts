@@ -9,13 +9,13 @@ import {
   retentionPolicy,
 } from "../../catalog/catalog_file.ts";
 import type { CatalogShard } from "../../catalog/catalog.ts";
-import { cacheName, type Refusal, streamName } from "../../catalog/list_change.ts";
+import { cacheName, type RefusedChange, streamName } from "../../catalog/list_change.ts";
 import type { CacheDefinition } from "../../core/mod.ts";
 import { assignedShard } from "../../replication/mod.ts";
-import type { AssignedShard, CopyStanding } from "../../replication/mod.ts";
+import type { AssignedShard, ReplicaStatus } from "../../replication/mod.ts";
 import type { ClusterView, NamedShard } from "../../server/cluster_view.ts";
 import { shardText } from "./assignment.ts";
-import type { Assignment, ShardKey } from "./assignment.ts";
+import type { Assignment, AssignmentKey } from "./assignment.ts";
 import { AssignmentTable } from "./assignment_table.ts";
 import { CatalogTable } from "./catalog_table.ts";
 import { shardView } from "./shard_view.ts";
@@ -84,13 +84,13 @@ export interface SavedMap {
 }
 
 /** Copies that this broker has of shards with several. */
-export interface LocalCopies {
+export interface LocalReplicas {
   /** Whether it has one, or had one and looks after the shard still. */
   has(shard: NamedShard): boolean;
   /** Whether the shard that it leads is ready for clients. */
   isServing(shard: NamedShard): boolean;
   /** How its copy is; `null`: it has none. */
-  inspect(shard: NamedShard): CopyStanding | null;
+  inspect(shard: NamedShard): ReplicaStatus | null;
 }
 
 /** The cluster as `self` knows it. */
@@ -101,7 +101,7 @@ export class ClusterMap implements ClusterView {
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
   /** `null`: this broker keeps no copies with others. */
-  copies: LocalCopies | null = null;
+  copies: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();
   isStale = false;
   /** How long this broker counts itself a member yet, in milliseconds. */
@@ -163,7 +163,7 @@ export class ClusterMap implements ClusterView {
 
   /** A shard of several copies is served once a majority follows this one. */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
-    if (this.copiesOf(shard) === null) return true;
+    if (this.replicasOf(shard) === null) return true;
     const isCopied = replicas.length > 0 || this.copies?.has(shard) === true;
     return !isCopied || this.copies?.isServing(shard) === true;
   }
@@ -192,7 +192,7 @@ export class ClusterMap implements ClusterView {
   }
 
   /** Who has the copies of a shard that is kept on disk; `null`: it is none, or nobody has it. */
-  copiesOf({ kind, tenant, namespace, name, shard }: NamedShard): AssignedShard | null {
+  replicasOf({ kind, tenant, namespace, name, shard }: NamedShard): AssignedShard | null {
     const scope = { tenant_id: tenant, namespace };
     const stream = this.streams.get({ ...scope, stream: name });
     const listed = kind === "cache"
@@ -279,7 +279,7 @@ export class ClusterMap implements ClusterView {
 
   /** Shards that wait for a majority from now on count as changed, though no assignment has. */
   #noteRaised(
-    kind: ShardKey["kind"],
+    kind: AssignmentKey["kind"],
     name: string,
     { tenant_id, namespace, shards, consistency }: ListedByControlPlane | CacheOfControlPlane,
   ): void {
@@ -293,7 +293,7 @@ export class ClusterMap implements ClusterView {
   }
 
   /** What the catalog refused of `taken` comes again: in the next round if it is transient. */
-  putBack(taken: CatalogFile, refused: readonly Refusal[]): void {
+  putBack(taken: CatalogFile, refused: readonly RefusedChange[]): void {
     if (refused.some(({ isTransient }) => isTransient)) this.streams.changed = true;
     const names = new Set(refused.map(({ name }) => name));
     for (const each of taken.streams) {
@@ -330,7 +330,7 @@ export class ClusterMap implements ClusterView {
   }
 }
 
-function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): ShardKey {
+function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): AssignmentKey {
   return { kind, tenant_id: tenant, namespace, stream: name, shard };
 }
 

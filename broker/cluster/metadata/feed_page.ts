@@ -17,7 +17,7 @@ export interface FeedChanges<Change extends { readonly seq: number }> {
 export type ResyncReason = "gap_in_history" | "sequence_reset";
 
 /** Where to go on after a page that was asked for with `since`; or why it must not be applied. */
-export function judgePage(
+export function checkPage(
   since: number | null,
   { items, next_seq }: FeedChanges<{ readonly seq: number }>,
 ): ResyncReason | { readonly next: number; readonly hasMore: boolean } {

@@ -5,7 +5,7 @@ import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
 import type { CatalogFile } from "../../catalog/catalog_file.ts";
 import type { CatalogShard } from "../../catalog/catalog.ts";
-import type { Refusal } from "../../catalog/list_change.ts";
+import type { RefusedChange } from "../../catalog/list_change.ts";
 import { shardText } from "./assignment.ts";
 import type { ClusterMap, KnownBroker } from "./cluster_map.ts";
 import type { ClusterMemory } from "./metadata_cache.ts";
@@ -22,7 +22,7 @@ export interface ClusterMemberOptions {
   /** Milliseconds between two rounds without news. */
   readonly syncIntervalMs: number;
   /** Hands the catalog what changed in the control plane's; answers what it refused. */
-  readonly apply: (file: CatalogFile) => Promise<readonly Refusal[]>;
+  readonly apply: (file: CatalogFile) => Promise<readonly RefusedChange[]>;
   /** Serves a shard from now on, or leaves it, as the map says. */
   readonly place: (shard: CatalogShard) => Promise<void>;
   readonly log: Logger;
@@ -62,7 +62,7 @@ export class ClusterMember {
   readonly #options: ClusterMemberOptions;
   #isUnsaved = false;
   #savedMs = -Infinity;
-  #isAway = false;
+  #isUnreachable = false;
   /** Shards that were refused when that was last said. */
   #refused = 0;
   /** Keys of shards that could not be opened. */
@@ -130,18 +130,18 @@ export class ClusterMember {
       });
     } catch (error) {
       if (!(error instanceof ControlPlaneError)) throw error;
-      if (!this.#isAway && !signal.aborted) {
+      if (!this.#isUnreachable && !signal.aborted) {
         log.warn("control plane unreachable", { error });
       }
-      this.#isAway = true;
+      this.#isUnreachable = true;
       map.trustAll();
       return false;
     }
-    if (this.#isAway) log.info("control plane reachable again");
-    this.#isAway = false;
+    if (this.#isUnreachable) log.info("control plane reachable again");
+    this.#isUnreachable = false;
     await this.#apply();
     map.isStale = false;
-    this.#tellRefused();
+    this.#reportRefused();
     if (this.#isUnsaved && this.#options.nowMs() - this.#savedMs >= SAVE_MS) this.#save();
     return true;
   }
@@ -183,7 +183,7 @@ export class ClusterMember {
   }
 
   /** Says so when another directory holds what this broker is to serve, and when that is over. */
-  #tellRefused(): void {
+  #reportRefused(): void {
     const refused = this.#options.map.refused();
     if (refused.length === this.#refused) return;
     this.#refused = refused.length;

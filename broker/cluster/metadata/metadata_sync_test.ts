@@ -41,13 +41,19 @@ function world() {
     revocations: [],
   };
   const nodes: unknown[] = [node("me"), node("other")];
-  const state = { isAway: false, isDiskFull: false, saved: null as string | null, nodes, answers };
+  const state = {
+    isUnreachable: false,
+    isDiskFull: false,
+    saved: null as string | null,
+    nodes,
+    answers,
+  };
   const changes: object[] = [];
   /** The stream `name` is `stream` from now on. */
   const change = (name: string, stream: object | null) =>
     changes.push({ seq: 2 + changes.length, key: inMemory(name), stream });
   const fetch = (input: URL | RequestInfo): Promise<Response> => {
-    if (state.isAway) return Promise.reject(new TypeError("away"));
+    if (state.isUnreachable) return Promise.reject(new TypeError("away"));
     const { pathname, searchParams } = new URL(String(input));
     const [, , name, kind] = pathname.split("/");
     if (name !== "nodes" && !(name! in answers)) {
@@ -160,11 +166,11 @@ Deno.test("member: what a later snapshot lacks, or has in another life, is repla
 
 Deno.test("member: without the control plane it serves what it was told last", async () => {
   const { start, state } = world();
-  state.isAway = true;
+  state.isUnreachable = true;
   assertEquals((await start()).isStopped(), true, "it waits when it knows nothing");
-  state.isAway = false;
+  state.isUnreachable = false;
   await start();
-  state.isAway = true;
+  state.isUnreachable = true;
   const { map, applied, isStopped } = await start();
   assertEquals([isStopped(), applied, map.serves(shard(0))], [false, [["s"]], true]);
   assertEquals(map.ownerOf(shard(1)).node_id, "other");
@@ -182,7 +188,7 @@ Deno.test("member: a broker that was gone counts as reachable once nobody can te
   state.nodes = [node("me"), node("other", false)];
   const { map, follow } = await start();
   assertEquals(map.ownerOf(shard(1)).unavailable, "owner_unavailable");
-  state.isAway = true;
+  state.isUnreachable = true;
   await follow();
   assertEquals(map.ownerOf(shard(1)).addr, "other:5");
 });
@@ -244,7 +250,7 @@ Deno.test("member: revocations are known after a restart without the control pla
   const { start, state } = world();
   state.answers["revocations"] = [{ id: "a" }];
   await start();
-  state.isAway = true;
+  state.isUnreachable = true;
   const { map } = await start();
   assertEquals([map.isRevoked("a"), map.isRevoked("b")], [true, false]);
 });

@@ -2,7 +2,7 @@
 // is a `reason` exactly when the assignment or the copy keeps this broker from serving it.
 
 import type { ShardReplica, ShardView } from "@felix/wire";
-import type { CopyStanding } from "../../replication/mod.ts";
+import type { ReplicaStatus } from "../../replication/mod.ts";
 import type { Assignment } from "./assignment.ts";
 
 /** What a broker knows of a shard that is assigned. */
@@ -13,12 +13,12 @@ export interface KnownShard {
   readonly isHeld: boolean;
   readonly isServed: boolean;
   /** `null`: the broker keeps no copy with others. */
-  readonly copy: CopyStanding | null;
+  readonly copy: ReplicaStatus | null;
   /** How long the broker counts itself a member yet; 0: it does not. */
   readonly leaseMs: number;
 }
 
-type Lead = NonNullable<CopyStanding["lead"]>;
+type Lead = NonNullable<ReplicaStatus["lead"]>;
 
 /** The part of a view that the catalog does not know. */
 export function shardView(known: KnownShard): Partial<ShardView> {

@@ -1,7 +1,7 @@
 // Why a broker does not serve a shard, for each state that is hard to hold a cluster in.
 
 import { assertEquals } from "@std/assert";
-import type { CopyStanding } from "../../replication/mod.ts";
+import type { ReplicaStatus } from "../../replication/mod.ts";
 import { shardView } from "./shard_view.ts";
 import type { KnownShard } from "./shard_view.ts";
 
@@ -18,7 +18,7 @@ const KNOWN: KnownShard = {
 };
 const LEAD = { generation: 3, isDraining: false, isQuiesced: false, kept: 9, mark: 4 };
 
-const copy = (given: Partial<CopyStanding>) => ({
+const copy = (given: Partial<ReplicaStatus>) => ({
   copy: { phase: null, failure: null, lead: null, ends: null, ...given },
 });
 

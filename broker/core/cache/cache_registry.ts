@@ -2,9 +2,10 @@
 // they share or on logs of its own. A cache and a stream may share a name; they know nothing of
 // each other.
 
-import type { LogKeeper, SegmentLog } from "@felix/storage";
+import type { LogCommitter, SegmentLog } from "@felix/storage";
 import { CacheMemory, CacheStore } from "./cache_store.ts";
-import type { CopiedLead, ServedCache, ServedCounters } from "./replicated_cache.ts";
+import type { QuorumCommitter } from "../committer.ts";
+import type { ServedCache, ServedCounters } from "./replicated_cache.ts";
 import { CoreError } from "../core_error.ts";
 import { checkScope, checkShards, scopeKey } from "../scope.ts";
 
@@ -22,8 +23,8 @@ export interface CacheDefinition {
 /** A log that this broker leads, and who says what is kept of it. */
 export interface LedLog {
   readonly log: SegmentLog;
-  readonly keeper: LogKeeper;
-  readonly lead: CopiedLead;
+  readonly committer: LogCommitter;
+  readonly lead: Pick<QuorumCommitter, "isStalled" | "within" | "confirm">;
 }
 
 /** The logs of a shard of which other brokers have copies. */

@@ -11,31 +11,24 @@ import type {
   WatchStart,
   WriteResult,
 } from "@felix/storage";
-import { NotReadyError, UnkeptError } from "../committer.ts";
+import { CommitUnknownError, NotReadyError } from "../committer.ts";
+import type { QuorumCommitter } from "../committer.ts";
 
-/** What the others say of a log that this broker leads. */
-export interface CopiedLead {
-  /** They do not answer: nothing is to be written until they do. */
-  readonly isStalled: boolean;
-  /** What comes of a write. @throws {UnkeptError} nobody can say in time */
-  within<Result>(work: Promise<Result>): Promise<Result>;
-  /** Resolves when no other broker led at the time of the call. @throws {UnkeptError} */
-  confirm(): Promise<void>;
-}
+type Quorum = Pick<QuorumCommitter, "isStalled" | "within" | "confirm">;
 
 /** A write that appended nothing was decided by local state, so it is confirmed like a read. */
 async function write<Result>(
-  lead: CopiedLead,
+  quorum: Quorum,
   run: () => Promise<Result>,
   hasAppended: (result: Result) => boolean = (result) => result !== null,
 ): Promise<Result> {
-  if (lead.isStalled) throw new NotReadyError();
+  if (quorum.isStalled) throw new NotReadyError();
   try {
-    const result = await lead.within(run());
-    return hasAppended(result) ? result : await read(lead, Promise.resolve(result));
+    const result = await quorum.within(run());
+    return hasAppended(result) ? result : await read(quorum, Promise.resolve(result));
   } catch (error) {
     const isLost = error instanceof StorageError && error.code === "stale_generation";
-    throw isLost ? new UnkeptError("leadership_lost") : error;
+    throw isLost ? new CommitUnknownError("leadership_lost") : error;
   }
 }
 
@@ -43,21 +36,21 @@ function isApplied({ applied }: WriteResult): boolean {
   return applied;
 }
 
-async function read<Result>(lead: CopiedLead, work: Promise<Result>): Promise<Result> {
+async function read<Result>(quorum: Quorum, work: Promise<Result>): Promise<Result> {
   try {
-    const result = await lead.within(work);
-    await lead.confirm();
+    const result = await quorum.within(work);
+    await quorum.confirm();
     return result;
   } catch (error) {
     const isLost = error instanceof StorageError && error.code === "stale_generation";
-    throw isLost || error instanceof UnkeptError ? new NotReadyError() : error;
+    throw isLost || error instanceof CommitUnknownError ? new NotReadyError() : error;
   }
 }
 
 /** The values of a shard; for its methods see `CacheLog`. */
-export class CopiedCache {
+export class ReplicatedCache {
   /** `log` is led here. */
-  constructor(readonly log: CacheLog, readonly lead: CopiedLead) {}
+  constructor(readonly log: CacheLog, readonly quorum: Quorum) {}
 
   /** Which leader generation wrote which records. */
   get generations(): CacheLog["generations"] {
@@ -65,15 +58,15 @@ export class CopiedCache {
   }
 
   get(key: string, nowMs: number): Promise<VersionedValue | null> {
-    return read(this.lead, this.log.get(key, nowMs));
+    return read(this.quorum, this.log.get(key, nowMs));
   }
 
   getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {
-    return read(this.lead, this.log.getInOrder(key, nowMs));
+    return read(this.quorum, this.log.getInOrder(key, nowMs));
   }
 
   put(key: string, value: Uint8Array, ttlMs: number | null, nowMs: number): Promise<number> {
-    return write(this.lead, () => this.log.put(key, value, ttlMs, nowMs));
+    return write(this.quorum, () => this.log.put(key, value, ttlMs, nowMs));
   }
 
   putIf(
@@ -83,15 +76,15 @@ export class CopiedCache {
     condition: CacheCondition | null,
     nowMs: number,
   ): Promise<WriteResult> {
-    return write(this.lead, () => this.log.putIf(key, value, ttlMs, condition, nowMs), isApplied);
+    return write(this.quorum, () => this.log.putIf(key, value, ttlMs, condition, nowMs), isApplied);
   }
 
   delete(key: string, nowMs: number): Promise<Uint8Array | null> {
-    return write(this.lead, () => this.log.delete(key, nowMs));
+    return write(this.quorum, () => this.log.delete(key, nowMs));
   }
 
   deleteIf(key: string, version: number, nowMs: number): Promise<WriteResult> {
-    return write(this.lead, () => this.log.deleteIf(key, version, nowMs), isApplied);
+    return write(this.quorum, () => this.log.deleteIf(key, version, nowMs), isApplied);
   }
 
   /** Changes are told when they are kept. */
@@ -105,21 +98,21 @@ export class CopiedCache {
 }
 
 /** The values of a shard that is served, with copies or without. */
-export type ServedCache = CacheLog | CopiedCache;
+export type ServedCache = CacheLog | ReplicatedCache;
 
 /** Its counters; see `CounterLog`. */
-export class CopiedCounters {
+export class ReplicatedCounters {
   /** `log` is led here. */
-  constructor(readonly log: CounterLog, readonly lead: CopiedLead) {}
+  constructor(readonly log: CounterLog, readonly quorum: Quorum) {}
 
   add(key: string, delta: bigint): Promise<bigint | null> {
-    return write(this.lead, () => this.log.add(key, delta));
+    return write(this.quorum, () => this.log.add(key, delta));
   }
 
   getInOrder(key: string): Promise<bigint | null> {
-    return read(this.lead, this.log.getInOrder(key));
+    return read(this.quorum, this.log.getInOrder(key));
   }
 }
 
 /** The counters of a shard that is served. */
-export type ServedCounters = CounterLog | CopiedCounters;
+export type ServedCounters = CounterLog | ReplicatedCounters;

@@ -6,7 +6,7 @@
 import type { BatchTag } from "@felix/storage";
 import { markedRecords } from "../stream/stored_records.ts";
 import type { BatchPart } from "../stream/stored_records.ts";
-import { answerWhenKept } from "./sequence_check.ts";
+import { answerWhenCommitted } from "./sequence_check.ts";
 import type { BatchDone } from "./sequence_check.ts";
 import { blocksFrom, RECORD_PREFIX_BYTES, recordsAt, skipRecords } from "../stream/record_batch.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
@@ -43,22 +43,27 @@ export function publishOnce(
       return append(shard, batch, { tag: tagOf(stamp, batch), held: admission.held }, done);
     case "duplicate": {
       const { first, length } = admission;
-      answerWhenKept(shard.log, first + length, { kind: "written", offset: first, durable }, done);
+      answerWhenCommitted(
+        shard.log,
+        first + length,
+        { kind: "written", offset: first, durable },
+        done,
+      );
       return null;
     }
     case "sequence_reused": {
       const { first, held } = admission;
       const refusal = { kind: "sequence_refused", reason: kind, offset: first, durable } as const;
-      answerWhenKept(shard.log, first + held, refusal, done);
+      answerWhenCommitted(shard.log, first + held, refusal, done);
       return null;
     }
     case "sequence_gap": {
       const { expected } = admission;
-      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind, expected }, done);
+      answerWhenCommitted(log, 0, { kind: "sequence_refused", reason: kind, expected }, done);
       return null;
     }
     default:
-      answerWhenKept(log, 0, { kind: "sequence_refused", reason: kind }, done);
+      answerWhenCommitted(log, 0, { kind: "sequence_refused", reason: kind }, done);
       return null;
   }
 }

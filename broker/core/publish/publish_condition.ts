@@ -2,7 +2,7 @@
 // judged in the turn of the append, so that nothing comes between.
 
 import { decodeCommitEvent } from "@felix/storage";
-import { answerWhenKept } from "./sequence_check.ts";
+import { answerWhenCommitted } from "./sequence_check.ts";
 import type { BatchDone } from "./sequence_check.ts";
 import { invariant } from "../core_error.ts";
 import { publishOnce } from "./idempotent_publish.ts";
@@ -39,7 +39,7 @@ export function publishUnder(
   invariant(log !== null, "B12: a durable stream has a log");
   const { tail } = log;
   if (tail !== (condition.expected ?? tail)) {
-    answerWhenKept(log, tail, { kind: "offset_refused", tail }, done);
+    answerWhenCommitted(log, tail, { kind: "offset_refused", tail }, done);
     return null;
   }
   const written: AppendDone = (failure) => {
@@ -57,6 +57,6 @@ export function publishUnder(
   const hidesMore = condition.before > Math.max(log.base, trim?.before ?? 0);
   if (hidesMore && commit < 0) return log.stageTrim(payload, written);
   const reason = commit < 0 ? "hides_nothing" : "has_commits";
-  answerWhenKept(log, tail, { kind: "trim_refused", reason }, done);
+  answerWhenCommitted(log, tail, { kind: "trim_refused", reason }, done);
   return null;
 }

@@ -1,8 +1,8 @@
 // The outcomes of a publish that say the same every time, and what a publisher is told of a failed
 // log. They are shared and frozen: a refusal under load costs no memory.
 
-import { UnkeptError } from "../committer.ts";
-import type { KeepFailure } from "../committer.ts";
+import { CommitUnknownError } from "../committer.ts";
+import type { CommitFailure } from "../committer.ts";
 import type { PublishOutcome } from "./publish_job.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
@@ -51,8 +51,8 @@ export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome 
 }
 
 /** What a publisher is told: the code. The message names files and is for the operator. */
-export function refused(failure: KeepFailure): PublishOutcome {
-  if (failure instanceof UnkeptError) return { kind: "unknown", code: failure.code };
+export function refused(failure: CommitFailure): PublishOutcome {
+  if (failure instanceof CommitUnknownError) return { kind: "unknown", code: failure.code };
   const { code } = failure;
   if (code === "full") return DISK_FULL;
   // A failed flush leaves it open whether the records are there; everything else wrote nothing.

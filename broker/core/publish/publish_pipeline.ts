@@ -10,8 +10,8 @@ import { Deadlines } from "./deadlines.ts";
 import { FairQueue } from "./fair_queue.ts";
 import type { Lane } from "./fair_queue.ts";
 import { ConnectionBudget } from "./publish_job.ts";
-import type { KeepFailure } from "../committer.ts";
-import { Patience } from "./subscriber_backpressure.ts";
+import type { CommitFailure } from "../committer.ts";
+import { SubscriberBackpressure } from "./subscriber_backpressure.ts";
 import { publishUnder } from "./publish_condition.ts";
 import type { PipelineSettings, PublishJob, PublishOutcome } from "./publish_job.ts";
 import { APPEND_FAILED, MOVING, OVERLOADED, refusalBy } from "./publish_outcomes.ts";
@@ -45,7 +45,7 @@ export class PublishPipeline {
   readonly admission: Admission;
   readonly #deadlines = new Deadlines();
   readonly #lanes: ShardLanes<QueuedPublish>;
-  readonly #patience: Patience;
+  readonly #backpressure: SubscriberBackpressure;
   /** Publishes submitted since `ownPending`: their bodies may be views of a read buffer. */
   #recent: QueuedPublish[] = [];
   /** What the next append takes. */
@@ -66,7 +66,7 @@ export class PublishPipeline {
     this.#counters = counters;
     this.#queue = new FairQueue({ share: settings.queueDepth, executors: settings.executors });
     this.admission = new Admission(this.#queue, inflightBytes);
-    this.#patience = new Patience(this.#queue, settings);
+    this.#backpressure = new SubscriberBackpressure(this.#queue, settings);
     this.#lanes = new ShardLanes(this.#queue, () => this.#askForPump());
   }
 
@@ -104,7 +104,7 @@ export class PublishPipeline {
   /** Takes a publish in. `nowMs`: monotonic milliseconds. It runs at the next `pump` or before. */
   submit(job: PublishJob, nowMs: number): Submitted {
     const { shard, budget } = job;
-    this.#patience.nowMs = nowMs;
+    this.#backpressure.nowMs = nowMs;
     const refusal = refusalBy(shard);
     if (refusal !== null || budget.closed) {
       job.settle(job.acked ? refusal ?? OVERLOADED : SHED);
@@ -164,7 +164,7 @@ export class PublishPipeline {
   /** Answers acked publishes whose time is up: no room in time, or no outcome in time. */
   expire(nowMs: number): void {
     this.#deadlines.expire(nowMs, this.#expired);
-    if (this.#patience.release(nowMs) || this.admission.freed) this.pump();
+    if (this.#backpressure.release(nowMs) || this.admission.freed) this.pump();
     this.#raiseFault();
   }
 
@@ -239,7 +239,7 @@ export class PublishPipeline {
   #runLane(lane: Lane<QueuedPublish>): void {
     const { job: { shard }, isWithdrawn } = lane.jobs.front!;
     const refusal = isWithdrawn ? MOVING : refusalBy(shard);
-    if (refusal === null && (!shard.mayAppend() || this.#patience.holds(lane))) {
+    if (refusal === null && (!shard.mayAppend() || this.#backpressure.holds(lane))) {
       this.#queue.park(lane);
       return;
     }
@@ -311,7 +311,7 @@ export class PublishPipeline {
   }
 
   /** The outcome of publishes that the log refused, or that are not known to be kept. */
-  #lost(shard: StreamShard, failure: KeepFailure): PublishOutcome {
+  #lost(shard: StreamShard, failure: CommitFailure): PublishOutcome {
     if (failure instanceof StorageError) this.onStorageFailure?.(shard, failure);
     return refused(failure);
   }

@@ -1,7 +1,7 @@
 // What becomes of a batch that is appended only under a condition. Rule: an answer about records
 // that are there already waits until they are kept, like one about new records (B13).
 
-import type { KeepFailure } from "../committer.ts";
+import type { CommitFailure } from "../committer.ts";
 import type { ShardLog } from "../stream/shard_log.ts";
 
 /** Why a batch of an idempotent producer was not appended. */
@@ -47,20 +47,20 @@ export type BatchVerdict =
   | TrimRefusal;
 
 /** Called once, with what became of a batch or why the log did not take it or may have lost it. */
-export type BatchDone = (verdict: BatchVerdict | KeepFailure) => void;
+export type BatchDone = (verdict: BatchVerdict | CommitFailure) => void;
 
 /**
  * Gives a verdict that rests on everything below `next`; on a stream in memory at once. A refusal
  * also waits for a leadership round, because a newer leader might accept the batch.
  */
-export function answerWhenKept(
+export function answerWhenCommitted(
   log: ShardLog | null,
   next: number,
   verdict: BatchVerdict,
   done: BatchDone,
 ): void {
   if (log === null) return done(verdict);
-  log.whenKept(next, (failure) => {
+  log.whenCommitted(next, (failure) => {
     if (failure !== null || verdict.kind === "written" || !log.isQuorum) done(failure ?? verdict);
     else log.confirm()!.then(() => done(verdict), done);
   });

@@ -25,7 +25,7 @@ export class ShardLanes<Job extends QueuedJob> {
       const lane = this.#queue.lane(shard.stream.definition.tenant);
       this.#lanes[handle] = lane;
       this.#shards[handle] = shard;
-      shard.onRoom = (): void => {
+      shard.onCapacity = (): void => {
         if (this.#queue.unpark(lane)) this.#onRunnable();
       };
     }

@@ -8,19 +8,19 @@ import type { PipelineSettings } from "./publish_job.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
 /** Lanes whose next publish waits for readers. */
-export class Patience {
+export class SubscriberBackpressure {
   /** The time as the pipeline was told last. */
   nowMs = 0;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #ingressWait: boolean;
-  readonly #leastLeftMs: number;
+  readonly #minLeftMs: number;
   readonly #lanes = new Set<Lane<QueuedPublish>>();
 
   /** Over the lanes of `queue`. */
   constructor(queue: FairQueue<QueuedPublish>, settings: PipelineSettings) {
     this.#queue = queue;
     this.#ingressWait = settings.ingressWait;
-    this.#leastLeftMs = settings.ackWaitMs / 2;
+    this.#minLeftMs = settings.ackWaitMs / 2;
   }
 
   /** Whether the first publish of a lane that could run waits all the same; the lane is parked. */
@@ -47,6 +47,6 @@ export class Patience {
   }
 
   #canWait({ job, deadlineMs }: QueuedPublish): boolean {
-    return job.acked ? deadlineMs - this.nowMs > this.#leastLeftMs : this.#ingressWait;
+    return job.acked ? deadlineMs - this.nowMs > this.#minLeftMs : this.#ingressWait;
   }
 }

@@ -2,14 +2,14 @@
 // other broker does so. Until then no claim lapses, and no delivery is counted.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { UnkeptError } from "../committer.ts";
+import { CommitUnknownError } from "../committer.ts";
 import { GroupWorld, settled } from "./testing/group_fixture.ts";
 
 /** A shard of one record whose leadership is confirmed when a test says so. */
 async function withCopies() {
   const world = await GroupWorld.open(1, { maxAttempts: 2 });
   const asked: PromiseWithResolvers<void>[] = [];
-  world.shard.log!.keepBy({
+  world.shard.log!.setCommitter({
     commit: (staged) => world.log.commit(staged),
     durable: 1,
     isStalled: false,
@@ -25,11 +25,11 @@ async function withCopies() {
 Deno.test("a record that was never handed out runs out of no attempts", async () => {
   const { world, asked } = await withCopies();
   for (let attempt = 0; attempt < 3; attempt++) {
-    const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), UnkeptError);
+    const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), CommitUnknownError);
     await settled();
     await world.time.pass(1000);
     assertEquals(await world.poll(1), "", "it is still with the first one");
-    asked.at(-1)!.reject(new UnkeptError("quorum_timeout"));
+    asked.at(-1)!.reject(new CommitUnknownError("quorum_timeout"));
     await refused;
   }
   const poll = world.poll(1);

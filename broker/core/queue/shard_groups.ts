@@ -108,8 +108,8 @@ export class ShardGroups {
   }
 
   /** The lowest offset that retention and trims must spare, or `Infinity`. */
-  get oldestKept(): number {
-    return this.#on.journal.oldestKept;
+  get oldestRetained(): number {
+    return this.#on.journal.oldestRetained;
   }
 
   /** Age of the oldest waiting job of the groups with settings, as of the last second, or 0. */

@@ -16,8 +16,8 @@ import type {
 import { invariant } from "../core_error.ts";
 import { Envelope, HEADROOM_BYTES } from "./envelope.ts";
 import type { EncodeStats } from "./envelope.ts";
-import { UnkeptError } from "../committer.ts";
-import type { Keeper, KeepFailure, SharedKeeper } from "../committer.ts";
+import { CommitUnknownError } from "../committer.ts";
+import type { CommitFailure, Committer, QuorumCommitter } from "../committer.ts";
 import { Ring } from "../ring.ts";
 import { storedRecords } from "./stored_records.ts";
 import type { StoredForm } from "./stored_records.ts";
@@ -35,7 +35,7 @@ const HISTORY_SHAPE: BodyShape = {
 const TIMED_SHAPE: BodyShape = { ...HISTORY_SHAPE, isTimed: true };
 
 /** What became of an append. */
-export type AppendDone = (failure: KeepFailure | null) => void;
+export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
   readonly content: Envelope | Trim;
@@ -61,7 +61,7 @@ export interface ShardLogOwner {
   /** Readers go on at `next`, behind a record that is not for them. */
   pass(next: number): void;
   /** Appending has become possible again. */
-  onRoom(): void;
+  onCapacity(): void;
 }
 
 /** The log of one durable shard. */
@@ -69,7 +69,7 @@ export class ShardLog {
   /** While the shard is moving, how long a publish may wait; otherwise `null`. */
   moveHoldMs: number | null = null;
   readonly #log: SegmentLog;
-  #keeper: Keeper | SharedKeeper;
+  #committer: Committer | QuorumCommitter;
   readonly #owner: ShardLogOwner;
   readonly #encodeStats: EncodeStats;
   /** Staged and not handed on, oldest first. */
@@ -83,21 +83,26 @@ export class ShardLog {
 
   /**
    * `log` is open; nobody else appends records for readers to it, and others only while it is
-   * paused. `keeper` says when they are kept.
+   * paused. `committer` says when they are kept.
    */
-  constructor(log: SegmentLog, owner: ShardLogOwner, encodeStats: EncodeStats, keeper: Keeper) {
+  constructor(
+    log: SegmentLog,
+    owner: ShardLogOwner,
+    encodeStats: EncodeStats,
+    committer: Committer,
+  ) {
     this.#log = log;
     this.#trim = log.landmarks.trim;
-    this.#keeper = keeper;
+    this.#committer = committer;
     this.#owner = owner;
     this.#encodeStats = encodeStats;
-    this.keepBy(keeper);
+    this.setCommitter(committer);
   }
 
-  /** From now on `keeper` says when records are kept. */
-  keepBy(keeper: Keeper | SharedKeeper): void {
-    this.#keeper = keeper;
-    if (isShared(keeper)) keeper.onStalled = () => this.#owner.onRoom();
+  /** From now on `committer` says when records are kept. */
+  setCommitter(committer: Committer | QuorumCommitter): void {
+    this.#committer = committer;
+    if (isShared(committer)) committer.onStalled = () => this.#owner.onCapacity();
   }
 
   /** Whether this is the log under it. */
@@ -112,30 +117,30 @@ export class ShardLog {
 
   /** Whether an append would wait for copies that do not answer: none is to be staged. */
   get isStalled(): boolean {
-    return isShared(this.#keeper) && this.#keeper.isStalled;
+    return isShared(this.#committer) && this.#committer.isStalled;
   }
 
   /** Whether nothing is acknowledged before a majority has it. */
   get isQuorum(): boolean {
-    return isShared(this.#keeper) && this.#keeper.isQuorum;
+    return isShared(this.#committer) && this.#committer.isQuorum;
   }
 
   /** Whether every append that was staged has its outcome in time. */
   get isTimed(): boolean {
-    return isShared(this.#keeper);
+    return isShared(this.#committer);
   }
 
   /** Whether another broker may come to lead the shard, so that `confirm` has to ask. */
   get isShared(): boolean {
-    return isShared(this.#keeper);
+    return isShared(this.#committer);
   }
 
   /**
    * Resolves when no other broker led the shard at the time of the call; `null`: none can.
-   * @throws {UnkeptError} one may have
+   * @throws {CommitUnknownError} one may have
    */
   confirm(work?: Promise<unknown>): Promise<void> | null {
-    return isShared(this.#keeper) ? this.#keeper.confirm(work) : null;
+    return isShared(this.#committer) ? this.#committer.confirm(work) : null;
   }
 
   /** The oldest offset that is held and not hidden. */
@@ -195,7 +200,7 @@ export class ShardLog {
    */
   endBehind(tail: number): number {
     const isSettled = this.#appends.length === 0 && !this.#isRolling &&
-      this.#keeper.durable >= this.#log.tail;
+      this.#committer.durable >= this.#log.tail;
     return isSettled ? this.#log.tail : tail;
   }
 
@@ -207,7 +212,7 @@ export class ShardLog {
   }
 
   /** Whether another append may be staged. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
   }
 
@@ -219,7 +224,7 @@ export class ShardLog {
   /** Appending goes on behind what was put in between. */
   proceed(): void {
     this.#pauses--;
-    this.#owner.onRoom();
+    this.#owner.onCapacity();
   }
 
   /**
@@ -259,7 +264,7 @@ export class ShardLog {
         (error) => done(storageError(error)),
       ).finally(() => {
         this.#isRolling = false;
-        this.#owner.onRoom();
+        this.#owner.onCapacity();
       });
     } catch (error) {
       done(storageError(error));
@@ -268,15 +273,15 @@ export class ShardLog {
   }
 
   /** Calls `done` once the log's promise for everything below `next` is kept, or cannot be. */
-  whenKept(next: number, done: AppendDone): void {
-    if (next <= this.#keeper.durable) return done(null);
-    this.#keeper.commit({ next }).then(() => done(null), (error) => done(keepFailure(error)));
+  whenCommitted(next: number, done: AppendDone): void {
+    if (next <= this.#committer.durable) return done(null);
+    this.#committer.commit({ next }).then(() => done(null), (error) => done(commitFailure(error)));
   }
 
   /** Hands on what waits for nothing but its readers' room. */
   resume(): void {
     const appends = this.#appends;
-    const full = !this.hasRoom;
+    const full = !this.hasCapacity;
     for (let first = appends.front; first !== undefined && first.kept; first = appends.front) {
       if (!this.#owner.mayPublish()) break;
       appends.shift();
@@ -288,7 +293,7 @@ export class ShardLog {
       }
       first.done?.(null);
     }
-    if (full && this.hasRoom) this.#owner.onRoom();
+    if (full && this.hasCapacity) this.#owner.onCapacity();
   }
 
   /**
@@ -327,7 +332,7 @@ export class ShardLog {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
     const append: Append = { content: envelope ?? this.landmarks.trim!, done, kept: false };
     this.#appends.push(append);
-    this.#await(append, this.#keeper.commit(staged));
+    this.#await(append, this.#committer.commit(staged));
   }
 
   #await(append: Append, kept: Promise<void>): void {
@@ -337,8 +342,8 @@ export class ShardLog {
         this.resume();
       },
       (error) => {
-        const failure = keepFailure(error);
-        const verdict = failure instanceof UnkeptError ? failure.verdict : null;
+        const failure = commitFailure(error);
+        const verdict = failure instanceof CommitUnknownError ? failure.verdict : null;
         if (verdict === null) return this.#lost(failure);
         const { done } = append;
         append.done = null;
@@ -349,7 +354,7 @@ export class ShardLog {
   }
 
   /** Whether any of these is kept cannot be known here any more. */
-  #lost(failure: KeepFailure): void {
+  #lost(failure: CommitFailure): void {
     const unsure: Append[] = [];
     for (let append = this.#appends.shift(); append !== undefined; append = this.#appends.shift()) {
       unsure.push(append);
@@ -363,16 +368,16 @@ export class ShardLog {
       done?.(failure);
     }
     this.resume();
-    this.#owner.onRoom();
+    this.#owner.onCapacity();
   }
 }
 
-function isShared(keeper: Keeper | SharedKeeper): keeper is SharedKeeper {
-  return "isStalled" in keeper;
+function isShared(committer: Committer | QuorumCommitter): committer is QuorumCommitter {
+  return "isStalled" in committer;
 }
 
-function keepFailure(error: unknown): KeepFailure {
-  return error instanceof UnkeptError ? error : storageError(error);
+function commitFailure(error: unknown): CommitFailure {
+  return error instanceof CommitUnknownError ? error : storageError(error);
 }
 
 function storageError(error: unknown): StorageError {

@@ -5,7 +5,7 @@
 import type { SegmentLog } from "@felix/storage";
 import { CoreError, invariant } from "../core_error.ts";
 import type { EncodeStats } from "./envelope.ts";
-import type { Keeper } from "../committer.ts";
+import type { Committer } from "../committer.ts";
 import { checkScope, checkShards, scopeKey } from "../scope.ts";
 import type { RegisteredStream, StreamDefinition } from "./stream_definition.ts";
 import { StreamShard } from "./stream_shard.ts";
@@ -113,15 +113,15 @@ export class StreamRegistry {
 
   /**
    * This broker serves a shard from now on, which it did not before: it begins with what its log
-   * holds, and empty in memory. `keeper` says when records are kept, where the log is not the only
-   * copy. Answers the shard in its place.
+   * holds, and empty in memory. `committer` says when records are kept, where the log is not the
+   * only copy. Answers the shard in its place.
    */
-  take(left: StreamShard, log: SegmentLog | null, keeper: Keeper | null = log): StreamShard {
+  take(left: StreamShard, log: SegmentLog | null, committer: Committer | null = log): StreamShard {
     const { index, handle, stream: { definition: { tenant, namespace, stream: name } } } = left;
     const stream = this.find(tenant, namespace, name)!;
     invariant(!left.served && stream.shards[index] === left, "B7: a shard is served once");
     this.#freeHandles.push(handle);
-    return stream.shards[index] = this.#shard(stream, index, log, keeper);
+    return stream.shards[index] = this.#shard(stream, index, log, committer);
   }
 
   /** The stream of this name. */
@@ -138,13 +138,13 @@ export class StreamRegistry {
     stream: Stream,
     index: number,
     log: SegmentLog | null,
-    keeper: Keeper | null = log,
+    committer: Committer | null = log,
   ): StreamShard {
     const handle = this.#freeHandles.pop() ?? this.#generations.length;
     const generation = (this.#generations[handle] ?? 0) + 1;
     invariant(handle <= this.#generations.length, "B7: handles are dense");
     this.#generations[handle] = generation;
-    return new StreamShard(stream, index, handle, generation, this.#options, log, keeper);
+    return new StreamShard(stream, index, handle, generation, this.#options, log, committer);
   }
 }
 

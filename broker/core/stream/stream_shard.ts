@@ -7,7 +7,7 @@ import { invariant } from "../core_error.ts";
 import { envelopeOf } from "./envelope.ts";
 import type { EncodeStats, Envelope } from "./envelope.ts";
 import type { StoredForm } from "./stored_records.ts";
-import type { Keeper } from "../committer.ts";
+import type { Committer } from "../committer.ts";
 import { RecentEnvelopes } from "./recent_envelopes.ts";
 import type { RecentRecords } from "./recent_envelopes.ts";
 import type { RecordBatch } from "./record_batch.ts";
@@ -60,9 +60,9 @@ export class StreamShard implements SubscribedShard {
   /** The log under it; `null` on an in-memory stream. */
   readonly log: ShardLog | null;
   /** Called when appending has become possible again; the publish pipeline's. */
-  onRoom: (() => void) | null = null;
-  /** Called before `onRoom`, so that publishes do not make timers late. */
-  onJobRoom: (() => void) | null = null;
+  onCapacity: (() => void) | null = null;
+  /** Called before `onCapacity`, so that publishes do not make timers late. */
+  onJobCapacity: (() => void) | null = null;
   /** Called when readers see more; the consumer groups'. */
   onPublished: (() => void) | null = null;
   /** Called once, in order of addition, when the shard is not served here any more. */
@@ -97,7 +97,7 @@ export class StreamShard implements SubscribedShard {
     options: ShardOptions,
     log: SegmentLog | null = null,
     /** Says when records are kept; the log itself where it is the only copy. */
-    keeper: Keeper | null = log,
+    committer: Committer | null = log,
   ) {
     this.#options = options;
     this.#recent = new RecentEnvelopes(options);
@@ -113,10 +113,10 @@ export class StreamShard implements SubscribedShard {
         mayPublish: () => this.#full === 0,
         publish: (envelope) => this.#publish(envelope),
         pass: (next) => this.#pass(next),
-        onRoom: () => this.#room(),
+        onCapacity: () => this.#room(),
       },
       options.encodeStats,
-      keeper!,
+      committer!,
     );
   }
 
@@ -167,7 +167,7 @@ export class StreamShard implements SubscribedShard {
 
   /** `false` while a `block` subscriber is full or too many appends wait for their flush. */
   mayAppend(): boolean {
-    return this.#full === 0 && (this.log === null || this.log.hasRoom);
+    return this.#full === 0 && (this.log === null || this.log.hasCapacity);
   }
 
   /** Consecutive records with `offset` among them, while memory holds it; `null`: read the log. */
@@ -281,7 +281,7 @@ export class StreamShard implements SubscribedShard {
   /** It is gone from here: lets go of the ring and lets parked publishes go on to their refusal. */
   drop(): void {
     this.#recent.clear();
-    if (this.onRoom !== null) this.onRoom();
+    if (this.onCapacity !== null) this.onCapacity();
     for (const listener of this.onGone) listener();
     this.onGone.clear();
   }
@@ -308,7 +308,9 @@ export class StreamShard implements SubscribedShard {
     this.#stalled = false;
   }
 
-  /** Nobody waits for its readers before one that is behind reads on; for `Patience`. */
+  /**
+   * Nobody waits for its readers before one that is behind reads on; for `SubscriberBackpressure`.
+   */
   giveUpOnReaders(): void {
     this.#stalled = true;
   }
@@ -326,7 +328,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   /** A full `block` subscriber has room again or closed; for `Subscriber`. */
-  subscriberHasRoom(): void {
+  subscriberHasCapacity(): void {
     this.#full--;
     invariant(this.#full >= 0, "B6: a subscriber blocks its shard once");
     if (this.#full > 0) return;
@@ -336,9 +338,9 @@ export class StreamShard implements SubscribedShard {
 
   #room(): void {
     // A subscriber may leave during a fan-out, when nothing can be appended.
-    if (!this.#fanningOut) this.onJobRoom?.();
-    else void Promise.resolve().then(this.onJobRoom);
-    this.onRoom?.();
+    if (!this.#fanningOut) this.onJobCapacity?.();
+    else void Promise.resolve().then(this.onJobCapacity);
+    this.onCapacity?.();
   }
 
   #fanOut(envelope: Envelope): void {

@@ -81,7 +81,7 @@ export interface SubscribedShard {
   /** Its `block` queue is full. */
   subscriberFull(): void;
   /** That queue has room again, or is gone. */
-  subscriberHasRoom(): void;
+  subscriberHasCapacity(): void;
 }
 
 /** One subscription of one shard; made by `StreamShard.subscribe`. */
@@ -280,7 +280,7 @@ export class Subscriber {
   }
 
   /** Whether a `block` queue lets its shard append; one append may exceed the bytes (B3). */
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     return this.#queue.length - this.#backlogEnvelopes < this.capacityEnvelopes &&
       this.queuedBytes - this.#backlogBytes < this.budgetBytes;
   }
@@ -294,7 +294,7 @@ export class Subscriber {
 
   /** Tells the shard when a `block` queue becomes long, and when it is full. */
   #holdUp(): void {
-    const isFull = !this.#hasRoom();
+    const isFull = !this.#hasCapacity();
     if (!this.#behind && (isFull || this.#isLong)) {
       this.#behind = true;
       this.shard.subscriberBehind();
@@ -306,14 +306,14 @@ export class Subscriber {
 
   /** Tells it when that is over; what it then has to offer may hold it up again. */
   #letGo(): void {
-    if (!this.#hasRoom()) return;
+    if (!this.#hasCapacity()) return;
     if (!this.#isLong) {
       this.#behind = false;
       this.shard.subscriberCaughtUp();
     }
     if (!this.#blocking) return;
     this.#blocking = false;
-    this.shard.subscriberHasRoom();
+    this.shard.subscriberHasCapacity();
   }
 
   get #isLong(): boolean {

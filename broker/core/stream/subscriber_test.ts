@@ -70,7 +70,7 @@ Deno.test("B6: a full `block` subscriber holds its shard up until it is read or 
   const reader = subscribed(shard, "latest", { policy: "block", capacityEnvelopes: 2 });
   const idle = subscribed(shard, "latest", { policy: "block", budgetBytes: 20 });
   let resumed = 0;
-  shard.onRoom = () => resumed++;
+  shard.onCapacity = () => resumed++;
   shard.append([blankBatch(6)]);
   assert(shard.mayAppend());
   shard.append([blankBatch(6)]);

@@ -14,7 +14,7 @@ const MIN_READ_BYTES = 2048;
 const TRUSTED_BYTES = 64 * 1024;
 
 /** Reads frames off one stream. */
-export class FrameReader {
+export class PeerFrameReader {
   readonly #readsInPlace: boolean;
   #maxBodyBytes: number;
   #buffer: Uint8Array<ArrayBuffer> = new Uint8Array(SMALL_BYTES);

@@ -3,12 +3,12 @@
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
-import { FrameReader } from "./frame_reader.ts";
+import { PeerFrameReader } from "./frame_reader.ts";
 import { ProtocolError } from "./protocol_error.ts";
 import { vector, VECTORS } from "./testing/vectors_fixture.ts";
 
 /** Hands `bytes` over in reads of at most `most`, in memory that is taken away as engines do. */
-function* read(reader: FrameReader, bytes: Uint8Array, most: number, inPlace = false) {
+function* read(reader: PeerFrameReader, bytes: Uint8Array, most: number, inPlace = false) {
   for (let at = 0; at < bytes.length;) {
     const space = reader.space();
     const { byteOffset } = space;
@@ -38,7 +38,7 @@ function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boole
     bytes.set(frame, end);
     end += frame.length;
   }
-  const found = [...read(new FrameReader(undefined, inPlace), bytes, most, inPlace)];
+  const found = [...read(new PeerFrameReader(undefined, inPlace), bytes, most, inPlace)];
   assertEquals(found.length, frames.length);
   assert(found.every(({ kind, body }, at) => {
     const frame = frames[at]!;
@@ -60,13 +60,13 @@ Deno.test("frames come whole and stay as they were, however the bytes were cut",
 });
 
 Deno.test("small frames that are read in place share a buffer", () => {
-  const reader = new FrameReader(undefined, true);
+  const reader = new PeerFrameReader(undefined, true);
   const [one, other] = [1, 2].flatMap(() => [...read(reader, vector("Ping"), 100, true)]);
   assert(one!.body.buffer === other!.body.buffer);
 });
 
 Deno.test("a frame that is only announced takes little memory", () => {
-  const reader = new FrameReader();
+  const reader = new PeerFrameReader();
   const header = frameOf(new Uint8Array(0));
   new DataView(header.buffer).setUint32(8, 64 * 1024 * 1024);
   assertEquals([...read(reader, header, 12)], []);
@@ -87,7 +87,7 @@ Deno.test("another protocol, another version and a body above the limit end it a
       [large, "too_large"],
     ] as const
   ) {
-    const reader = new FrameReader(1024);
+    const reader = new PeerFrameReader(1024);
     const error = assertThrows(() => [...read(reader, frame, 12)], ProtocolError);
     assertEquals(error.code, code);
   }

@@ -5,8 +5,8 @@
 import type { ByteWriter } from "@felix/wire";
 import { BodyReader } from "./body_reader.ts";
 import type { BodyCodec } from "./body_writer.ts";
-import { COPIES } from "./replication.ts";
-import type { Copy } from "./replication.ts";
+import { REPLICATION } from "./replication.ts";
+import type { ReplicationMessage } from "./replication.ts";
 import { FORWARDS } from "./forwards.ts";
 import type { Forward } from "./forwards.ts";
 import { INTRODUCTIONS } from "./introductions.ts";
@@ -18,7 +18,7 @@ import { RECORDS } from "./records.ts";
 import type { ReplicateRecords } from "./records.ts";
 
 /** Everything that brokers say to each other. */
-export type PeerMessage = Introduction | Forward | Copy | ReplicateRecords;
+export type PeerMessage = Introduction | Forward | ReplicationMessage | ReplicateRecords;
 
 /** A message as it travels. */
 export interface PeerFrame {
@@ -39,9 +39,11 @@ export interface RawFrame {
 const CODECS: ReadonlyMap<number, BodyCodec<PeerMessage>> = new Map<
   number,
   BodyCodec<PeerMessage>
->([...INTRODUCTIONS, ...FORWARDS, ...COPIES, ...RECORDS]);
+>([...INTRODUCTIONS, ...FORWARDS, ...REPLICATION, ...RECORDS]);
 
-const COPY_KINDS: ReadonlySet<number> = new Set([...COPIES, ...RECORDS].map(([kind]) => kind));
+const REPLICATION_KINDS: ReadonlySet<number> = new Set(
+  [...REPLICATION, ...RECORDS].map(([kind]) => kind),
+);
 const CACHE_KINDS: ReadonlySet<number> = new Set([
   Kind.forwardCacheOp,
   Kind.authorizedForwardCacheOp,
@@ -128,7 +130,7 @@ export function refusalOf({ kind, body }: RawFrame, code: ErrorName, detail: str
   const isWrapped = kind === Kind.incarnated && body.length >= ENVELOPE_BYTES;
   const inner = isWrapped ? (body[ENVELOPE_BYTES - 2]! << 8) | body[ENVELOPE_BYTES - 1]! : kind;
   if (CACHE_KINDS.has(inner)) return { kind: Kind.forwardCacheError, code, detail };
-  return COPY_KINDS.has(inner)
+  return REPLICATION_KINDS.has(inner)
     ? { kind: Kind.replicateError, code, expected: 0, detail }
     : { kind: Kind.forwardPublishError, code, detail };
 }

@@ -3,7 +3,6 @@
 export type { ShardRef } from "./body_reader.ts";
 export { bootstrapKind, bootstrappedLog } from "./replication.ts";
 export type {
-  Copy,
   Fence,
   FenceOk,
   ReplicateBootstrap,
@@ -11,6 +10,7 @@ export type {
   ReplicateFetch,
   ReplicateOk,
   ReplicateRebuild,
+  ReplicationMessage,
 } from "./replication.ts";
 export type {
   AckMode,
@@ -25,7 +25,7 @@ export type {
   ForwardPublishOk,
   NotLeader,
 } from "./forwards.ts";
-export { FrameReader } from "./frame_reader.ts";
+export { PeerFrameReader } from "./frame_reader.ts";
 export { correlationOf, decodeFrame, encodeFrame, isKnownKind, refusalOf } from "./frames.ts";
 export type { PeerFrame, PeerMessage, RawFrame } from "./frames.ts";
 export { CHALLENGE_BYTES, TICKET_BYTES } from "./introductions.ts";

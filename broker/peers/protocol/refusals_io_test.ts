@@ -3,7 +3,7 @@
 import { assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import { ByteWriter } from "@felix/wire";
 import fc from "fast-check";
-import { FrameReader } from "./frame_reader.ts";
+import { PeerFrameReader } from "./frame_reader.ts";
 import { correlationOf, decodeFrame, encodeFrame, isKnownKind, refusalOf } from "./frames.ts";
 import type { PeerMessage } from "./frames.ts";
 import { ProtocolError } from "./protocol_error.ts";
@@ -172,7 +172,7 @@ Deno.test("bytes of no meaning are read or refused, whatever they are", () => {
 
 Deno.test("a stream of bytes of no meaning ends at its first header", () => {
   fc.assert(fc.property(fc.uint8Array({ minLength: 12, maxLength: 64 }), (bytes) => {
-    const reader = new FrameReader();
+    const reader = new PeerFrameReader();
     const space = reader.space();
     space.set(bytes);
     reader.filled(space.subarray(0, bytes.length));

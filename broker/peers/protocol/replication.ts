@@ -72,7 +72,7 @@ export interface FenceOk {
 }
 
 /** Everything of this file. */
-export type Copy =
+export type ReplicationMessage =
   | ReplicateBootstrap
   | ReplicateRebuild
   | Fence
@@ -176,7 +176,7 @@ const fenceOk: BodyCodec<FenceOk> = {
 };
 
 /** By kind. */
-export const COPIES: readonly (readonly [Kind, BodyCodec<Copy>])[] = [
+export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage>])[] = [
   ...Object.keys(BOOTSTRAPPED).map((kind) => [Number(kind) as Kind, bootstrap] as const),
   [Kind.replicateRebuild, rebuild],
   [Kind.fence, fence],

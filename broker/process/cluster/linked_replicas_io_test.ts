@@ -14,7 +14,7 @@ const KEY = { ...SCOPE, cache: "kv", key: "k" };
 /** Time for what must not happen; a busy machine only makes a test see less. */
 const CHANCE_MS = 100;
 
-const copiesOf = ({ link }: LinkedBroker) => link.replicas!;
+const replicasOf = ({ link }: LinkedBroker) => link.replicas!;
 const shardOf = ({ catalog }: LinkedBroker) =>
   catalog.streams.find("t1", "ns", "orders")!.shards[0]!;
 
@@ -33,7 +33,7 @@ async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation:
 /** Lets what `a` asks of a follower wait, from offset `from` on, until the answer is called. */
 function holdUp(follower: LinkedBroker, from = 0): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
-  const copies = copiesOf(follower);
+  const copies = replicasOf(follower);
   const answer = copies.answer.bind(copies);
   copies.answer = async (sender, shard, request, log) => {
     const isHeld = sender.node === "a" && request.kind === "records" && request.batch.first >= from;
@@ -62,7 +62,7 @@ for (const isOnCommit of [true, false]) {
     const stream = await client.stream();
     await stream.send(publish({ ...RECORD, payloads: ["x"] }));
     const answer = stream.frame();
-    await poll(() => copiesOf(a).logOf(ORDERS)!.durable === 1, { what: "the leader's copy" });
+    await poll(() => replicasOf(a).logOf(ORDERS)!.durable === 1, { what: "the leader's copy" });
     assertEquals(await Promise.race([answer, sleep(CHANCE_MS)]), undefined);
     release();
     const { ok, offset } = readAck(await answer);
@@ -84,7 +84,7 @@ for (const log of ["stream", "cache", "counters"] as const) {
     await using client = await clientOf(a);
     await (await client.stream()).ask(WRITES[log]);
     const tails = a.link.replicas!.quiesce(60_000).then(() =>
-      [a, b, c].map((broker) => copiesOf(broker).logOf(log === "stream" ? ORDERS : KV, log)!.tail)
+      [a, b, c].map((broker) => replicasOf(broker).logOf(log === "stream" ? ORDERS : KV, log)!.tail)
     );
     for (const release of releases) await sleep(CHANCE_MS).then(release);
     assertEquals(await tails, [1, 1, 1], "either follower may lead next");
@@ -97,8 +97,8 @@ Deno.test("a leader that stops waits for a majority, where one acknowledges [SD4
   holdUp(b);
   const release = holdUp(c);
   const offset = produce(a, 0n, ["x"]);
-  await poll(() => copiesOf(a).logOf(ORDERS)!.tail === 1, { what: "the leader's copy" });
-  const tail = a.link.replicas!.quiesce(3_600_000).then(() => copiesOf(c).logOf(ORDERS)!.tail);
+  await poll(() => replicasOf(a).logOf(ORDERS)!.tail === 1, { what: "the leader's copy" });
+  const tail = a.link.replicas!.quiesce(3_600_000).then(() => replicasOf(c).logOf(ORDERS)!.tail);
   await sleep(CHANCE_MS).then(release);
   assertEquals([await within(tail, "the rest"), await offset], [1, 0]);
 });
@@ -117,7 +117,7 @@ Deno.test("a batch that is sent again after a failover is stored once [IP1]", as
   // The next leader has to fetch what it knows of the producer.
   holdUp(b);
   assertEquals([await produce(a, 0n, ["p"]), await produce(a, 1n, ["q", "r"])], [0, 1]);
-  copiesOf(a).stop();
+  replicasOf(a).stop();
   await lead(all, b, 2);
   assertEquals([await produce(b, 1n, ["q", "r"]), await produce(b, 2n, ["s"])], [1, 4]);
   assertEquals(await everything(shardOf(b)), ["0:p", "1:q", "2:r", "4:s"]);
@@ -129,8 +129,8 @@ Deno.test("a leader dies while it ships a large batch: each record once [IP2]", 
   for (const follower of [b, c]) holdUp(follower, 1);
   const payloads = [..."pqrs"].map((letter) => letter.repeat(400_000));
   const first = produce(a, 0n, payloads);
-  await poll(() => copiesOf(b).logOf(ORDERS)!.durable > 0, { what: "a first shipment" });
-  copiesOf(a).stop();
+  await poll(() => replicasOf(b).logOf(ORDERS)!.durable > 0, { what: "a first shipment" });
+  replicasOf(a).stop();
   await lead(all, b, 2);
   await first;
   const offset = await produce(b, 0n, payloads);

@@ -6,7 +6,7 @@ import { nativeTransport, TransportError } from "@felix/transport";
 import type { Transport } from "@felix/transport";
 import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
-import type { CopyReadings } from "../../metrics/peer_families.ts";
+import type { ReplicationReadings } from "../../metrics/peer_families.ts";
 import { LeaderWatch, partitionFile, Peers } from "../../peers/mod.ts";
 import type { AnswerReplica, PeerCounters } from "../../peers/mod.ts";
 import { refusal } from "../../replication/mod.ts";
@@ -54,7 +54,7 @@ export class PeerLink {
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
   /** Metrics of those replicas. */
-  readonly copies: CopyReadings | null;
+  readonly copies: ReplicationReadings | null;
   readonly #reporter: ReplicaReporter | null;
   /** Requests of clients that go to other brokers, or come from them. */
   readonly forwarding: Forwarding;

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
-import { NotReadyError, UnkeptError } from "../../core/mod.ts";
+import { CommitUnknownError, NotReadyError } from "../../core/mod.ts";
 import type { CacheOnLogs } from "../../core/mod.ts";
 import { Brokers, CACHE_SHARD, NODES, QUORUM_CACHE } from "./testing/replicas_fixture.ts";
 import type { Broker } from "./testing/replicas_fixture.ts";
@@ -77,7 +77,7 @@ Deno.test("CA32 caches: a put that no majority has times out, and nobody reads i
   await leads(a);
   brokers.isSilent = true;
   const cache = shardOf(a).served!;
-  const put = assertRejects(() => cache.put("oil", bytes("71"), null, 0), UnkeptError);
+  const put = assertRejects(() => cache.put("oil", bytes("71"), null, 0), CommitUnknownError);
   await assertRejects(() => cache.get("oil", 0), NotReadyError);
   assertEquals((await put).code, "quorum_timeout");
   await brokers.close();

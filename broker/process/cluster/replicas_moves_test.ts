@@ -11,7 +11,7 @@ Deno.test("copies: a shard is drained only when its groups have arrived [MO13]",
   brokers.isSilent = true;
   await brokers.tell(move);
   await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader" });
-  const key = a.map.copiesOf(SHARD)!.shard;
+  const key = a.map.replicasOf(SHARD)!.shard;
   await (await a.store.openLog("groups", key)).append([{ payload: new Uint8Array(8) }]);
   await brokers.tell({ ...move, generation: 2, state: "draining" });
   const report = () => a.copies.reports()[0]!.report;

@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
-import { readPage, UnkeptError } from "../../core/mod.ts";
+import { CommitUnknownError, readPage } from "../../core/mod.ts";
 import type { PublishOutcome } from "../../core/mod.ts";
 import { batchOf, newPipeline } from "../../core/testing/core_fixture.ts";
 import { confirmed } from "../../server/confirmed.ts";
@@ -51,11 +51,11 @@ Deno.test("copies: an offset is given once and records keep their time", async (
   const lost = publish(a!, 1);
   await poll(() => a!.copies.logOf(SHARD)!.durable === 2, { what: "a record of one copy" });
   // Another broker may lead, and does so here: what is shown must not be what was.
-  const cutOff = assertRejects(() => read(a!), UnkeptError);
+  const cutOff = assertRejects(() => read(a!), CommitUnknownError);
   assertEquals((await readPage(shardOf(a!), { ...ALL, from: 2 })).kind, "in_future");
   brokers.isSilent = false;
   await brokers.tell({ generation: 2, leader: "b", replicas: ["a", "c"] });
-  assertEquals(((await cutOff) as UnkeptError).code, "leadership_lost");
+  assertEquals(((await cutOff) as CommitUnknownError).code, "leadership_lost");
   assertEquals(await lost, { kind: "unknown", code: "leadership_lost" });
 
   await poll(() => shardOf(b!).active, { what: "the next leader" });

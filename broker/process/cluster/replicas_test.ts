@@ -3,7 +3,7 @@
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
-import { UnkeptError } from "../../core/mod.ts";
+import { CommitUnknownError } from "../../core/mod.ts";
 import {
   batchOf,
   drain,
@@ -47,8 +47,8 @@ Deno.test("copies: a stream gets some while it is written to, and nothing is ref
   await brokers.tell({ generation: 2, replicas: ["b"], ...joining });
   await poll(() => a.copies.replicaOf(SHARD)?.leader?.isServing, { what: "a leader of copies" });
   await brokers.tell({ generation: 3, replicas: ["b"] });
-  const isLevel = () => b.copies.logOf(SHARD)?.tail === a.copies.logOf(SHARD)?.tail;
-  await poll(isLevel, { what: "a copy that is level" });
+  const isInSync = () => b.copies.logOf(SHARD)?.tail === a.copies.logOf(SHARD)?.tail;
+  await poll(isInSync, { what: "a copy that is level" });
   await brokers.tell({ generation: 4 });
   const behind = publishes.length + 5;
   await poll(() => publishes.length > behind, { what: "records behind the last change" });
@@ -138,7 +138,7 @@ Deno.test("copies: workers get what a majority has, of its leader alone [QU44, Q
   publish(a);
   await poll(() => a.copies.logOf(SHARD)!.durable === 2, { what: "a job of one copy" });
   // Who is cut off hands nothing out: another broker may lead, and does so here.
-  const cutOff = assertRejects(() => group.poll(POLL), UnkeptError);
+  const cutOff = assertRejects(() => group.poll(POLL), CommitUnknownError);
   const waiting = group.poll({ ...POLL, waitMs: 30_000 });
   await poll(() => group.inFlight === 1, { what: "a claim that nobody confirms" });
   await new Promise((resolve) => setTimeout(resolve, 5));

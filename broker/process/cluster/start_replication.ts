@@ -5,14 +5,14 @@ import type { LogStore, RetentionPolicy } from "@felix/storage";
 import type { ListedCatalog } from "../../catalog/catalog.ts";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { LedLog } from "../../core/mod.ts";
-import type { CopyReadings } from "../../metrics/peer_families.ts";
+import type { ReplicationReadings } from "../../metrics/peer_families.ts";
 import {
   CommitTracker,
-  CopyPace,
   journalLeader,
   labelOf,
-  logKeeper,
+  logCommitter,
   ReplicationDriver,
+  ReplicationThrottle,
 } from "../../replication/mod.ts";
 import type { DriverSetup, OwnLogName, ShardServer } from "../../replication/mod.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
@@ -38,14 +38,14 @@ export interface ReplicationOptions extends Pick<DriverSetup, "askAbout" | "late
 /** The replicas of a broker, and their metrics. */
 export interface Replication {
   readonly driver: ReplicationDriver;
-  readonly readings: CopyReadings;
+  readonly readings: ReplicationReadings;
 }
 
 /** Starts replication, without replicas until the driver is told of assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
   const { settings: { internal }, storage, map, catalog, ...rest } = options;
   const { later, log } = rest;
-  const pace = new CopyPace(internal.copies);
+  const pace = new ReplicationThrottle(internal.copies);
   const failed = { timed_out: 0, not_leading: 0 };
   let opened = 0;
   const server: ShardServer = {
@@ -64,7 +64,7 @@ export function startReplication(options: ReplicationOptions): Replication {
       }
       const led = (name: OwnLogName): LedLog => ({
         log: leader.logOf(name),
-        keeper: logKeeper(leader, name),
+        committer: logCommitter(leader, name),
         lead: tracker(name),
       });
       const logs = { cache: led("cache"), counters: led("counters") };
@@ -84,11 +84,11 @@ export function startReplication(options: ReplicationOptions): Replication {
     store: storage.store,
     storeId: storage.storeId,
     retentionOf: (shard) => ({ ...storage.retention, ...map.retentionOf(shard) }),
-    assignmentOf: (shard) => map.copiesOf(shard),
+    assignmentOf: (shard) => map.replicasOf(shard),
     server,
     pace,
   });
-  const readings: CopyReadings = {
+  const readings: ReplicationReadings = {
     ...driver.counters,
     failed,
     get followers() {

@@ -24,7 +24,7 @@ export type BatchVerdict =
   | { readonly kind: "compare"; readonly from: number; readonly to: number };
 
 /** Judges a batch of the records from `first` to before `end`, of which there is one at least. */
-export function judgeBatch(
+export function checkBatch(
   held: HeldLog,
   generation: number,
   first: number,
@@ -47,7 +47,7 @@ export function judgeBatch(
 export type Difference = "cut" | "conflict" | "below_commit";
 
 /** Judges the first offset at which a leader's record is not the one that is held. */
-export function judgeDifference(held: HeldLog, generation: number, offset: number): Difference {
+export function checkDifference(held: HeldLog, generation: number, offset: number): Difference {
   const { commit, newest, verified } = held;
   if (offset < commit) return "below_commit";
   return newest < generation && offset >= verified ? "cut" : "conflict";
@@ -61,7 +61,7 @@ export type RebuildVerdict =
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
 /** Judges a rebuild of a log that begins at `base` on its leader (spec/replication.md §7.3). */
-export function judgeRebuild(held: HeldLog, base: number): RebuildVerdict {
+export function checkRebuild(held: HeldLog, base: number): RebuildVerdict {
   const from = Math.max(held.base, base);
   const kept = Math.min(held.commit, held.tail);
   return from >= kept ? { kind: "reset", base } : { kind: "keep", cut: kept, next: from };

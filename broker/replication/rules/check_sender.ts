@@ -3,7 +3,7 @@
 // it, because this broker may hear of the new leader late, or be cut off from the control plane.
 
 import { refusal } from "../messages.ts";
-import type { Leadership, LogRequest, Refusal } from "../messages.ts";
+import type { Leadership, LogRequest, ReplicationRefusal } from "../messages.ts";
 
 /** Who has a shard, as the control plane assigned it. */
 export interface ReplicaSet {
@@ -25,12 +25,12 @@ export function votingFollowers({ followers, learners }: ReplicaSet): string[] {
 }
 
 /** Why a request of `sender` is refused; `null`: it is not. */
-export function judgeSender(
+export function checkSender(
   set: ReplicaSet | null,
   self: string,
   { node, generation }: Leadership,
   kind: LogRequest["kind"],
-): Refusal | null {
+): ReplicationRefusal | null {
   // The two hear of a changed set at different times, and writes do not wait for that. Not so with
   // a learner: at another generation it may be counted for a copy that it has lost, or gives up.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);

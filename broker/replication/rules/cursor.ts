@@ -1,7 +1,7 @@
 // How far a leader has shipped one log to one follower (spec/replication.md §8.1). Pure. Rule: only
 // the follower's own answers, given at the leader's generation, move it.
 
-import type { LogRequest, Refusal } from "../messages.ts";
+import type { LogRequest, ReplicationRefusal } from "../messages.ts";
 
 /** Why a follower is sent nothing any more. */
 export type Halt =
@@ -44,7 +44,7 @@ export function afterBootstrap(cursor: Cursor, durable: number): Cursor {
 export function afterRefusal(
   cursor: Cursor,
   asked: LogRequest["kind"],
-  { code, expected }: Refusal,
+  { code, expected }: ReplicationRefusal,
 ): Cursor {
   switch (code) {
     case "log_gap":

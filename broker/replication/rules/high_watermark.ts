@@ -18,7 +18,7 @@ export function majorityOf(voters: number): number {
 }
 
 /** One past the last record that is kept whoever leads next; 0 when there is none. */
-export function quorumMark({ confirmed, voters, start }: HeldByVoters): number {
+export function highWatermark({ confirmed, voters, start }: HeldByVoters): number {
   const needed = majorityOf(voters);
   if (confirmed.length < needed) return 0;
   const held = confirmed.toSorted((a, b) => b - a)[needed - 1]!;

@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { majorityOf, quorumMark } from "./high_watermark.ts";
+import { highWatermark, majorityOf } from "./high_watermark.ts";
 
 Deno.test("a majority is more than half", () => {
   assertEquals([1, 2, 3, 4, 5].map(majorityOf), [1, 2, 2, 3, 3]);
@@ -10,23 +10,23 @@ Deno.test("a majority is more than half", () => {
 
 Deno.test("the mark is what enough voters hold, those that said nothing counted", () => {
   const voters = 3;
-  assertEquals(quorumMark({ confirmed: [9, 4, 7], voters, start: 0 }), 7);
-  assertEquals(quorumMark({ confirmed: [9], voters, start: 0 }), 0);
-  assertEquals(quorumMark({ confirmed: [9], voters: 1, start: 0 }), 9);
+  assertEquals(highWatermark({ confirmed: [9, 4, 7], voters, start: 0 }), 7);
+  assertEquals(highWatermark({ confirmed: [9], voters, start: 0 }), 0);
+  assertEquals(highWatermark({ confirmed: [9], voters: 1, start: 0 }), 9);
 });
 
 Deno.test("what others wrote counts with a record of the leader, as in figure 8 [FE6]", () => {
   // The record at 5 came from an older generation: a later leader may still replace it.
   const held = { voters: 5, start: 6 };
-  assertEquals(quorumMark({ ...held, confirmed: [6, 6, 6] }), 0);
-  assertEquals(quorumMark({ ...held, confirmed: [7, 7, 7] }), 7);
+  assertEquals(highWatermark({ ...held, confirmed: [6, 6, 6] }), 0);
+  assertEquals(highWatermark({ ...held, confirmed: [7, 7, 7] }), 7);
 });
 
 Deno.test("whatever they hold, a majority holds everything below the mark", () => {
   const positions = fc.array(fc.nat(20), { minLength: 1, maxLength: 7 });
   fc.assert(fc.property(positions, fc.nat(3), fc.nat(20), (confirmed, silent, start) => {
     const voters = confirmed.length + silent;
-    const mark = quorumMark({ confirmed, voters, start });
+    const mark = highWatermark({ confirmed, voters, start });
     const holders = confirmed.filter((position) => position >= mark).length;
     assertEquals(mark === 0 || holders >= majorityOf(voters) && mark > start, true);
   }));

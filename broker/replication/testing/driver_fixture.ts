@@ -6,7 +6,7 @@ import type { NewRecord, StagedAppend } from "@felix/storage";
 import { NO_CLIENTS, writeTo } from "../../../tests/support/bare_replicas.ts";
 import { assignedShard } from "../assigned_shard.ts";
 import type { AssignedCopies, AssignedShard } from "../assigned_shard.ts";
-import { CopyPace, DEFAULT_COPY_LIMITS } from "../replication_throttle.ts";
+import { DEFAULT_REPLICATION_LIMITS, ReplicationThrottle } from "../replication_throttle.ts";
 import { ReplicationDriver } from "../driver.ts";
 import type { Leader } from "../leader.ts";
 import type { LogAnswer, LogRequest, ShardLogName } from "../messages.ts";
@@ -28,7 +28,7 @@ export interface TestDriver {
   readonly driver: ReplicationDriver;
   readonly disk: SimulatedDisk;
   readonly store: LogStore;
-  readonly pace: CopyPace;
+  readonly pace: ReplicationThrottle;
   /** What was done to the log: `open`, `close`, `set aside`. */
   readonly done: string[];
   /** Codes of its warnings and errors. */
@@ -69,7 +69,7 @@ export class TestDrivers {
         return call(kind, key) as never;
       };
     }
-    const pace = new CopyPace(DEFAULT_COPY_LIMITS);
+    const pace = new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS);
     const driver = new ReplicationDriver({
       self,
       storeId: `disk of ${self}`,

@@ -4,7 +4,7 @@
 
 import { LogStore, RecordKind, SimulatedDisk } from "@felix/storage";
 import type { NewRecord, SegmentLog } from "@felix/storage";
-import { CopiedLog } from "../replica_log.ts";
+import { ReplicaLog } from "../replica_log.ts";
 import type { Leadership, LogAnswer, LogRequest } from "../messages.ts";
 import { takeLead } from "../reconcile_logs.ts";
 
@@ -13,14 +13,14 @@ const decoder = new TextDecoder();
 
 /** Replicas by name. */
 export class Scenario {
-  readonly #copies = new Map<string, CopiedLog>();
+  readonly #copies = new Map<string, ReplicaLog>();
 
   /** Does what a line says; what comes of it. */
   async play(line: string): Promise<string[]> {
     const [name, word, ...rest] = line.split(/\s+/) as [string, string, ...string[]];
     switch (word) {
       case "=":
-        this.#copies.set(name, new CopiedLog(await logOf(rest)));
+        this.#copies.set(name, new ReplicaLog(await logOf(rest)));
         return [];
       case "commit":
         await this.#log(name).generations.advance(Number(rest[0]));

@@ -13,7 +13,7 @@ import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
 import { notServed } from "../redirect.ts";
 import { listSubscriptions } from "../streams/list_subscriptions.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { cacheNotFound, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -34,10 +34,10 @@ interface Listed {
 /** The answer to one question, or why there is none. */
 export function inspect(
   context: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   request: BrokerStatsMessage | ShardInspectMessage | SubscriptionsListMessage,
 ): Message | Refusal {
-  if (peer.grants.viewsCluster !== true) return FORBIDDEN;
+  if (client.grants.viewsCluster !== true) return FORBIDDEN;
   if (request.type === "deno.broker_stats") return brokerStats(context, request);
   if (request.type === "subscriptions_list") return listSubscriptions(context, request);
   const { kind, tenant_id: tenant, namespace, name, shard, request_id } = request;

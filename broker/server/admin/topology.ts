@@ -15,7 +15,7 @@ import type { Grants } from "../../auth/grants.ts";
 import { ackDurability } from "../streams/ack_durability.ts";
 import type { BrokerContext } from "../context.ts";
 import { offersHigh } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 
 /** A question that names no other tenant than the stream's own (checked by the session). */
 export type Query =
@@ -25,7 +25,11 @@ export type Query =
   | ShardOwnersMessage;
 
 /** Whether the response would call a stream or cache unknown that a stale broker may just lack. */
-export function isUnanswerable(context: BrokerContext, { grants }: Peer, query: Query): boolean {
+export function isUnanswerable(
+  context: BrokerContext,
+  { grants }: ClientInfo,
+  query: Query,
+): boolean {
   if (query.type === "topology" || context.cluster?.isStale !== true) return false;
   const [kind, name] = query.type === "shard_owners"
     ? [query.kind, query.name]
@@ -36,8 +40,8 @@ export function isUnanswerable(context: BrokerContext, { grants }: Peer, query: 
 }
 
 /** The answer to one question. */
-export function answerQuery(context: BrokerContext, peer: Peer, query: Query): Message {
-  const { grants } = peer;
+export function answerQuery(context: BrokerContext, client: ClientInfo, query: Query): Message {
+  const { grants } = client;
   switch (query.type) {
     case "topology": {
       const addr = context.advertisedAddress;
@@ -50,7 +54,7 @@ export function answerQuery(context: BrokerContext, peer: Peer, query: Query): M
       const found = find(context, grants, "stream", tenant_id, namespace, stream);
       const shards = found?.shards ?? 0;
       const jump = found?.routing === "jump_hash" ? { routing: "jump_hash" as const } : {};
-      const known = offersHigh(peer, FEATURE_HI_ACK_DURABILITY) && found !== undefined
+      const known = offersHigh(client, FEATURE_HI_ACK_DURABILITY) && found !== undefined
         ? context.catalog.streams.find(tenant_id, namespace, stream)
         : undefined;
       const acks = known ? { ack_durability: ackDurability(context, known.definition) } : {};

@@ -6,7 +6,7 @@ import type { BackupShard, ByteWriter, Frame, Message } from "@felix/wire";
 import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect } from "../redirect.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
@@ -31,7 +31,7 @@ const IDLE: Refusal = { code: "limit_exceeded", message: "the transfer was idle 
 /** The transfer of one stream. */
 export class Transfer {
   readonly #context: BrokerContext;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #onIdle: (refusal: Refusal) => void;
   #shard: Download | Upload | null = null;
@@ -42,12 +42,12 @@ export class Transfer {
   /** `onIdle` ends the stream. */
   constructor(
     context: BrokerContext,
-    peer: Peer,
+    client: ClientInfo,
     outbox: Outbox,
     onIdle: (refusal: Refusal) => void,
   ) {
     this.#context = context;
-    this.#peer = peer;
+    this.#client = client;
     this.#outbox = outbox;
     this.#onIdle = onIdle;
   }
@@ -66,7 +66,7 @@ export class Transfer {
           ? { code: "invalid_request", message: `malformed request: ${error.message}` } as const
           : repeatableRefusal(this.#context, "the transfer", error)
       ).then((refusal) => {
-        if (refusal !== null) encodeRedirect(refusal, this.#peer, this.#outbox.writer);
+        if (refusal !== null) encodeRedirect(refusal, this.#client, this.#outbox.writer);
         else if (!this.#isClosed) this.#idleTimer = setTimeout(this.#onIdle, IDLE_MS, IDLE);
         return refusal === null;
       });
@@ -86,7 +86,7 @@ export class Transfer {
 
   async #serve({ flags, payload }: Frame): Promise<Refusal | null> {
     const [context, shard] = [this.#context, this.#shard];
-    if (this.#peer.grants.managesCluster !== true) return FORBIDDEN;
+    if (this.#client.grants.managesCluster !== true) return FORBIDDEN;
     const { backups } = context.catalog;
     if (!backups) return NO_STORAGE;
     if (flags !== 0) {

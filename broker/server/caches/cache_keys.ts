@@ -3,22 +3,22 @@
 
 import type { KeyRange } from "@felix/storage";
 import type { CacheKeysMessage } from "@felix/wire";
-import { CopiedCache, Smallest } from "../../core/mod.ts";
+import { ReplicatedCache, Smallest } from "../../core/mod.ts";
 import { notServed } from "../redirect.ts";
 import { cacheNotFound, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Call, Reply } from "../request_types.ts";
-import { cacheForbidden, coversPrefix, keyRights } from "./cache_permissions.ts";
+import { cacheForbidden, coversPrefix, keyPermissions } from "./cache_permissions.ts";
 
 const MAX_KEYS = 10_000;
 /** UTF-16 units of keys after which a page ends. */
 const MAX_UNITS = 512 * 1024;
 
 /** Answers `deno.cache_keys`. */
-export async function listKeys(request: CacheKeysMessage, { context, peer }: Call): Reply {
+export async function listKeys(request: CacheKeysMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, cache: name, shard, prefix, after, request_id } = request;
   const named = { kind: "cache", tenant, namespace, name, shard } as const;
-  const readable = keyRights(context, peer.grants, "cache.read", named);
-  if (!coversPrefix(readable, prefix)) return cacheForbidden(peer, "cache.read", named);
+  const readable = keyPermissions(context, client.grants, "cache.read", named);
+  if (!coversPrefix(readable, prefix)) return cacheForbidden(client, "cache.read", named);
   const cache = context.catalog.caches.find(tenant, namespace, name);
   if (cache === undefined) return unlessStale(context, cacheNotFound(tenant, namespace, name));
   if (shard >= cache.definition.shards) return REFUSAL.shardRange;
@@ -28,7 +28,7 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   const limit = Math.min(request.limit || MAX_KEYS, MAX_KEYS);
   const first = new Smallest<string>(limit + 1, (one, other) => one < other ? -1 : 1);
   const nowMs = context.wallMs();
-  const isReplicated = served instanceof CopiedCache;
+  const isReplicated = served instanceof ReplicatedCache;
   const range: KeyRange = { prefix, after, before: undefined };
   for (const { key, expiresAtMs } of (isReplicated ? served.log : served).entries(range)) {
     if (expiresAtMs === 0 || expiresAtMs > nowMs) first.offer(key);
@@ -39,7 +39,7 @@ export async function listKeys(request: CacheKeysMessage, { context, peer }: Cal
   for (let units = 0; count < Math.min(found.length, limit) && units < MAX_UNITS;) {
     units += found[count++]!.length;
   }
-  if (isReplicated) await served.lead.confirm();
+  if (isReplicated) await served.quorum.confirm();
   const keys = found.slice(0, count);
   return { type: "deno.cache_key_page", request_id, keys, more: count < found.length };
 }

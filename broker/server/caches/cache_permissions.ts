@@ -6,21 +6,21 @@ import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, type Refusal } from "../refusal.ts";
 
 /** `true`: every key. Else these: each a key, or with a `*` behind it what keys begin with. */
-export type KeyRights = true | readonly string[];
+export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
 
 /** The keys of a cache on which `action` is allowed. */
-export function keyRights(
+export function keyPermissions(
   context: BrokerContext,
   grants: Grants,
   action: "cache.read" | "cache.write",
   cache: NamedCache,
-): KeyRights {
+): KeyPermissions {
   const path = objectPath(cache.tenant, cache.namespace, cache.name);
   if (grants.allows(action, `cache:${path}`)) return true;
   const keys = grants.keysOf?.(action, path) ?? [];
@@ -28,17 +28,21 @@ export function keyRights(
 }
 
 /** The refusal of `action`. It names the cache, not the key, which may be long or private. */
-export function cacheForbidden(peer: Peer, action: string, cache: NamedCache): Refusal {
-  return forbidden(peer, action, `cache:${objectPath(cache.tenant, cache.namespace, cache.name)}`);
+export function cacheForbidden(client: ClientInfo, action: string, cache: NamedCache): Refusal {
+  return forbidden(
+    client,
+    action,
+    `cache:${objectPath(cache.tenant, cache.namespace, cache.name)}`,
+  );
 }
 
 /** Whether a key is among them. */
-export function coversKey(rights: KeyRights, key: string): boolean {
+export function coversKey(rights: KeyPermissions, key: string): boolean {
   return rights === true || rights.includes(key) || coversPrefix(rights, key);
 }
 
 /** Whether every key that begins with `prefix` is. */
-export function coversPrefix(rights: KeyRights, prefix: string): boolean {
+export function coversPrefix(rights: KeyPermissions, prefix: string): boolean {
   return rights === true ||
     rights.some((each) => each.endsWith("*") && prefix.startsWith(each.slice(0, -1)));
 }

@@ -7,15 +7,15 @@ import { CacheLimitError } from "../../core/mod.ts";
 import type { Cache, CacheOnLogs, CacheStore } from "../../core/mod.ts";
 import { cacheOk, cacheValue, conditionResult } from "./cache_answers.ts";
 import { CacheForwards } from "../forwarding/cache_forwards.ts";
-import { cacheForbidden, coversKey, keyRights } from "./cache_permissions.ts";
-import type { KeyRights } from "./cache_permissions.ts";
+import { cacheForbidden, coversKey, keyPermissions } from "./cache_permissions.ts";
+import type { KeyPermissions } from "./cache_permissions.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { BrokerContext } from "../context.ts";
-import { isSentAway, notServed } from "../redirect.ts";
+import { isRedirectedForShutdown, notServed } from "../redirect.ts";
 import { forwardedKeyRefusal, keyRefusal } from "../key_limit.ts";
 import { LogCacheRequests } from "./log_cache_requests.ts";
 import type { LogCacheRequest } from "./log_cache_requests.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
@@ -31,7 +31,7 @@ export type CacheRequest = LogCacheRequest;
 /** The caches that one client stream talks to. */
 export class CacheRequests {
   readonly #context: BrokerContext;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   readonly #quota: ClientQuota | null;
@@ -39,21 +39,21 @@ export class CacheRequests {
   #namespace = "";
   #name = "";
   #cache: Cache | undefined;
-  #readable: KeyRights = [];
-  #writable: KeyRights = [];
+  #readable: KeyPermissions = [];
+  #writable: KeyPermissions = [];
   #quick: QuickCache | null = null;
   readonly #logs: LogCacheRequests;
   /** `null` until another broker is asked for something. */
   #forwards: CacheForwards | null = null;
 
   /** `answers`: what is owed on the stream. */
-  constructor(context: BrokerContext, peer: Peer, outbox: Outbox, answers: OrderedAnswers) {
+  constructor(context: BrokerContext, client: ClientInfo, outbox: Outbox, answers: OrderedAnswers) {
     this.#context = context;
-    this.#peer = peer;
+    this.#client = client;
     this.#outbox = outbox;
     this.#answers = answers;
-    this.#quota = context.quotas?.of(peer.grants) ?? null;
-    this.#logs = new LogCacheRequests(context, peer, outbox, answers);
+    this.#quota = context.quotas?.of(client.grants) ?? null;
+    this.#logs = new LogCacheRequests(context, client, outbox, answers);
   }
 
   /** Serves a request that can be read in place; `false` = decode it and call `serve`. */
@@ -69,7 +69,7 @@ export class CacheRequests {
     if (tooLarge || !coversKey(rights, key)) return false;
     const shard = cacheShardOf(key, cache.definition.shards);
     if (cache.elsewhere.has(shard) || this.#forwards?.isBusy) return false;
-    if (isSentAway(this.#context, this.#peer)) return false;
+    if (isRedirectedForShutdown(this.#context, this.#client)) return false;
     if (cache.logs !== null) return this.#quickOnLog(cache.logs[shard]!, quick, payload);
     // An answer that is owed comes first.
     if (this.#answers.owed > 0) return false;
@@ -90,7 +90,7 @@ export class CacheRequests {
 
   /** Serves one request. Answers whether the stream goes on. */
   serve(request: CacheRequest, { permission }: KeyRow): boolean {
-    if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
+    if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
     const rights = permission === "cache.read" ? this.#readable : this.#writable;
     if (!coversKey(rights, request.key)) {
@@ -99,7 +99,7 @@ export class CacheRequests {
         namespace: request.namespace,
         name: request.cache,
       };
-      return this.#end(cacheForbidden(this.#peer, permission, named));
+      return this.#end(cacheForbidden(this.#client, permission, named));
     }
     const cache = this.#cache;
     if (cache === undefined) {
@@ -113,7 +113,7 @@ export class CacheRequests {
       const shard = cacheShardOf(request.key, cache.definition.shards);
       const stores = "value" in request || request.type === "counter_add";
       const refusal = (stores ? keyRefusal(this.#context, request.key) : null) ??
-        (isSentAway(this.#context, this.#peer) ? REFUSAL.draining : null) ??
+        (isRedirectedForShutdown(this.#context, this.#client) ? REFUSAL.draining : null) ??
         (stores ? this.#charge(request, cache, shard) : null);
       if (refusal !== null) this.#fail(refusal);
       else if (cache.elsewhere.has(shard) || this.#forwards?.holds(request)) {
@@ -163,7 +163,7 @@ export class CacheRequests {
     this.#forwards ??= new CacheForwards(
       this.#context,
       forwards,
-      this.#peer,
+      this.#client,
       this.#outbox,
       this.#answers,
     );
@@ -262,28 +262,28 @@ export class CacheRequests {
   }
 
   #versionOf(store: CacheStore, key: string, now: number): number | null {
-    return this.#peer.hasBaseline ? store.versionOf(key, now) : null;
+    return this.#client.hasBaseline ? store.versionOf(key, now) : null;
   }
 
   #remember(namespace: string, name: string): void {
     if (namespace === this.#namespace && name === this.#name && this.#cache?.active) return;
-    const { tenant, grants } = this.#peer;
+    const { tenant, grants } = this.#client;
     const named = { tenant, namespace, name };
     this.#namespace = namespace;
     this.#name = name;
     this.#cache = this.#context.catalog.caches.find(tenant, namespace, name);
-    this.#readable = keyRights(this.#context, grants, "cache.read", named);
-    this.#writable = keyRights(this.#context, grants, "cache.write", named);
+    this.#readable = keyPermissions(this.#context, grants, "cache.read", named);
+    this.#writable = keyPermissions(this.#context, grants, "cache.write", named);
     this.#quick = new QuickCache(tenant, namespace, name);
   }
 
   #fail(refusal: Refusal): void {
     this.#context.metrics.cache.failed++;
-    this.#answers.say(errorMessage(refusal, this.#peer.readsCodes));
+    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
   }
 
   #end(refusal: Refusal): false {
-    this.#answers.say(errorMessage(refusal, this.#peer.readsCodes));
+    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
     return false;
   }
 }

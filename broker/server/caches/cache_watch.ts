@@ -6,14 +6,14 @@ import { encodeMessage, FEATURE_SHARD_MOVED } from "@felix/wire";
 import type { CacheWatchMessage, Message } from "@felix/wire";
 import type { KeyFilter, WatchStart } from "@felix/storage";
 import type { Cache, ServedCache } from "../../core/mod.ts";
-import { cacheForbidden, coversKey, coversPrefix, keyRights } from "./cache_permissions.ts";
+import { cacheForbidden, coversKey, coversPrefix, keyPermissions } from "./cache_permissions.ts";
 import { cacheShardOf } from "./cache_shard.ts";
 import type { ClientConnection } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect, notServed } from "../redirect.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { cacheNotFound, errorMessage, REFUSAL, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
@@ -33,22 +33,22 @@ interface Wanted {
 export async function watchCache(
   context: BrokerContext,
   connection: ClientConnection,
-  peer: Peer,
+  client: ClientInfo,
   request: CacheWatchMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom(peer);
+  const room = connection.makeRoom(client);
   if (room !== null) await room;
-  const wanted = find(context, peer, request);
-  if ("code" in wanted) return refuse(context, peer, outbox, wanted);
+  const wanted = find(context, client, request);
+  if ("code" in wanted) return refuse(context, client, outbox, wanted);
   const identity = request.log_id === undefined
     ? undefined
     : new LogIdentity(wanted.cache.definition.incarnation, wanted.log.generations);
-  const otherLog = identity?.refusal(request.log_id!, request.from_offset, peer.readsCodes);
+  const otherLog = identity?.refusal(request.log_id!, request.from_offset, client.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const refusal = connection.reserveSubscription(id, peer);
-  if (refusal !== null) return refuse(context, peer, outbox, refusal);
+  const refusal = connection.reserveSubscription(id, client);
+  if (refusal !== null) return refuse(context, client, outbox, refusal);
   const { subscriberQueueBytes } = context.settings;
   const start = startOf(request, context.wallMs());
   const result = wanted.log.watch(wanted.filter, start, subscriberQueueBytes);
@@ -66,15 +66,15 @@ export async function watchCache(
   if (stream === null) {
     watch.close();
     connection.releaseSubscription(id);
-    return refuse(context, peer, outbox, REFUSAL.noStreamCredit);
+    return refuse(context, client, outbox, REFUSAL.noStreamCredit);
   }
   const { cache, shard } = wanted;
-  const last = (restart: number | null) => lastMessage(context, peer, id, cache, shard, restart);
+  const last = (restart: number | null) => lastMessage(context, client, id, cache, shard, restart);
   const events = new WatchStream(
     context,
     stream,
     watch,
-    { id, peer, identity, lastMessage: last, tellsExpiry: request.tell_expiry === true },
+    { id, client, identity, lastMessage: last, sendsExpiry: request.tell_expiry === true },
     () => {
       connection.releaseSubscription(id);
       context.metrics.cache.watches--;
@@ -98,16 +98,16 @@ export async function watchCache(
 /** Why a watch ends whose shard is gone from here, and where it goes on. */
 function lastMessage(
   { cluster }: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   subscription_id: bigint,
   { active, definition }: Cache,
   shard: number,
   restart: number | null,
 ): Message {
   if (!active) {
-    return errorMessage({ code: "not_found", message: "the cache was removed" }, peer.readsCodes);
+    return errorMessage({ code: "not_found", message: "the cache was removed" }, client.readsCodes);
   }
-  if (!offers(peer, FEATURE_SHARD_MOVED)) {
+  if (!offers(client, FEATURE_SHARD_MOVED)) {
     return { type: "cache_watch_lagged", resume_from: BigInt(restart ?? 0) };
   }
   const { tenant, namespace, cache: name } = definition;
@@ -117,9 +117,14 @@ function lastMessage(
   return { type: "shard_moved", subscription_id, ...owner, ...resume };
 }
 
-function refuse(context: BrokerContext, peer: Peer, outbox: Outbox, refusal: Refusal): void {
+function refuse(
+  context: BrokerContext,
+  client: ClientInfo,
+  outbox: Outbox,
+  refusal: Refusal,
+): void {
   context.metrics.cache.failed++;
-  encodeRedirect(refusal, peer, outbox.writer);
+  encodeRedirect(refusal, client, outbox.writer);
 }
 
 /** An offset past 2^53 is past every frontier; the watch answers `in_future` for it. */
@@ -129,13 +134,17 @@ function startOf({ retained, from_offset }: CacheWatchMessage, nowMs: number): W
   return { kind: "from", offset: Number(from_offset), nowMs };
 }
 
-function find(context: BrokerContext, peer: Peer, request: CacheWatchMessage): Wanted | Refusal {
+function find(
+  context: BrokerContext,
+  client: ClientInfo,
+  request: CacheWatchMessage,
+): Wanted | Refusal {
   const { tenant_id, namespace, cache: name, key, prefix } = request;
-  if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+  if (tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
   const named = { tenant: tenant_id, namespace, name };
-  const rights = keyRights(context, peer.grants, "cache.read", named);
+  const rights = keyPermissions(context, client.grants, "cache.read", named);
   const mayRead = key === undefined ? coversPrefix(rights, prefix ?? "") : coversKey(rights, key);
-  if (!mayRead) return cacheForbidden(peer, "cache.read", named);
+  if (!mayRead) return cacheForbidden(client, "cache.read", named);
   if ((key === undefined) === (prefix === undefined)) {
     return invalid("exactly one of key and prefix is needed");
   }

@@ -15,12 +15,12 @@ import type {
   Message,
 } from "@felix/wire";
 import type { WriteResult } from "@felix/storage";
-import { CopiedCache } from "../../core/mod.ts";
+import { ReplicatedCache } from "../../core/mod.ts";
 import type { ServedCache, ServedCounters } from "../../core/mod.ts";
 import { cacheOk, cacheValue, conditionResult, counterValue } from "./cache_answers.ts";
 import type { BrokerContext } from "../context.ts";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { encodeError } from "../refusal.ts";
@@ -53,7 +53,7 @@ export type OpenCounters = () => Promise<ServedCounters>;
 /** Serves one client stream. */
 export class LogCacheRequests {
   readonly #context: BrokerContext;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   /** Whether values are told with their versions. */
@@ -61,15 +61,15 @@ export class LogCacheRequests {
 
   constructor(
     context: BrokerContext,
-    peer: Peer,
+    client: ClientInfo,
     outbox: Outbox,
     answers: OrderedAnswers,
   ) {
     this.#context = context;
-    this.#peer = peer;
+    this.#client = client;
     this.#outbox = outbox;
     this.#answers = answers;
-    this.#versions = offers(peer, FEATURE_CACHE_CONDITIONAL);
+    this.#versions = offers(client, FEATURE_CACHE_CONDITIONAL);
   }
 
   /**
@@ -78,7 +78,7 @@ export class LogCacheRequests {
    */
   quickValue(log: ServedCache, key: string): QuickValue | undefined {
     // What others have copies of is told only when it is sure that this broker leads.
-    if (this.#answers.owed > 0 || log instanceof CopiedCache) return undefined;
+    if (this.#answers.owed > 0 || log instanceof ReplicatedCache) return undefined;
     const entry = log.find(key, this.#context.wallMs());
     if (entry !== null && entry.value === null) return undefined;
     const value = entry === null ? null : log.valueOf(entry) as Uint8Array;
@@ -222,6 +222,6 @@ export class LogCacheRequests {
 
   #fail(refusal: Refusal): void {
     this.#context.metrics.cache.failed++;
-    encodeError(refusal, this.#peer.readsCodes, this.#outbox.writer);
+    encodeError(refusal, this.#client.readsCodes, this.#outbox.writer);
   }
 }

@@ -10,7 +10,7 @@ import type { SendStream } from "@felix/transport";
 import type { Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
 import type { LogIdentity } from "../log_identity.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { QuietReader } from "../output/quiet_reader.ts";
 import { errorMessage } from "../refusal.ts";
 import type { Deliverer } from "../output/turn.ts";
@@ -25,16 +25,16 @@ const BEGINNING = ((): Uint8Array => {
   return out.written().subarray(0, -4);
 })();
 /** Of these, what is kept for a look when the connection needs room. */
-const KEPT_BYTES = 2;
+const RETAINED_BYTES = 2;
 
 /** What the client of a watch is told beside the changes. */
 export interface WatchStreamOptions {
   /** Id of the subscription. */
   readonly id: bigint;
   /** Whose token opened it. */
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   /** It asked which removals are expiries. */
-  readonly tellsExpiry: boolean;
+  readonly sendsExpiry: boolean;
   /** Why a watch ends whose cache is gone from here; `restart`: where it can go on, if known. */
   readonly lastMessage: (restart: number | null) => Message;
   /** Present if the client asked for `log_id`. */
@@ -43,7 +43,7 @@ export interface WatchStreamOptions {
 
 /** Writes the changes of one watch until either side ends it. */
 export class WatchStream implements Deliverer, Feed {
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   readonly #context: BrokerContext;
   readonly #stream: SendStream;
   readonly #watch: CacheWatch;
@@ -72,7 +72,7 @@ export class WatchStream implements Deliverer, Feed {
     this.#stream = stream;
     this.#watch = watch;
     this.#options = options;
-    this.peer = options.peer;
+    this.client = options.client;
     this.#onEnd = onEnd;
     watch.onReady = (): void => {
       if (watch.ended) options.identity?.freeze();
@@ -117,7 +117,7 @@ export class WatchStream implements Deliverer, Feed {
   lookAfter(nowMs: number): boolean {
     const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
     this.#active = false;
-    return isDue && this.#ahead < BEGINNING.length - KEPT_BYTES && this.probe() !== null;
+    return isDue && this.#ahead < BEGINNING.length - RETAINED_BYTES && this.probe() !== null;
   }
 
   /** Looks whether the reader is there; `null`: a write under way will tell, or nothing can. */
@@ -160,7 +160,7 @@ export class WatchStream implements Deliverer, Feed {
     if (update) encodeMessage(update, out);
     const { subMaxBytesPerWrite } = this.#context.settings;
     for (; change !== undefined; change = this.#watch.take()) {
-      encodeMessage(eventOf(change, this.#options.tellsExpiry), out);
+      encodeMessage(eventOf(change, this.#options.sendsExpiry), out);
       if (out.length >= subMaxBytesPerWrite) break;
     }
     return out;
@@ -194,7 +194,7 @@ export class WatchStream implements Deliverer, Feed {
     this.#context.onStorageFailure("a cache's log cannot be read for a watch", error);
     const code = error instanceof StorageError ? error.code : "internal";
     const message = `the cache's log cannot be read: ${code}`;
-    this.#end(errorMessage({ code: "storage", message, retry: "retry" }, this.peer.readsCodes));
+    this.#end(errorMessage({ code: "storage", message, retry: "retry" }, this.client.readsCodes));
   }
 
   async #end(last: Message): Promise<void> {
@@ -209,12 +209,12 @@ export class WatchStream implements Deliverer, Feed {
   }
 }
 
-function eventOf({ key, value, offset, expiresAtMs }: CacheChange, tellsExpiry: boolean): Message {
+function eventOf({ key, value, offset, expiresAtMs }: CacheChange, sendsExpiry: boolean): Message {
   return {
     type: "cache_event",
     key,
     ...(value === null ? {} : { value }),
     offset: BigInt(offset),
-    expires_at_millis: value !== null || tellsExpiry ? BigInt(expiresAtMs) : 0n,
+    expires_at_millis: value !== null || sendsExpiry ? BigInt(expiresAtMs) : 0n,
   };
 }

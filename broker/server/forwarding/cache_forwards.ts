@@ -11,7 +11,7 @@ import type { CacheForward } from "./types.ts";
 import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { LogCacheRequest } from "../caches/log_cache_requests.ts";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { errorMessage } from "../refusal.ts";
@@ -25,7 +25,7 @@ const NO_VALUE = new Uint8Array(0);
 export class CacheForwards {
   readonly #context: BrokerContext;
   readonly #forwards: Forwards;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   /** The last request for each key that has one on its way. */
@@ -34,13 +34,13 @@ export class CacheForwards {
   constructor(
     context: BrokerContext,
     forwards: Forwards,
-    peer: Peer,
+    client: ClientInfo,
     outbox: Outbox,
     answers: OrderedAnswers,
   ) {
     this.#context = context;
     this.#forwards = forwards;
-    this.#peer = peer;
+    this.#client = client;
     this.#outbox = outbox;
     this.#answers = answers;
   }
@@ -57,9 +57,9 @@ export class CacheForwards {
 
   /** Has a request served. Without `mayRead` the answer to a write holds no value. */
   serve(request: LogCacheRequest, shard: NamedShard, mayRead: boolean): void {
-    const tellsVersions = offers(this.#peer, FEATURE_CACHE_CONDITIONAL);
-    const forward = forwardOf(request, tellsVersions);
-    const send = () => this.#forwards.send(shard, this.#peer.token, forward);
+    const sendsVersions = offers(this.#client, FEATURE_CACHE_CONDITIONAL);
+    const forward = forwardOf(request, sendsVersions);
+    const send = () => this.#forwards.send(shard, this.#client.token, forward);
     const key = keyOf(request);
     const work = this.#last.get(key)?.then(send) ?? send();
     this.#last.set(key, work);
@@ -78,7 +78,7 @@ export class CacheForwards {
 
   #fail(refusal: Refusal): void {
     this.#context.metrics.cache.failed++;
-    encodeMessage(errorMessage(refusal, this.#peer.readsCodes), this.#outbox.writer);
+    encodeMessage(errorMessage(refusal, this.#client.readsCodes), this.#outbox.writer);
   }
 
   /** As if it had been served here: clients are counted where they are. */
@@ -100,12 +100,12 @@ function keyOf({ namespace, cache, key }: LogCacheRequest): string {
   return `${namespace}/${cache}/${key}`;
 }
 
-function forwardOf(request: LogCacheRequest, tellsVersions: boolean): CacheForward {
+function forwardOf(request: LogCacheRequest, sendsVersions: boolean): CacheForward {
   const { key } = request;
   const plain = { kind: "cache", key, ttlMs: null, value: NO_VALUE, condition: null } as const;
   switch (request.type) {
     case "cache_get":
-      return { ...plain, operation: "get", condition: tellsVersions ? "told" : null };
+      return { ...plain, operation: "get", condition: sendsVersions ? "told" : null };
     case "cache_put":
     case "cache_put_if": {
       const { value, ttl_ms } = request;

@@ -81,8 +81,8 @@ export class Forwards {
     this.#held++;
     const endMs = nowMs() + internal.moveHoldMs;
     let leader: ForwardTarget | null = null;
-    const isOnItsWay = () => cluster.ownerOf(shard).unavailable === "not_ready";
-    while (leader === null && isOnItsWay() && nowMs() < endMs) {
+    const isInFlight = () => cluster.ownerOf(shard).unavailable === "not_ready";
+    while (leader === null && isInFlight() && nowMs() < endMs) {
       await sleep(LOOK_MS);
       leader = links.leaderOf(shard);
     }

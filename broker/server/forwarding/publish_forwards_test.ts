@@ -35,7 +35,7 @@ function newForwards() {
   const shard = newShard();
   const heard: string[] = [];
   const owner = {
-    peer: { tenant: "t1" },
+    client: { tenant: "t1" },
     settled({ requestId, refusal }: PublishRequest, outcome: { readonly kind: string }) {
       const offset = "offset" in outcome ? ` ${outcome.offset}` : "";
       heard.push(`${requestId} ${refusal?.code ?? outcome.kind}${offset}`);
@@ -44,7 +44,13 @@ function newForwards() {
   };
   const publish = (id: number, batch: RecordBatch, acked = true) =>
     forwards.take(
-      new PublishRequest(owner, BigInt(id), true, acked, shard, batch, budget, 0, null),
+      new PublishRequest(
+        { ...owner, budget },
+        { requestId: BigInt(id), binary: true, acked, condition: null },
+        shard,
+        batch,
+        0,
+      ),
     );
   const answer = async (given: Forwarded) => {
     answers.shift()!(given);

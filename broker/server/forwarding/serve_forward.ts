@@ -5,10 +5,10 @@
 import { AuthRefused } from "../../auth/grants.ts";
 import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
-import { CacheLimitError, RECORD_PREFIX_BYTES, UnkeptError } from "../../core/mod.ts";
+import { CacheLimitError, CommitUnknownError, RECORD_PREFIX_BYTES } from "../../core/mod.ts";
 import type { CacheStore, PublishOutcome, ServedCache, ServedCounters } from "../../core/mod.ts";
 import { bytesOfNumber, numberIn } from "./cache_forwards.ts";
-import { coversKey, keyRights } from "../caches/cache_permissions.ts";
+import { coversKey, keyPermissions } from "../caches/cache_permissions.ts";
 import type { NamedShard } from "../cluster_view.ts";
 import type { BrokerContext } from "../context.ts";
 import type {
@@ -120,7 +120,7 @@ async function serveCache(
   request: CacheForward,
 ): Promise<Served> {
   const may = (action: "cache.read" | "cache.write") =>
-    coversKey(keyRights(context, grants, action, { tenant, namespace, name }), request.key);
+    coversKey(keyPermissions(context, grants, action, { tenant, namespace, name }), request.key);
   const isRead = request.operation === "get" || request.operation === "counter_get";
   const right = isRead ? "cache.read" : "cache.write";
   if (!may(right)) return refused("unauthorized", right);
@@ -142,7 +142,7 @@ async function serveCache(
       ? onCounters(await logs[shard]!.counters(), request, mayRead)
       : onLog(log, request, now, mayRead));
   } catch (error) {
-    if (error instanceof UnkeptError) {
+    if (error instanceof CommitUnknownError) {
       return refused("storage_failed", `${error.code}: ${error.message}`);
     }
     const refusal = storageRefusal(context, `cache ${request.operation}`, error);

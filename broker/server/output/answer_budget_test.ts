@@ -39,14 +39,14 @@ Deno.test("what all streams of a connection owe is counted together, in and out"
   }
   assertEquals(budget.owedBytes, 1200);
   assert(budget.full);
-  let hasRoom = false;
-  const room = budget.room().then(() => hasRoom = true);
+  let hasCapacity = false;
+  const room = budget.room().then(() => hasCapacity = true);
   // More on a stream whose write is under way is counted at its flush.
   outboxes[0]!.writer.bytes(new Uint8Array(100));
   outboxes[0]!.flush();
   assertEquals(budget.owedBytes, 1300);
   await settle();
-  assertEquals(hasRoom, false);
+  assertEquals(hasCapacity, false);
   streams[0]!.taken[0]!();
   await room;
   assertEquals(budget.owedBytes, 700);

@@ -27,7 +27,7 @@ const MAX_CONSUMER_BYTES = 128;
 
 /** Answers `group_poll`. */
 export async function poll(request: GroupPollMessage, call: JournalCall): Reply {
-  const { context, peer, shard, groups, connection, hurry, gone } = call;
+  const { context, client, shard, groups, connection, hurry, gone } = call;
   const { consumer, request_id } = request;
   if (consumer !== undefined && !isConsumerName(consumer)) {
     const message = `a consumer name must have 1 to ${MAX_CONSUMER_BYTES} bytes`;
@@ -37,7 +37,7 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
   if (isDurable && !groups.jobs.isEnabled && groups.jobs.mayRecord) await groups.jobs.enable();
   const group = groups.group(request.group);
   const worker = id === undefined ? undefined : { id, token: group.nextToken(), free, isDurable };
-  const member = consumer === undefined ? null : JSON.stringify([peer.grants.subject, consumer]);
+  const member = consumer === undefined ? null : JSON.stringify([client.grants.subject, consumer]);
   const startedMs = context.nowMs();
   const records = await group.poll({
     maxRecords: request.max_records,
@@ -56,14 +56,16 @@ export async function poll(request: GroupPollMessage, call: JournalCall): Reply 
     log_id: LogIdentity.of(shard).id,
     visible_ms: BigInt(waitedMs + group.visibilityFor(Number(request.visibility_ms))),
   };
-  const tellsSkipped = offers(peer, FEATURE_GROUP_SKIPPED);
+  const sendsSkipped = offers(client, FEATURE_GROUP_SKIPPED);
   const messageOf = request.tell_jobs ? jobMessage : recordMessage;
-  const messages = records.map((record) => messageOf(record, tellsSkipped));
-  const tellsOrigins = offers(peer, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
+  const messages = records.map((record) => messageOf(record, sendsSkipped));
+  const sendsOrigins = offers(client, FEATURE_RECORD_TIMESTAMPS | FEATURE_GROUP_PUBLISHER);
   // Without spreads, which cost as much as encoding it.
   return {
     type: "group_records",
-    records: tellsOrigins ? withOrigins(messages, await groups.originsOf(records), peer) : messages,
+    records: sendsOrigins
+      ? withOrigins(messages, await groups.originsOf(records), client)
+      : messages,
     request_id,
     log_id: claim?.log_id,
     visible_ms: claim?.visible_ms,

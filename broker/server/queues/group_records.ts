@@ -5,7 +5,7 @@ import type { GroupRecordsMessage } from "@felix/wire";
 import { kindIn, stampIn, StampKind, withoutStamp } from "../../core/mod.ts";
 import type { GroupRecord, RecordOrigin } from "../../core/mod.ts";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 
 type GroupRecordMessage = GroupRecordsMessage["records"][number];
 
@@ -13,33 +13,33 @@ type GroupRecordMessage = GroupRecordsMessage["records"][number];
 export function withOrigins(
   records: readonly GroupRecordMessage[],
   origins: readonly (RecordOrigin | null)[],
-  peer: Peer,
+  client: ClientInfo,
 ): GroupRecordMessage[] {
   return records.map((record, at) => {
     if (!origins[at]) return record;
     const { publisher, timestampMicros: micros } = origins[at];
     return {
       ...record,
-      ...(publisher !== null && offers(peer, FEATURE_GROUP_PUBLISHER) ? { publisher } : {}),
-      ...(offers(peer, FEATURE_RECORD_TIMESTAMPS) ? { timestamp_micros: BigInt(micros) } : {}),
+      ...(publisher !== null && offers(client, FEATURE_GROUP_PUBLISHER) ? { publisher } : {}),
+      ...(offers(client, FEATURE_RECORD_TIMESTAMPS) ? { timestamp_micros: BigInt(micros) } : {}),
     };
   });
 }
 
 /** One record of `group_records`. */
-export function recordMessage(record: GroupRecord, tellsSkipped: boolean): GroupRecordMessage {
+export function recordMessage(record: GroupRecord, sendsSkipped: boolean): GroupRecordMessage {
   const { offset, payload, attempts, skippedBefore } = record;
   return {
     offset: BigInt(offset),
     payload,
     attempts,
-    skipped_before: tellsSkipped ? BigInt(skippedBefore) : 0n,
+    skipped_before: sendsSkipped ? BigInt(skippedBefore) : 0n,
   };
 }
 
 /** One record of `group_records`, with its key, headers and id. */
-export function jobMessage(record: GroupRecord, tellsSkipped: boolean): GroupRecordMessage {
-  const message = recordMessage(record, tellsSkipped);
+export function jobMessage(record: GroupRecord, sendsSkipped: boolean): GroupRecordMessage {
+  const message = recordMessage(record, sendsSkipped);
   const block = withoutStamp(record.block);
   if (block.length > 0) Object.assign(message, { block });
   if (record.wasLost) Object.assign(message, { was_lost: true });

@@ -12,7 +12,7 @@ import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect, namesOf, notServed } from "../redirect.ts";
 import { LogIdentity } from "../log_identity.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { featureRefusal } from "../record_forms.ts";
@@ -59,7 +59,7 @@ interface Target {
 /** Serves one client stream. */
 export class GroupRequests {
   readonly #context: BrokerContext;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   /** Number of the connection; newer ones have higher ones. */
   readonly #connection: number;
   readonly #outbox: Outbox;
@@ -70,13 +70,13 @@ export class GroupRequests {
 
   constructor(
     context: BrokerContext,
-    peer: Peer,
+    client: ClientInfo,
     connection: number,
     outbox: Outbox,
     answers: OrderedAnswers,
   ) {
     this.#context = context;
-    this.#peer = peer;
+    this.#client = client;
     this.#connection = connection;
     this.#outbox = outbox;
     this.#answers = answers;
@@ -102,11 +102,11 @@ export class GroupRequests {
       if (!(error instanceof WireError)) throw error;
       return this.#end({ code: "invalid_request", message: `malformed request: ${error.message}` });
     }
-    if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
+    if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     const id = request_id === undefined ? {} : { request_id };
     this.#answers.add(
       ANSWER_BYTES,
-      listGroups(this.#context, this.#peer, request),
+      listGroups(this.#context, this.#client, request),
       (groups) => this.#send({ type: "extension", name: GROUP_LIST, ...id, body: groups }),
       (error) => this.#error(repeatableRefusal(this.#context, "group list", error)),
     );
@@ -115,7 +115,7 @@ export class GroupRequests {
 
   /** Serves one request. Answers whether the stream goes on. */
   serve(request: GroupRequest, row: Row): boolean {
-    if (request.tenant_id !== this.#peer.tenant) return this.#end(REFUSAL.tenantMismatch);
+    if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     const target = this.#targetOf(request);
     for (const action of row.permissions) {
       if (target[action]) continue;
@@ -123,14 +123,14 @@ export class GroupRequests {
       const object = action === "stream.publish"
         ? `stream:${scope}`
         : `group:${scope}/${request.group ?? "*"}`;
-      return this.#end(forbidden(this.#peer, action, object));
+      return this.#end(forbidden(this.#client, action, object));
     }
     const refuse: Refuse = (error) =>
       this.#refuse(request, repeatableRefusal(this.#context, operationOf(request), error));
     const { call } = target;
     const shard = row.waits && this.#context.draining()
       ? REFUSAL.draining
-      : featureRefusal(this.#context, row.feature) ?? this.#staleWidth(request) ??
+      : featureRefusal(this.#context, row.feature) ?? this.#staleShardCount(request) ??
         inSameLog(request, target.shard);
     const bytes = ANSWER_BYTES + (row.bytes?.(request) ?? 0);
     const isPlainAck = request.type === "group_ack" &&
@@ -147,7 +147,7 @@ export class GroupRequests {
   }
 
   /** Jobs that were routed for other shards would lose their key order and deduplication. */
-  #staleWidth(request: GroupRequest): Refusal | null {
+  #staleShardCount(request: GroupRequest): Refusal | null {
     if (request.type !== "deno.job_add" || request.shards === undefined) return null;
     const { tenant_id, namespace, stream, shards, routing = "modulo" } = request;
     const known = this.#context.catalog.streams.find(tenant_id, namespace, stream)?.definition;
@@ -193,7 +193,7 @@ export class GroupRequests {
       last.index === index &&
       last.namespace === namespace && !("code" in last.shard) && last.shard.active;
     if (isSame) return last;
-    const { grants } = this.#peer;
+    const { grants } = this.#client;
     const scope = objectPath(tenant_id, namespace, stream);
     return this.#last = {
       namespace,
@@ -233,14 +233,14 @@ export class GroupRequests {
   async #run(request: GroupRequest, row: Row, target: Target, shard: StreamShard): Reply {
     target.call ??= {
       context: this.#context,
-      peer: this.#peer,
+      client: this.#client,
       shard,
       groups: await this.#context.catalog.groups!.of(shard),
       connection: this.#connection,
       hurry: this.#hurry.signal,
       gone: this.#gone.signal,
     };
-    const quota = this.#context.quotas?.of(this.#peer.grants);
+    const quota = this.#context.quotas?.of(this.#client.grants);
     if (quota && request.group !== undefined && !row.createsNoGroup) {
       const refusal = quota.useGroup(shard, target.call.groups, request.group);
       if (refusal !== null) return refusal;
@@ -254,7 +254,7 @@ export class GroupRequests {
   }
 
   #end(refusal: Refusal): false {
-    this.#answers.say(errorMessage(refusal, this.#peer.readsCodes));
+    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
     return false;
   }
 
@@ -263,7 +263,7 @@ export class GroupRequests {
   }
 
   #error(refusal: Refusal): void {
-    encodeRedirect(refusal, this.#peer, this.#outbox.writer);
+    encodeRedirect(refusal, this.#client, this.#outbox.writer);
   }
 }
 

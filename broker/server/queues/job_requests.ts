@@ -44,8 +44,8 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
   if (call.shard.log!.isOverfull) return REFUSAL.overfull;
   const overQuota = chargeJobs(jobs, call);
   if (overQuota !== null) return overQuota;
-  const added = await call.groups.jobs.add({ producer, sequence, jobs }, keptGroup(request));
-  const tenant = call.context.metrics.tenants.row(call.peer.tenant);
+  const added = await call.groups.jobs.add({ producer, sequence, jobs }, retainedGroup(request));
+  const tenant = call.context.metrics.tenants.row(call.client.tenant);
   const receipts = added.map(({ offset, isDuplicate, request }, at): wire.JobReceipt => {
     const receipt = offset === null ? { nonce: request! } : { offset: BigInt(offset) };
     if (isDuplicate) return { ...receipt, duplicate: true };
@@ -111,14 +111,14 @@ export async function configure(request: wire.QueueConfigureMessage, call: Journ
   }
   // It removes records for every reader of the stream.
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
-  if (retention_ms && !call.peer.grants.allows("stream.trim", object)) {
-    return forbidden(call.peer, "stream.trim", object);
+  if (retention_ms && !call.client.grants.allows("stream.trim", object)) {
+    return forbidden(call.client, "stream.trim", object);
   }
   const time = (ms: bigint): number => {
     check(ms > JOB_LIMITS.timeMs ? "a retention is too long" : null);
     return Number(ms);
   };
-  await call.groups.configure(keptGroup(request)!, {
+  await call.groups.configure(retainedGroup(request)!, {
     ...rest,
     ...retention_ms !== undefined && { retention_ms: time(retention_ms) },
     ...dead_retention_ms !== undefined && { dead_retention_ms: time(dead_retention_ms) },
@@ -162,7 +162,7 @@ export async function putSchedule(request: wire.SchedulePutMessage, call: Journa
   const rule: TickRule = { ...rest, ...every_ms !== undefined && { every_ms: Number(every_ms) } };
   return changed(
     request,
-    await call.groups.jobs.putSchedule(name, rule, body!, keptGroup(request)),
+    await call.groups.jobs.putSchedule(name, rule, body!, retainedGroup(request)),
   );
 }
 
@@ -191,21 +191,21 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
 }
 
 /** The group that a request may store settings for. @throws {GroupRefused} */
-export function keptGroup({ group }: { readonly group?: string }): string | null {
+export function retainedGroup({ group }: { readonly group?: string }): string | null {
   if (group !== undefined) check(nameProblem("the name of a group with settings", group));
   return group ?? null;
 }
 
-function chargeJobs(jobs: readonly NewJob[], { context, peer }: JournalCall): Refusal | null {
-  const quota = context.quotas?.of(peer.grants);
+function chargeJobs(jobs: readonly NewJob[], { context, client }: JournalCall): Refusal | null {
+  const quota = context.quotas?.of(client.grants);
   if (!quota) return null;
   const bytes = jobs.reduce((sum, { payload, block }) => sum + payload.length + block.length, 0);
   return quota.write(jobs.length, bytes, true);
 }
 
 function jobsOf(jobs: readonly wire.JobContent[], maxBytes: number, call: JournalCall): NewJob[] {
-  const { context, peer, shard } = call;
-  const publisher = publisherOn(context, shard, peer.principal);
+  const { context, client, shard } = call;
+  const publisher = publisherOn(context, shard, client.principal);
   // The clock is rounded down, and a job must not be early.
   const nowMs = context.wallMs() + 1;
   return jobs.map((job) => {

@@ -6,7 +6,7 @@ import { mayReadGroup } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
 import type { ShardGroups } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 
 const PAGE_GROUPS = 500;
 
@@ -15,7 +15,7 @@ const PAGE_GROUPS = 500;
  * groups. @throws {StorageError} */
 export async function listGroups(
   context: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   { tenant_id, namespace, stream, after = "", with_shards }: GroupListRequest,
 ): Promise<GroupListAnswer> {
   const { streams, groups } = context.catalog;
@@ -29,19 +29,21 @@ export async function listGroups(
   const names = new Set<string>();
   for (const shard of shards) for (const name of shard?.names() ?? []) names.add(name);
   const scope = objectPath(tenant_id, namespace, stream);
-  const sorted = [...names].filter((name) => name > after && mayReadGroup(peer.grants, scope, name))
+  const sorted = [...names].filter((name) =>
+    name > after && mayReadGroup(client.grants, scope, name)
+  )
     .sort();
   const page = sorted.slice(0, PAGE_GROUPS);
   const entries = page.flatMap((name) =>
     shards.flatMap((shard, index) => shard === null ? [] : [entryOf(shard, index, name)])
   );
   const isMore = page.length < sorted.length;
-  const mayRead = page.length > 0 || peer.grants.allows("stream.subscribe", `stream:${scope}`) ||
-    peer.grants.readsGroup?.(scope, "*") === true;
-  const tellsShards = with_shards === true && mayRead;
+  const mayRead = page.length > 0 || client.grants.allows("stream.subscribe", `stream:${scope}`) ||
+    client.grants.readsGroup?.(scope, "*") === true;
+  const sendsShards = with_shards === true && mayRead;
   return {
     groups: entries,
-    ...tellsShards && { shards: served },
+    ...sendsShards && { shards: served },
     ...(isMore ? { next: page.at(-1)! } : {}),
   };
 }

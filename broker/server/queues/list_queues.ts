@@ -9,7 +9,7 @@ import type { Call, Reply } from "../request_types.ts";
 const PAGE_QUEUES = 500;
 
 /** Answers `deno.queue_list`. @throws {StorageError} */
-export async function listQueues(request: QueueListMessage, { context, peer }: Call): Reply {
+export async function listQueues(request: QueueListMessage, { context, client }: Call): Reply {
   const { tenant_id: tenant, namespace, after = "", request_id } = request;
   const { catalog: { streams, groups }, cluster } = context;
   const found = new Map<string, QueueEntry>();
@@ -18,7 +18,7 @@ export async function listQueues(request: QueueListMessage, { context, peer }: C
     const { stream, durable } = definition;
     if (!durable || definition.tenant !== tenant || definition.namespace !== namespace) continue;
     const path = objectPath(tenant, namespace, stream);
-    if (!peer.grants.sees("stream", path)) continue;
+    if (!client.grants.sees("stream", path)) continue;
     for (const shard of shards) {
       if (!shard.active) {
         const named = { tenant, namespace, name: stream, shard: shard.index };
@@ -29,7 +29,7 @@ export async function listQueues(request: QueueListMessage, { context, peer }: C
       for (const group of (await groups?.existing(shard))?.queueNames() ?? []) {
         // No group name contains U+001F, so the key is unique.
         const key = `${stream}\x1f${group}`;
-        if (key > after && mayReadGroup(peer.grants, path, group)) {
+        if (key > after && mayReadGroup(client.grants, path, group)) {
           found.set(key, { stream, group });
         }
       }

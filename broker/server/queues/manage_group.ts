@@ -16,7 +16,7 @@ import { confirmed } from "../confirmed.ts";
 import { namesOf, notServed } from "../redirect.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Call, JournalCall, Reply } from "../request_types.ts";
-import { keptGroup } from "./job_requests.ts";
+import { retainedGroup } from "./job_requests.ts";
 
 /** A request that neither claims nor settles. */
 export type ManageRequest =
@@ -82,14 +82,14 @@ export async function manageGroup(request: ManageRequest, call: JournalCall): Re
 /** Answers `group_configure`. Without a shard, this broker has to lead all of them. */
 export async function configureGroup(request: GroupConfigureMessage, call: Call): Reply {
   const { tenant_id, namespace, stream: name, shard: index, group, claims, request_id } = request;
-  const { context, context: { catalog }, peer: { grants } } = call;
+  const { context, context: { catalog }, client: { grants } } = call;
   const scope = objectPath(tenant_id, namespace, name);
   if (!grants.allowsGroup("group.manage", scope, group)) {
-    return forbidden(call.peer, "group.manage", `group:${scope}/${group}`);
+    return forbidden(call.client, "group.manage", `group:${scope}/${group}`);
   }
   const stream = catalog.streams.find(tenant_id, namespace, name);
   if (stream === undefined) return unlessStale(context, streamNotFound(tenant_id, namespace, name));
-  if (!stream.definition.durable || !isGroupName(keptGroup(request)!)) {
+  if (!stream.definition.durable || !isGroupName(retainedGroup(request)!)) {
     return { code: "invalid_request", message: "a group needs a durable stream and a valid name" };
   }
   const shards = index === undefined ? stream.shards : stream.shards.slice(index, index + 1);

@@ -11,7 +11,7 @@ export function ackDurability(
   { tenant, namespace, stream: name, shards, durable }: StreamDefinition,
 ): AckDurability {
   const isCounted = (_: unknown, shard: number): boolean => {
-    const copies = cluster?.copiesOf?.({ kind: "stream", tenant, namespace, name, shard });
+    const copies = cluster?.replicasOf?.({ kind: "stream", tenant, namespace, name, shard });
     return copies?.set.isQuorum === true && copies.set.followers.length > 0;
   };
   const isQuorum = durable && Array.from({ length: shards }, isCounted).every((each) => each);

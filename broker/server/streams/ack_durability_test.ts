@@ -3,7 +3,7 @@
 import { assertEquals } from "@std/assert";
 import { load } from "../../config/testing/config_fixture.ts";
 import { ackDurability } from "./ack_durability.ts";
-import type { ClusterView, CopySet } from "../cluster_view.ts";
+import type { ClusterView, ReplicaAssignment } from "../cluster_view.ts";
 
 const STREAM = {
   tenant: "t1",
@@ -14,11 +14,11 @@ const STREAM = {
   durable: true,
 } as const;
 
-const clusterOf = (...sets: CopySet[]): ClusterView => ({
+const clusterOf = (...sets: ReplicaAssignment[]): ClusterView => ({
   serves: () => true,
   brokers: () => [],
   ownerOf: () => ({ generation: 1n }),
-  copiesOf: ({ shard }) => ({ set: sets[shard]! }),
+  replicasOf: ({ shard }) => ({ set: sets[shard]! }),
 });
 
 /** `ack_at copies fsync` under these settings. */

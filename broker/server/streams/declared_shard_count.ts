@@ -6,7 +6,7 @@ import type { PublishWidthMessage } from "@felix/wire";
 import type { PublishScope } from "./publish_scopes.ts";
 
 /** The last declaration of one client stream; it is about one Felix stream alone. */
-export class DeclaredWidth {
+export class DeclaredShardCount {
   #declared: PublishWidthMessage | null = null;
 
   /** Takes a declaration in the place of the one before. */

@@ -78,9 +78,9 @@ export function appendEvents(
   for (let from = 0, to = 1; to <= batch.length; to++) {
     const { envelope } = batch[to - 1]!;
     flags |= flagsOf(envelope, content);
-    const goesOn = to < batch.length &&
+    const continues = to < batch.length &&
       (!content.publishers || batch[to]!.envelope.publisher === envelope.publisher);
-    if (goesOn) continue;
+    if (continues) continue;
     appendFrame(out, to - from === batch.length ? batch : batch.slice(from, to), flags, skipped);
     from = to;
     flags = 0;

@@ -14,7 +14,7 @@ import type { BrokerContext } from "../context.ts";
 import { appendEvents, NO_EVENTS, sharedFrame, upTo } from "./event_frames.ts";
 import type { FrameContent } from "./event_frames.ts";
 import type { LogIdentity } from "../log_identity.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { QuietReader } from "../output/quiet_reader.ts";
 import { errorMessage } from "../refusal.ts";
 import type { Deliverer } from "../output/turn.ts";
@@ -43,14 +43,14 @@ export interface EventStreamOptions extends EventStreamContent {
   /** The first offset that it is about. */
   readonly start: number;
   /** An `error` may carry code and retry class. */
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   /** Present if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
 }
 
 /** Writes the events of one subscription until either side ends it. */
 export class EventStream implements Deliverer, Feed {
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   readonly #context: BrokerContext;
   readonly #stream: SendStream;
   readonly #subscriber: Subscriber;
@@ -86,7 +86,7 @@ export class EventStream implements Deliverer, Feed {
     onEnd: () => void,
   ) {
     this.#options = options;
-    this.peer = options.peer;
+    this.client = options.client;
     this.#next = options.start;
     this.#context = context;
     this.#stream = stream;
@@ -247,7 +247,7 @@ export class EventStream implements Deliverer, Feed {
     this.endWith(
       this.#options.lagged
         ? this.#lagged(from)
-        : errorMessage({ code: "storage", message, retry: "retry" }, this.peer.readsCodes),
+        : errorMessage({ code: "storage", message, retry: "retry" }, this.client.readsCodes),
     );
   }
 

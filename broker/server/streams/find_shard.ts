@@ -5,7 +5,7 @@ import { objectPath } from "../../auth/object_path.ts";
 import type { StreamShard } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { namesOf, notServed } from "../redirect.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -23,13 +23,13 @@ export interface ShardNames {
 /** Finds the shard for somebody who needs the permission `action`, or says why there is none. */
 export function findShard(
   context: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   action: "stream.read" | "stream.append" | "stream.publish" | "stream.trim",
   { tenant_id, namespace, stream, key, shard: index }: ShardNames,
 ): StreamShard | Refusal {
-  if (tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+  if (tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
   const object = `stream:${objectPath(tenant_id, namespace, stream)}`;
-  if (!peer.grants.allows(action, object)) return forbidden(peer, action, object);
+  if (!client.grants.allows(action, object)) return forbidden(client, action, object);
   const found = context.catalog.streams.find(tenant_id, namespace, stream);
   if (found === undefined) {
     return unlessStale(context, streamNotFound(tenant_id, namespace, stream));

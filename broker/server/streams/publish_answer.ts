@@ -9,7 +9,7 @@ import {
 } from "@felix/wire";
 import type { ByteWriter, PublishAckOwner } from "@felix/wire";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { ackError, publishErrorMessage } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -22,19 +22,19 @@ export interface Answer {
   refusal: Refusal | null;
   settled: boolean;
   /** Whether it is about a producer's batch: those are answered in their order at all times. */
-  readonly isNumbered: boolean;
+  readonly isIdempotent: boolean;
   /** The broker that wrote the records, when it was another one. */
   readonly writtenBy?: PublishAckOwner | null;
 }
 
 /** Appends the answer. */
-export function encodeAnswer(answer: Answer, peer: Peer, out: ByteWriter): void {
+export function encodeAnswer(answer: Answer, client: ClientInfo, out: ByteWriter): void {
   const { refusal, requestId } = answer;
   if (refusal === null) {
     const offset = answer.offset < 0 ? {} : { offset: BigInt(answer.offset) };
     const { writtenBy: owner } = answer;
     // Who reads it goes there itself from then on.
-    if (answer.binary && owner && (peer.flags & FLAG_BINARY_PUBLISH_ACK_OWNER) !== 0) {
+    if (answer.binary && owner && (client.flags & FLAG_BINARY_PUBLISH_ACK_OWNER) !== 0) {
       encodePublishAck(out, { requestId, ...offset, owner });
     } else if (answer.binary) encodePublishAck(out, { requestId, ...offset });
     else encodeMessage({ type: "publish_ok", request_id: requestId, ...offset }, out);
@@ -42,10 +42,10 @@ export function encodeAnswer(answer: Answer, peer: Peer, out: ByteWriter): void 
   }
   const { refused: reason, message } = refusal;
   if (answer.binary) {
-    encodePublishAck(out, { requestId, error: ackError(refusal, peer.flags) });
-  } else if (reason !== undefined && offers(peer, FEATURE_IDEMPOTENT_PRODUCER)) {
+    encodePublishAck(out, { requestId, error: ackError(refusal, client.flags) });
+  } else if (reason !== undefined && offers(client, FEATURE_IDEMPOTENT_PRODUCER)) {
     encodeMessage({ type: "publish_refused", request_id: requestId, reason, message }, out);
   } else {
-    encodeMessage(publishErrorMessage(requestId, refusal, peer.readsCodes), out);
+    encodeMessage(publishErrorMessage(requestId, refusal, client.readsCodes), out);
   }
 }

@@ -3,7 +3,7 @@
 
 import { assertEquals } from "@std/assert";
 import { ByteWriter, FLAG_BINARY_PUBLISH_ACK_OWNER } from "@felix/wire";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";
 
@@ -13,13 +13,13 @@ const ANSWER: Answer = {
   binary: true,
   refusal: null,
   settled: true,
-  isNumbered: false,
+  isIdempotent: false,
 };
 const writtenBy = { nodeId: "n2", addr: "h:1", generation: 4n };
 
 function frameOf(answer: Answer, flags: number): string {
   const out = new ByteWriter(64);
-  encodeAnswer(answer, { flags } as Peer, out);
+  encodeAnswer(answer, { flags } as ClientInfo, out);
   return out.written().toHex();
 }
 

@@ -60,7 +60,7 @@ export class PublishOnlySession {
 
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
-    const grants = this.#publisher?.peer.grants;
+    const grants = this.#publisher?.client.grants;
     if (grants && hasExpired(grants, this.#context.wallMs() / 1000)) this.#ended = true;
     if (grants && isRevoked(this.#context, grants)) this.#ended = true;
     while (!this.#ended && pause === null) {
@@ -77,7 +77,7 @@ export class PublishOnlySession {
 
   #frame({ flags, payload }: Frame): Promise<void> | null {
     const publisher = this.#publisher!;
-    const served = publisher.peer.readsHeaders ? SERVED_FLAGS | FLAG_EXTENDED : SERVED_FLAGS;
+    const served = publisher.client.readsHeaders ? SERVED_FLAGS | FLAG_EXTENDED : SERVED_FLAGS;
     if (flags === 0) this.#message(publisher, payload);
     else if ((flags & ~served) !== 0) this.#ended = true;
     else if (publisher.frame(flags, payload) === "end") this.#ended = true;
@@ -86,20 +86,20 @@ export class PublishOnlySession {
 
   #message(publisher: Publisher, payload: Uint8Array): void {
     const message = decodeMessage(payload);
-    if (message.type === "publish_width") return publisher.declareWidth(message);
+    if (message.type === "publish_width") return publisher.declareShardCount(message);
     const served = message.type === "publish" || message.type === "publish_batch";
     if (!served || publisher.message(message) === "end") this.#ended = true;
   }
 
   async #authenticate({ flags, payload }: Frame): Promise<void> {
     const message = flags === 0 ? decodeMessage(payload) : null;
-    const peer = message?.type === "auth" ? await this.#connection.authenticate(message) : null;
-    if (peer === null || "code" in peer || this.#context.draining()) {
+    const client = message?.type === "auth" ? await this.#connection.authenticate(message) : null;
+    if (client === null || "code" in client || this.#context.draining()) {
       this.#ended = true;
       return;
     }
     const { budget, preauth } = this.#connection;
-    this.#publisher = new Publisher(this.#context, peer, budget, null);
+    this.#publisher = new Publisher(this.#context, client, budget, null);
     preauth.leave();
     this.#reader.maxPayloadBytes = this.#context.settings.maxFrameBytes;
   }

@@ -2,7 +2,7 @@
 // Rule: without a window each leaves when it is ready; with one they keep the order of the
 // publishes, unless the client takes plain ones as they come: then a producer's batches alone do.
 
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { Answer } from "./publish_answer.ts";
 
 /** Answers that were given and are taken out of the list together. */
@@ -10,14 +10,14 @@ const MAX_GIVEN = 1024;
 
 /** The answers of one stream that wait for those before them. */
 export class PublishOrder {
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #write: (answer: Answer) => void;
   readonly #answers: Answer[] = [];
   #head = 0;
 
   /** `write` gives an answer to the client. */
-  constructor(peer: Peer, write: (answer: Answer) => void) {
-    this.#peer = peer;
+  constructor(client: ClientInfo, write: (answer: Answer) => void) {
+    this.#client = client;
     this.#write = write;
   }
 
@@ -43,8 +43,8 @@ export class PublishOrder {
     }
   }
 
-  #isKept({ isNumbered }: Answer): boolean {
-    const { publishWindow, answersOnCompletion } = this.#peer;
-    return publishWindow > 0 && (!answersOnCompletion || isNumbered);
+  #isKept({ isIdempotent }: Answer): boolean {
+    const { publishWindow, answersOnCompletion } = this.#client;
+    return publishWindow > 0 && (!answersOnCompletion || isIdempotent);
   }
 }

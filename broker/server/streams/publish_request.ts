@@ -19,11 +19,22 @@ import type { Refusal } from "../refusal.ts";
 
 /** Who is told about a request. */
 export interface RequestOwner {
-  readonly peer: { readonly tenant: string };
+  readonly client: { readonly tenant: string };
+  readonly budget: ConnectionBudget;
   /** The pipeline's verdict; once per request. */
   settled(request: PublishRequest, outcome: PublishOutcome): void;
   /** A request that had to wait has found room. */
   admitted(): void;
+}
+
+/** How a publish is to be answered. */
+export interface PublishHead {
+  readonly requestId: bigint;
+  /** Whether the answer is a binary frame instead of JSON. */
+  readonly binary: boolean;
+  readonly acked: boolean;
+  /** The producer and sequence of an idempotent publish, otherwise `null`. */
+  readonly condition: ProducerStamp | null;
 }
 
 /** One acked or unacked publish. */
@@ -33,23 +44,28 @@ export class PublishRequest implements PublishJob, Answer {
   settled = false;
   writtenBy: PublishAckOwner | null = null;
   readonly tenant: string;
+  readonly budget: ConnectionBudget;
+  readonly requestId: bigint;
+  readonly binary: boolean;
+  readonly acked: boolean;
+  readonly condition: ProducerStamp | null;
 
-  /** `condition` is `null` unless the batch is numbered. */
   constructor(
     readonly owner: RequestOwner,
-    readonly requestId: bigint,
-    readonly binary: boolean,
-    readonly acked: boolean,
+    head: PublishHead,
     readonly shard: StreamShard,
     readonly batch: RecordBatch,
-    readonly budget: ConnectionBudget,
     readonly startedMs: number,
-    readonly condition: ProducerStamp | null,
   ) {
-    this.tenant = owner.peer.tenant;
+    this.tenant = owner.client.tenant;
+    this.requestId = head.requestId;
+    this.binary = head.binary;
+    this.acked = head.acked;
+    this.condition = head.condition;
+    this.budget = owner.budget;
   }
 
-  get isNumbered(): boolean {
+  get isIdempotent(): boolean {
     return this.condition !== null;
   }
 

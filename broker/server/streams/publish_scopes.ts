@@ -5,7 +5,7 @@
 import type { PublishFrame } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
 import type { Stream, StreamRegistry } from "../../core/mod.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -36,14 +36,14 @@ export class PublishScope {
 /** The scopes that one client stream publishes to. */
 export class PublishScopes {
   readonly #streams: StreamRegistry;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #known = new Map<string, PublishScope>();
   #lastBytes: Uint8Array = new Uint8Array(0);
   #last: PublishScope | null = null;
 
-  constructor(streams: StreamRegistry, peer: Peer) {
+  constructor(streams: StreamRegistry, client: ClientInfo) {
     this.#streams = streams;
-    this.#peer = peer;
+    this.#client = client;
   }
 
   /** The scope of a binary frame. */
@@ -73,10 +73,10 @@ export class PublishScopes {
   }
 
   #refusal(tenant: string, namespace: string, name: string): Refusal | null {
-    if (tenant !== this.#peer.tenant) return REFUSAL.tenantMismatch;
+    if (tenant !== this.#client.tenant) return REFUSAL.tenantMismatch;
     const object = `stream:${objectPath(tenant, namespace, name)}`;
-    if (this.#peer.grants.allows("stream.append", object)) return null;
-    return forbidden(this.#peer, "stream.append", object);
+    if (this.#client.grants.allows("stream.append", object)) return null;
+    return forbidden(this.#client, "stream.append", object);
   }
 }
 

@@ -19,27 +19,21 @@ import type {
   PublishWidthMessage,
 } from "@felix/wire";
 import { bodyBytes, recordBatchOf } from "../../core/mod.ts";
-import type {
-  ConnectionBudget,
-  ProducerStamp,
-  PublishOutcome,
-  RecordBatch,
-  StreamShard,
-} from "../../core/mod.ts";
+import type { ConnectionBudget, PublishOutcome, RecordBatch, StreamShard } from "../../core/mod.ts";
 import type { TenantRow } from "../../metrics/tenant_counters.ts";
 import type { BrokerContext } from "../context.ts";
-import { DeclaredWidth } from "./declared_shard_count.ts";
+import { DeclaredShardCount } from "./declared_shard_count.ts";
 import { MAX_FORWARDED_RECORDS } from "../forwarding/types.ts";
-import { isSentAway } from "../redirect.ts";
+import { isRedirectedForShutdown } from "../redirect.ts";
 import { offers } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ClientQuota } from "../quotas/client_quota.ts";
 import { encodeAnswer } from "./publish_answer.ts";
 import type { Answer } from "./publish_answer.ts";
 import { PublishOrder } from "./publish_order.ts";
 import { PublishForwards } from "../forwarding/publish_forwards.ts";
-import { PublishRequest, refusalOf } from "./publish_request.ts";
+import { type PublishHead, PublishRequest, refusalOf } from "./publish_request.ts";
 import { batchRefusal, notEnabled, publisherOn, writes } from "../record_forms.ts";
 import { REFUSAL, streamNotFound, unlessStale } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
@@ -63,13 +57,13 @@ export type PublishVerdict =
 
 /** Publishes of one authenticated stream. */
 export class Publisher {
-  readonly peer: Peer;
+  readonly client: ClientInfo;
   readonly #context: BrokerContext;
-  readonly #budget: ConnectionBudget;
+  readonly budget: ConnectionBudget;
   readonly #outbox: Outbox | null;
   readonly #scopes: PublishScopes;
   readonly #acksFollowWrite: boolean;
-  readonly #tellsOffsets: boolean;
+  readonly #sendsOffsets: boolean;
   readonly #tenant: TenantRow;
   readonly #order: PublishOrder;
   readonly #quota: ClientQuota | null;
@@ -81,9 +75,9 @@ export class Publisher {
   /** `null` until another broker is to take something. */
   #forwards: PublishForwards | null = null;
   #lastShard: StreamShard | null = null;
-  readonly #width = new DeclaredWidth();
+  readonly #shardCount = new DeclaredShardCount();
   #waiting = false;
-  #roomWaiter: (() => void) | null = null;
+  #capacityWaiter: (() => void) | null = null;
   #answeredWaiters: (() => void)[] = [];
   /** While a turn runs its end flushes; answers at other times ask for a flush. */
   inTurn = false;
@@ -91,20 +85,20 @@ export class Publisher {
   /** `outbox` is `null` on a stream that only the client writes: nothing is answered there. */
   constructor(
     context: BrokerContext,
-    peer: Peer,
+    client: ClientInfo,
     budget: ConnectionBudget,
     outbox: Outbox | null,
   ) {
     this.#context = context;
-    this.peer = peer;
-    this.#budget = budget;
+    this.client = client;
+    this.budget = budget;
     this.#outbox = outbox;
-    this.#order = new PublishOrder(peer, (answer) => this.#write(answer));
-    this.#scopes = new PublishScopes(context.catalog.streams, peer);
-    this.#tenant = context.metrics.tenants.row(peer.tenant);
-    this.#quota = context.quotas?.of(peer.grants) ?? null;
-    this.#tellsOffsets = (peer.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
-    this.#acksFollowWrite = context.settings.ackOnCommit || offers(peer, FEATURE_ACK_ON_COMMIT);
+    this.#order = new PublishOrder(client, (answer) => this.#write(answer));
+    this.#scopes = new PublishScopes(context.catalog.streams, client);
+    this.#tenant = context.metrics.tenants.row(client.tenant);
+    this.#quota = context.quotas?.of(client.grants) ?? null;
+    this.#sendsOffsets = (client.flags & FLAG_BINARY_PUBLISH_ACK_OFFSET) !== 0;
+    this.#acksFollowWrite = context.settings.ackOnCommit || offers(client, FEATURE_ACK_ON_COMMIT);
   }
 
   /** Acked publishes that have not been answered. */
@@ -114,7 +108,7 @@ export class Publisher {
 
   /** Whether the stream must not be read on: too much of it waits already. */
   get full(): boolean {
-    const window = this.peer.publishWindow || this.#context.settings.publishWindow || 256;
+    const window = this.client.publishWindow || this.#context.settings.publishWindow || 256;
     return this.#waiting || this.#unanswered >= window || this.#heldUp ||
       this.#forwards?.full === true || this.#isThrottled;
   }
@@ -127,7 +121,7 @@ export class Publisher {
   room(): Promise<void> {
     if (!this.full) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#roomWaiter = resolve;
+      this.#capacityWaiter = resolve;
     });
   }
 
@@ -139,8 +133,8 @@ export class Publisher {
   }
 
   /** The client says by which width it routes; who stands alone takes every record anyway. */
-  declareWidth(message: PublishWidthMessage): void {
-    if (this.#context.cluster !== null) this.#width.declare(message);
+  declareShardCount(message: PublishWidthMessage): void {
+    if (this.#context.cluster !== null) this.#shardCount.declare(message);
   }
 
   /** Takes one binary publish frame. */
@@ -162,16 +156,13 @@ export class Publisher {
       return "taken";
     }
     const { key, requestId, producerId, sequence } = publish;
-    if (key !== null && this.#width.isStale(scope)) {
-      const isNumbered = producerId !== undefined;
-      this.#turnAway(REFUSAL.staleWidth, requestId, !isNumbered, acked, isNumbered);
-    } else if (producerId === undefined) {
-      this.#submit(scope, key, undefined, publish, requestId, true, acked, null);
-    } else {
-      // Its answers are JSON, whatever form it came in (spec/wire.md §5.4).
-      const stamp = { producerId, sequence: sequence! };
-      this.#submit(scope, key, undefined, publish, requestId, false, true, stamp);
-    }
+    // An idempotent publish is answered in JSON, whatever form it came in (spec/wire.md §5.4).
+    const head: PublishHead = producerId === undefined
+      ? { requestId, binary: true, acked, condition: null }
+      : { requestId, binary: false, acked: true, condition: { producerId, sequence: sequence! } };
+    if (key !== null && this.#shardCount.isStale(scope)) {
+      this.#reject(head, REFUSAL.staleShardCount);
+    } else this.#submit(head, publish, this.#target(scope, key, undefined, head.acked));
     return "taken";
   }
 
@@ -203,9 +194,9 @@ export class Publisher {
     const batch = recordBatchOf(single ? [message.payload] : message.payloads);
     const { key, shard } = message;
     const isRouted = !single && key !== undefined && shard === undefined;
-    if (isRouted && this.#width.isStale(scope)) {
-      this.#turnAway(REFUSAL.staleWidth, requestId ?? 0n, false, acked, stamp !== null);
-    } else this.#submit(scope, key ?? null, shard, batch, requestId ?? 0n, false, acked, stamp);
+    const head = { requestId: requestId ?? 0n, binary: false, acked, condition: stamp };
+    if (isRouted && this.#shardCount.isStale(scope)) this.#reject(head, REFUSAL.staleShardCount);
+    else this.#submit(head, batch, this.#target(scope, key ?? null, shard, acked));
     return "taken";
   }
 
@@ -224,42 +215,25 @@ export class Publisher {
   }
 
   #submit(
-    scope: PublishScope,
-    key: Uint8Array | null,
-    explicitShard: number | undefined,
+    head: PublishHead,
     publish: PublishFrame | RecordBatch,
-    requestId: bigint,
-    binary: boolean,
-    acked: boolean,
-    stamp: ProducerStamp | null,
+    shard: StreamShard | Refusal,
   ): void {
-    const isNumbered = stamp !== null;
-    const shard = this.#target(scope, key, explicitShard, acked);
-    if ("code" in shard) return this.#turnAway(shard, requestId, binary, acked, isNumbered);
+    if ("code" in shard) return this.#reject(head, shard);
     const { count, payloadBytes, blocks = null } = publish;
     const body = "body" in publish ? publish.body : publish.records;
-    const publisher = publisherOn(this.#context, shard, this.peer.principal);
+    const publisher = publisherOn(this.#context, shard, this.client.principal);
     const batch = { body, count, payloadBytes, blocks, publisher };
-    const refusal = this.#unfit(shard, batch, isNumbered);
-    if (refusal !== null) return this.#turnAway(refusal, requestId, binary, acked, isNumbered);
+    const refusal = this.#unfit(shard, batch, head.condition !== null);
+    if (refusal !== null) return this.#reject(head, refusal);
     const now = this.#context.nowMs();
-    const request = new PublishRequest(
-      this,
-      requestId,
-      binary,
-      acked,
-      shard,
-      batch,
-      this.#budget,
-      now,
-      stamp,
-    );
+    const request = new PublishRequest(this, head, shard, batch, now);
     if (this.#quota === null) this.#send(request, now);
     else this.#sendWithinQuota(request, this.#quota);
   }
 
   #sendWithinQuota(request: PublishRequest, quota: ClientQuota, mayWait = true): void {
-    const { requestId, binary, acked, shard, batch, isNumbered } = request;
+    const { acked, shard, batch } = request;
     // A publish that is redirected is charged where it arrives.
     if (shard.served || this.#canForward(request)) {
       if (mayWait && !acked && this.#context.settings.pubIngressWait && quota.waitMs > 0) {
@@ -267,7 +241,7 @@ export class Publisher {
       }
       const bytes = batch.payloadBytes + (batch.blocks?.length ?? 0);
       const refusal = quota.write(batch.count, bytes, shard.served && shard.log !== null, acked);
-      if (refusal !== null) return this.#turnAway(refusal, requestId, binary, acked, isNumbered);
+      if (refusal !== null) return this.#reject(request, refusal);
     }
     this.#send(request, this.#context.nowMs());
   }
@@ -279,7 +253,7 @@ export class Publisher {
     let isOpen: boolean;
     do isOpen = await this.#context.quotas!.sleep(
       Math.min(quota.waitMs, THROTTLE_CHECK_MS),
-    ); while (isOpen && !this.#budget.closed && quota.waitMs > 0);
+    ); while (isOpen && !this.budget.closed && quota.waitMs > 0);
     if (isOpen) {
       this.#sendWithinQuota(request, quota, false);
       this.#context.pump();
@@ -323,11 +297,11 @@ export class Publisher {
     const index = explicitShard ?? (shards === 1 ? 0 : shardForKey(key, shards, routing));
     const shard = stream.shards[index];
     if (shard === undefined) return REFUSAL.shardRange;
-    return acked && isSentAway(this.#context, this.peer) ? REFUSAL.draining : shard;
+    return acked && isRedirectedForShutdown(this.#context, this.client) ? REFUSAL.draining : shard;
   }
 
-  #unfit(shard: StreamShard, batch: RecordBatch, isNumbered: boolean): Refusal | null {
-    if (isNumbered && batch.count === 0) return REFUSAL.emptyBatch;
+  #unfit(shard: StreamShard, batch: RecordBatch, isIdempotent: boolean): Refusal | null {
+    if (isIdempotent && batch.count === 0) return REFUSAL.emptyBatch;
     const isKept = !batch.blocks || writes(this.#context, "record_headers");
     return isKept ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
   }
@@ -337,7 +311,11 @@ export class Publisher {
     const { shard } = request;
     if (!this.#canForward(request)) return false;
     if (shard.served && !this.#forwards!.holds(shard)) return false;
-    this.#forwards ??= new PublishForwards(this.#context, this.#context.forwards!, this.peer.token);
+    this.#forwards ??= new PublishForwards(
+      this.#context,
+      this.#context.forwards!,
+      this.client.token,
+    );
     this.#forwards.take(request);
     return true;
   }
@@ -348,20 +326,14 @@ export class Publisher {
       batch.count <= MAX_FORWARDED_RECORDS;
   }
 
-  /** Does not write a publish: that is answered when it is acked, else counted. */
-  #turnAway(
-    refusal: Refusal,
-    requestId: bigint,
-    binary: boolean,
-    acked: boolean,
-    isNumbered: boolean,
-  ): void {
-    if (acked) this.#refuse(requestId, binary, refusal, isNumbered);
+  /** Refuses an acked publish; an unacked one is dropped and counted. */
+  #reject({ requestId, binary, acked, condition }: PublishHead, refusal: Refusal): void {
+    if (acked) this.#refuse(requestId, binary, refusal, condition !== null);
     else this.#context.metrics.publish.result("dropped", 0);
   }
 
-  #refuse(requestId: bigint, binary: boolean, refusal: Refusal, isNumbered = false): void {
-    const answer: Answer = { requestId, binary, refusal, offset: -1, settled: true, isNumbered };
+  #refuse(requestId: bigint, binary: boolean, refusal: Refusal, isIdempotent = false): void {
+    const answer: Answer = { requestId, binary, refusal, offset: -1, settled: true, isIdempotent };
     this.#context.metrics.publish.result("error", 0);
     this.#expect(answer);
     this.#answerReady(answer);
@@ -392,7 +364,7 @@ export class Publisher {
     if (request.settled) return this.#afterEnqueueAck(outcome);
     request.settled = true;
     if (outcome.kind === "written") {
-      if (outcome.durable && this.#tellsOffsets) request.offset = outcome.offset;
+      if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;
       this.#accepted("ok", request);
       publish.latency(this.#context.nowMs() - request.startedMs);
     } else this.#refused(request, outcome);
@@ -402,8 +374,8 @@ export class Publisher {
   #refused(request: PublishRequest, outcome: Exclude<PublishOutcome, { kind: "written" }>): void {
     if (outcome.kind === "sequence_refused" && outcome.reason === "sequence_reused") {
       // To a client that knows no such refusal it is a duplicate; nothing is written either way.
-      if (!offers(this.peer, FEATURE_SEQUENCE_REUSED)) {
-        if (outcome.durable && this.#tellsOffsets) request.offset = outcome.offset;
+      if (!offers(this.client, FEATURE_SEQUENCE_REUSED)) {
+        if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;
         this.#context.metrics.publish.result("ok", 0);
         return;
       }
@@ -435,16 +407,16 @@ export class Publisher {
 
   #write(answer: Answer): void {
     this.#unanswered--;
-    encodeAnswer(answer, this.peer, this.#outbox!.writer);
+    encodeAnswer(answer, this.client, this.#outbox!.writer);
   }
 
   #wakeReader(): void {
     if (this.#unanswered === 0 && this.#answeredWaiters.length > 0) {
       for (const resolve of this.#answeredWaiters.splice(0)) resolve();
     }
-    const wake = this.#roomWaiter;
+    const wake = this.#capacityWaiter;
     if (wake === null || this.full) return;
-    this.#roomWaiter = null;
+    this.#capacityWaiter = null;
     wake();
   }
 }

@@ -13,7 +13,7 @@ import { MAX_PAGE_BYTES, offsetForTime, readPage } from "../../core/mod.ts";
 import type { PageResult, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import { offersHigh } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { LogCall, Reply } from "../request_types.ts";
 
 /** A request for what a stream holds. */
@@ -27,13 +27,17 @@ export function readBytes(request: ReadRequest): number {
 
 /**
  * Answers a request to a durable shard that is served here.
- * @throws {StorageError} @throws {UnkeptError} another broker may lead the shard by now
+ * @throws {StorageError} @throws {CommitUnknownError} another broker may lead the shard by now
  */
-export function answerRead(request: ReadRequest, { shard, peer }: LogCall): Reply {
-  return confirmed(shard, read(shard, request, peer));
+export function answerRead(request: ReadRequest, { shard, client }: LogCall): Reply {
+  return confirmed(shard, read(shard, request, client));
 }
 
-async function read(shard: StreamShard, request: ReadRequest, peer: Peer): Promise<Message> {
+async function read(
+  shard: StreamShard,
+  request: ReadRequest,
+  client: ClientInfo,
+): Promise<Message> {
   const { request_id } = request;
   if (request.type === "state_get") {
     const { value, version, asOf } = await shard.log!.stateOf(request.key, shard.tail);
@@ -60,7 +64,7 @@ async function read(shard: StreamShard, request: ReadRequest, peer: Peer): Promi
     maxRecords: max_records || Infinity,
     maxBytes: maxBytesOf(request),
   });
-  if (result.kind !== "page") return cursorError(result, shard, peer);
+  if (result.kind !== "page") return cursorError(result, shard, client);
   return pageMessage(result, request_id);
 }
 
@@ -72,9 +76,10 @@ function maxBytesOf({ max_bytes }: StreamReadMessage): number {
 export function cursorError(
   { kind, requested, available }: Exclude<PageResult, { kind: "page" }>,
   { log }: StreamShard,
-  peer: Peer,
+  client: ClientInfo,
 ): Message {
-  const headers = kind === "too_old" && offersHigh(peer, FEATURE_HI_HEAD_TRIM) && log?.trimHeaders;
+  const headers = kind === "too_old" && offersHigh(client, FEATURE_HI_HEAD_TRIM) &&
+    log?.trimHeaders;
   return {
     type: "subscribe_cursor_error",
     reason: kind,

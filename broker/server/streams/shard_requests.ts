@@ -8,7 +8,7 @@ import type { ConnectionBudget } from "../../core/mod.ts";
 import type { BrokerContext } from "../context.ts";
 import { encodeRedirect } from "../redirect.ts";
 import { findShard } from "./find_shard.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { OrderedAnswers } from "../output/ordered_answers.ts";
 import type { Outbox } from "../output/outbox.ts";
 import type { ReadRequest } from "./read_requests.ts";
@@ -28,20 +28,20 @@ const ANSWER_BYTES = 256;
 /** Serves one client stream. */
 export class ShardRequests {
   readonly #context: BrokerContext;
-  readonly #peer: Peer;
+  readonly #client: ClientInfo;
   readonly #budget: ConnectionBudget;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
 
   constructor(
     context: BrokerContext,
-    peer: Peer,
+    client: ClientInfo,
     budget: ConnectionBudget,
     outbox: Outbox,
     answers: OrderedAnswers,
   ) {
     this.#context = context;
-    this.#peer = peer;
+    this.#client = client;
     this.#budget = budget;
     this.#outbox = outbox;
     this.#answers = answers;
@@ -53,7 +53,7 @@ export class ShardRequests {
     const isTrim = request.type === "trim_before";
     const isForbidden = "code" in reply && reply.code === "forbidden";
     if (isForbidden && (!isTrim || reply === REFUSAL.tenantMismatch)) {
-      this.#answers.say(errorMessage(reply, this.#peer.readsCodes));
+      this.#answers.say(errorMessage(reply, this.#client.readsCodes));
       return false;
     }
     const refused = (refusal: Refusal) => this.#refuse(request, refusal);
@@ -71,20 +71,20 @@ export class ShardRequests {
 
   #refuse({ type, request_id }: ShardRequest, refusal: Refusal): void {
     const { writer } = this.#outbox;
-    if (type !== "trim_before" || refusal.leader) encodeRedirect(refusal, this.#peer, writer);
-    else encodeMessage(publishErrorMessage(request_id, refusal, this.#peer.readsCodes), writer);
+    if (type !== "trim_before" || refusal.leader) encodeRedirect(refusal, this.#client, writer);
+    else encodeMessage(publishErrorMessage(request_id, refusal, this.#client.readsCodes), writer);
   }
 
   #start(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): Reply | Refusal {
-    const [context, peer, budget] = [this.#context, this.#peer, this.#budget];
-    if (request.tenant_id !== peer.tenant) return REFUSAL.tenantMismatch;
+    const [context, client, budget] = [this.#context, this.#client, this.#budget];
+    if (request.tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
     const disabled = featureRefusal(context, row.feature);
-    if (row.owner === "handler") return disabled ?? row.handle(request, { context, peer });
+    if (row.owner === "handler") return disabled ?? row.handle(request, { context, client });
     const names = "entity_key" in request ? { ...request, key: request.entity_key } : request;
-    const shard = findShard(context, peer, row.permission, names);
+    const shard = findShard(context, client, row.permission, names);
     if ("code" in shard) return shard;
     if (shard.log !== null) {
-      return disabled ?? row.handle(request, { context, peer, shard, budget });
+      return disabled ?? row.handle(request, { context, client, shard, budget });
     }
     const message = `${request.type} not served: ${request.stream} is in memory and has no log`;
     const reason = request.type === "trim_before" ? { reason: "not_durable" } : {};

@@ -23,7 +23,7 @@ import type { EventStreamContent } from "./event_stream.ts";
 import { findShard } from "./find_shard.ts";
 import { LogIdentity } from "../log_identity.ts";
 import { offers, offersHigh } from "../negotiation.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import type { Outbox } from "../output/outbox.ts";
 import { cursorError } from "./read_requests.ts";
 import { REFUSAL } from "../refusal.ts";
@@ -33,7 +33,7 @@ import type { Refusal } from "../refusal.ts";
 export type Serve<Request> = (
   context: BrokerContext,
   connection: ClientConnection,
-  peer: Peer,
+  client: ClientInfo,
   request: Request,
   outbox: Outbox,
 ) => Promise<void>;
@@ -47,22 +47,22 @@ export type Serve<Request> = (
 export async function subscribe(
   context: BrokerContext,
   connection: ClientConnection,
-  peer: Peer,
+  client: ClientInfo,
   request: SubscribeMessage,
   outbox: Outbox,
 ): Promise<void> {
-  const room = connection.makeRoom(peer);
+  const room = connection.makeRoom(client);
   if (room !== null) await room;
-  const shard = shardFor(context, peer, request);
-  if ("code" in shard) return refuse(context, peer, outbox, shard);
+  const shard = shardFor(context, client, request);
+  if ("code" in shard) return refuse(context, client, outbox, shard);
   const identity = request.log_id === undefined ? undefined : LogIdentity.of(shard);
   const next = typeof request.start === "object" ? request.start.offset : undefined;
-  const otherLog = identity?.refusal(request.log_id!, next, peer.readsCodes);
+  const otherLog = identity?.refusal(request.log_id!, next, client.readsCodes);
   if (otherLog) return encodeMessage(otherLog, outbox.writer);
   const id = request.subscription_id ?? context.nextSubscriptionId();
-  const refusal = connection.reserveSubscription(id, peer);
-  if (refusal !== null) return refuse(context, peer, outbox, refusal);
-  const content = contentFor(peer, shard, request);
+  const refusal = connection.reserveSubscription(id, client);
+  if (refusal !== null) return refuse(context, client, outbox, refusal);
+  const content = contentFor(client, shard, request);
   const { offsets } = content;
   const result = shard.subscribe(startOf(request), {
     endsAtDrop: content.lagged,
@@ -74,19 +74,19 @@ export async function subscribe(
   });
   if (result.kind !== "subscribed") {
     connection.releaseSubscription(id);
-    return encodeMessage(cursorError(result, shard, peer), outbox.writer);
+    return encodeMessage(cursorError(result, shard, client), outbox.writer);
   }
   const { subscriber } = result;
   const stream = await connection.openEventStream();
   if (stream === null) {
     shard.unsubscribe(subscriber);
     connection.releaseSubscription(id);
-    return refuse(context, peer, outbox, REFUSAL.noStreamCredit);
+    return refuse(context, client, outbox, REFUSAL.noStreamCredit);
   }
   const onGone = (): void => {
     identity?.freeze();
     const { historyFrom } = subscriber;
-    const last = lastMessage(context, peer, id, { shard, historyFrom }, offsets);
+    const last = lastMessage(context, client, id, { shard, historyFrom }, offsets);
     // A clean end would tell the client that the stream has ended.
     if (last === "unsayable") connection.close(CLOSE_SHUTDOWN, "a shard has moved");
     else events.endWith(last);
@@ -96,7 +96,7 @@ export async function subscribe(
     start: result.start,
     ...content,
     identity,
-    peer,
+    client,
   }, () => {
     shard.onGone.delete(onGone);
     shard.unsubscribe(subscriber);
@@ -119,57 +119,62 @@ export async function subscribe(
 
 function shardFor(
   context: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   request: SubscribeMessage,
 ): StreamShard | Refusal {
-  const shard = findShard(context, peer, "stream.read", request);
+  const shard = findShard(context, client, "stream.read", request);
   if ("code" in shard || request.end === undefined) return shard;
-  return contentFor(peer, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
+  return contentFor(client, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
 }
 
 /** What the client of a subscription reads beside the events; most of it only logs tell. */
 function contentFor(
-  peer: Peer,
+  client: ClientInfo,
   { log }: StreamShard,
   { end }: SubscribeMessage,
 ): EventStreamContent {
-  const reads = (flag: number) => log !== null && (peer.flags & flag) !== 0;
+  const reads = (flag: number) => log !== null && (client.flags & flag) !== 0;
   const offsets = reads(FLAG_EVENT_BATCH_OFFSETS);
   return {
     offsets,
     skips: offsets && reads(FLAG_EVENT_BATCH_SKIPPED),
     times: reads(FLAG_EVENT_BATCH_TIMESTAMPS),
-    publishers: (peer.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
-    headers: peer.readsHeaders,
+    publishers: (client.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
+    headers: client.readsHeaders,
     // Who waits for an end has to know that it did not get there.
-    lagged: offsets && (end !== undefined || offers(peer, FEATURE_SUBSCRIPTION_LAGGED)),
+    lagged: offsets && (end !== undefined || offers(client, FEATURE_SUBSCRIPTION_LAGGED)),
   };
 }
 
-function refuse(context: BrokerContext, peer: Peer, outbox: Outbox, refusal: Refusal): void {
+function refuse(
+  context: BrokerContext,
+  client: ClientInfo,
+  outbox: Outbox,
+  refusal: Refusal,
+): void {
   context.metrics.subscribe.requests.refused++;
-  encodeRedirect(refusal, peer, outbox.writer);
+  encodeRedirect(refusal, client, outbox.writer);
 }
 
 /** Why a subscription ends whose shard is gone from here, and where it goes on. */
 function lastMessage(
   { cluster }: BrokerContext,
-  peer: Peer,
+  client: ClientInfo,
   subscription_id: bigint,
   { shard, historyFrom }: { readonly shard: StreamShard } & Pick<Subscriber, "historyFrom">,
-  tellsOffsets: boolean,
+  sendsOffsets: boolean,
 ): Message | null | "unsayable" {
   if (!shard.stream.active) {
     // A client that does not know `stream_deleted` takes the clean end as the same.
-    const reads = offersHigh(peer, FEATURE_HI_STREAM_DELETED);
+    const reads = offersHigh(client, FEATURE_HI_STREAM_DELETED);
     return reads ? { type: "stream_deleted", subscription_id } : null;
   }
   const resume = { resume_from: BigInt(historyFrom ?? shard.tail) };
-  if (offers(peer, FEATURE_SHARD_MOVED)) {
+  if (offers(client, FEATURE_SHARD_MOVED)) {
     const { unavailable: _, ...owner } = cluster?.ownerOf(namesOf(shard)) ?? { generation: 0n };
-    return { type: "shard_moved", subscription_id, ...owner, ...(tellsOffsets ? resume : {}) };
+    return { type: "shard_moved", subscription_id, ...owner, ...(sendsOffsets ? resume : {}) };
   }
-  const lags = tellsOffsets && offers(peer, FEATURE_SUBSCRIPTION_LAGGED);
+  const lags = sendsOffsets && offers(client, FEATURE_SUBSCRIPTION_LAGGED);
   return lags ? { type: "subscription_lagged", subscription_id, ...resume } : "unsayable";
 }
 

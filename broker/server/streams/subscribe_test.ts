@@ -12,12 +12,16 @@ import { AnswerBudget } from "../output/answer_budget.ts";
 import { watchCache } from "../caches/cache_watch.ts";
 import type { ClientConnection, Feed } from "../connection.ts";
 import type { BrokerContext } from "../context.ts";
-import type { Peer } from "../negotiation.ts";
+import type { ClientInfo } from "../negotiation.ts";
 import { Outbox, WriterPool } from "../output/outbox.ts";
 import { subscribe } from "./subscribe.ts";
 
 const scope = { tenant_id: "acme", namespace: "main" };
-const peer = { tenant: "acme", flags: 0, grants: { allows: () => true } } as unknown as Peer;
+const client = {
+  tenant: "acme",
+  flags: 0,
+  grants: { allows: () => true },
+} as unknown as ClientInfo;
 const pool = new WriterPool();
 
 /** A broker with one stream and one cache, as far as subscriptions ask for it. */
@@ -78,7 +82,7 @@ Deno.test("a waiting subscription does not hold the stream that asked for it", a
   const context = contextOf();
   const { stream, subscriptions } = await serve((connection, outbox) => {
     const message = { type: "subscribe", ...scope, stream: "events" } as const;
-    return subscribe(context, connection, peer, message, outbox);
+    return subscribe(context, connection, client, message, outbox);
   });
   assert(await isCollected(stream));
   assert(subscriptions.has(1n));
@@ -89,7 +93,7 @@ Deno.test("a waiting cache watch does not hold the stream that asked for it", as
   const { stream, subscriptions } = await serve((connection, outbox) => {
     const filter = { cache: "sessions", key: "a", retained: false };
     const message = { type: "cache_watch", ...scope, ...filter } as const;
-    return watchCache(context, connection, peer, message, outbox);
+    return watchCache(context, connection, client, message, outbox);
   });
   assert(await isCollected(stream));
   assert(subscriptions.has(1n));

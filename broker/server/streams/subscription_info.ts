@@ -24,7 +24,7 @@ export function* subscriptionsOf(
         subscription_id,
         connection: BigInt(number),
         peer: remoteAddress,
-        principal: events.peer.grants.subject,
+        principal: events.client.grants.subject,
         policy: subscriber.policy,
         depth: BigInt(subscriber.queuedEnvelopes),
         capacity: BigInt(subscriber.capacityEnvelopes),

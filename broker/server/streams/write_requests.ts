@@ -8,7 +8,7 @@ import { recordBatchOf } from "../../core/mod.ts";
 import type { LogCondition, PublishOutcome, StreamShard } from "../../core/mod.ts";
 import { confirmed } from "../confirmed.ts";
 import type { BrokerContext } from "../context.ts";
-import { isSentAway } from "../redirect.ts";
+import { isRedirectedForShutdown } from "../redirect.ts";
 import { keyRefusal } from "../key_limit.ts";
 import { refusalOf, submitAlone } from "./publish_request.ts";
 import { batchRefusal, publisherOn } from "../record_forms.ts";
@@ -34,24 +34,26 @@ export function writeBytes(request: WriteRequest): number {
   );
 }
 
-/** Writes to a durable shard that is served here. @throws {UnkeptError} see `confirmed` */
+/** Writes to a durable shard that is served here. @throws {CommitUnknownError} see `confirmed` */
 export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
-  const { context, peer, budget, shard } = call;
+  const { context, client, budget, shard } = call;
   const write = writeOf(context, request);
   if ("code" in write) return write;
   const { payloads, condition } = write;
   if (condition.kind === "trim") {
     const opening = context.catalog.groups?.existing(shard);
-    const kept = (opening instanceof Promise ? await opening : opening)?.oldestKept ?? Infinity;
+    const kept = (opening instanceof Promise ? await opening : opening)?.oldestRetained ?? Infinity;
     const message = `a trim would remove the unfinished or dead job at offset ${kept}`;
     if (condition.before > kept) return { code: "invalid_request", message, reason: "has_jobs" };
   }
-  const publisher = publisherOn(context, shard, peer.principal);
+  const publisher = publisherOn(context, shard, client.principal);
   const batch = { ...recordBatchOf(payloads), publisher };
-  const refusal = isSentAway(context, peer) ? REFUSAL.draining : batchRefusal(shard, batch);
+  const refusal = isRedirectedForShutdown(context, client)
+    ? REFUSAL.draining
+    : batchRefusal(shard, batch);
   if (refusal !== null) return refusal;
   // A trim frees space, so no quota refuses it.
-  const quota = condition.kind === "trim" ? null : context.quotas?.of(peer.grants);
+  const quota = condition.kind === "trim" ? null : context.quotas?.of(client.grants);
   const overQuota = quota?.write(batch.count, batch.payloadBytes, true);
   if (overQuota) return overQuota;
   const outcome = await submitAlone(context, { shard, batch, budget, condition, acked: true });
@@ -62,7 +64,7 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
     return await notWritten(context, shard, request, outcome);
   }
   publish.result("ok", batch.payloadBytes);
-  const row = tenants.row(peer.tenant);
+  const row = tenants.row(client.tenant);
   row.publishedMessages += batch.count;
   row.publishedBytes += batch.payloadBytes;
   const type = request.type === "commit" ? "commit_ok" : "publish_ok";

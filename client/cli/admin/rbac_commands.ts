@@ -22,7 +22,7 @@ async function demand(removal: Promise<boolean>, what: string): Promise<void> {
 }
 
 /** Commands about rights. */
-export const RIGHTS_COMMANDS: readonly Command[] = [
+export const RBAC_COMMANDS: readonly Command[] = [
   listing({
     name: "rbac policy list",
     summary: "list the tenant's policies",

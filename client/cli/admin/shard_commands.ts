@@ -1,7 +1,7 @@
 // `felix shard` and `felix placement`: where shards are, and where they go. A shard is written as
 // lists print it, `TENANT/NAMESPACE/NAME/NUMBER`; what goes without saying may be left out.
 
-import type { ShardCopy, ShardKey, ShardRef } from "../../admin/shards.ts";
+import type { ShardKey, ShardRef, ShardReplicaInfo } from "../../admin/shards.ts";
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
@@ -36,7 +36,7 @@ const SHARD_COLUMNS = {
 };
 
 /** How far copies are: the first says where it is, the others what they lack of that. */
-export function copiesText(copies: readonly ShardCopy[] = []): string {
+export function replicasText(copies: readonly ShardReplicaInfo[] = []): string {
   const end = copies[0]?.durableOffset;
   return copies.map(({ nodeId, durableOffset, halted }, at) => {
     if (halted !== undefined) return `${nodeId} stopped (${halted})`;
@@ -70,7 +70,7 @@ const SHARD_COMMANDS: readonly Command[] = [
         if (copyMissing) return "refused: its records are in another data directory";
         return state === "draining" ? "stopped for its move" : "placed";
       },
-      PROGRESS: ({ copies }) => copiesText(copies),
+      PROGRESS: ({ copies }) => replicasText(copies),
     },
   }),
   showing({

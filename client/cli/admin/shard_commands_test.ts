@@ -1,21 +1,24 @@
 // How people see the copies of a shard.
 
 import { assertEquals } from "@std/assert";
-import { copiesText } from "./shard_commands.ts";
+import { replicasText } from "./shard_commands.ts";
 
 Deno.test("copies are shown beside their leader's", () => {
   const leader = { nodeId: "a", durableOffset: 1200n };
   const copies = [leader, { nodeId: "b", durableOffset: 1200n }, { nodeId: "c" }];
-  assertEquals(copiesText(copies), "a at 1200, b in sync, c not reached");
+  assertEquals(replicasText(copies), "a at 1200, b in sync, c not reached");
   const late = { nodeId: "b", durableOffset: 900n };
   const halted = { nodeId: "c", durableOffset: 7n, halted: "diverged" } as const;
-  assertEquals(copiesText([leader, late, halted]), "a at 1200, b 300 behind, c stopped (diverged)");
   assertEquals(
-    copiesText([{ nodeId: "a", halted: "needs_bootstrap" }, late]),
+    replicasText([leader, late, halted]),
+    "a at 1200, b 300 behind, c stopped (diverged)",
+  );
+  assertEquals(
+    replicasText([{ nodeId: "a", halted: "needs_bootstrap" }, late]),
     [
       "a stopped (needs_bootstrap)",
       "b at 900",
     ].join(", "),
   );
-  assertEquals(copiesText(undefined), "");
+  assertEquals(replicasText(undefined), "");
 });

@@ -20,7 +20,7 @@ export interface Selected {
   readonly target: Resource;
 }
 
-interface Replica {
+interface PlannedReplica {
   readonly node_id: string;
   readonly store_id: string;
   readonly addr: string;
@@ -135,7 +135,7 @@ export class Restore {
     if (storedShards(source).length === 0) return;
     const { tenant_id, namespace, incarnation } = target;
     const key = { tenant_id, namespace, stream: nameOf(target), kind: kindOf(target) };
-    const { shards } = await this.#site.ask<{ shards: Replica[][] }>(
+    const { shards } = await this.#site.ask<{ shards: PlannedReplica[][] }>(
       "GET",
       `/v1/restore/plan?${new URLSearchParams(key)}`,
     );

@@ -2,7 +2,7 @@
 // follows redirects and outlasts a failover or restart; only a definite refusal ends it at once.
 
 import type { BackupShard, Message } from "@felix/wire";
-import { parseToldAddress } from "../../internal/address.ts";
+import { parseAdvertisedAddress } from "../../internal/address.ts";
 import { restOf } from "../../admin/admin_client.ts";
 import type { Rest } from "../../admin/http/rest.ts";
 import { Client } from "../../client.ts";
@@ -114,9 +114,9 @@ export class Site implements AsyncDisposable {
   async transfer<Opened extends Message["type"], Result>(
     plan: TransferPlan<Opened, Result>,
   ): Promise<Result> {
-    const fleet = Client.fleetOf(this.client);
+    const fleet = Client.brokersOf(this.client);
     const brokerAt = (addr: string | undefined): Broker | null => {
-      const address = parseToldAddress(addr);
+      const address = parseAdvertisedAddress(addr);
       return address && fleet.broker(address);
     };
     const { timeoutMs = this.#timeoutMs } = plan;

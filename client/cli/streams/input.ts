@@ -45,7 +45,7 @@ export async function whole(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Arr
 }
 
 /** The same record `copies` times, in batches of about a mebibyte. */
-export function* copiesOf(record: Uint8Array, copies: number): Generator<Uint8Array[]> {
+export function* replicasOf(record: Uint8Array, copies: number): Generator<Uint8Array[]> {
   const most = Math.max(1, Math.min(BATCH_RECORDS, Math.floor(2 ** 20 / (record.length + 1))));
   for (let left = copies; left > 0; left -= most) {
     yield Array.from({ length: Math.min(left, most) }, () => record);

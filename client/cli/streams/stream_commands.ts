@@ -8,7 +8,7 @@ import { FROM, KEY_OR_SHARD, pairsOf, readPosition, SHARD, shardChoiceOf } from 
 import type { Call } from "../call.ts";
 import type { Command } from "../command.ts";
 import { misused } from "../flags.ts";
-import { copiesOf, lineBatches, whole } from "./input.ts";
+import { lineBatches, replicasOf, whole } from "./input.ts";
 import { bytesMember } from "../output/text.ts";
 
 type Send = (records: readonly Uint8Array[]) => Promise<PublishResult>;
@@ -28,7 +28,7 @@ function recordsOf({ args, flags, host }: Call): AsyncIterable<Uint8Array[]> {
   }
   return (async function* () {
     const one = data === undefined ? await whole(host.read(file)) : new TextEncoder().encode(data);
-    yield* copiesOf(one, copies ?? 1);
+    yield* replicasOf(one, copies ?? 1);
   })();
 }
 

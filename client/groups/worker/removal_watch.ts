@@ -14,7 +14,7 @@ import type { HeldClaim } from "../claim_types.ts";
 const LOOK_MS = 1000;
 
 /** Where a group is, as a broker said. */
-export interface ToldPosition {
+export interface ReportedPosition {
   /** `null` = it has not begun, or was removed. */
   readonly position: Offset | null;
   readonly broker: string;
@@ -33,11 +33,11 @@ interface SeenShard {
 /** Looks at what the polls of one worker bring. */
 export class RemovalWatch {
   readonly #group: string;
-  readonly #positionOf: (shard: number) => Promise<ToldPosition>;
+  readonly #positionOf: (shard: number) => Promise<ReportedPosition>;
   readonly #shards = new Map<number, SeenShard>();
 
   /** `positionOf` asks where the group is. */
-  constructor(group: string, positionOf: (shard: number) => Promise<ToldPosition>) {
+  constructor(group: string, positionOf: (shard: number) => Promise<ReportedPosition>) {
     this.#group = group;
     this.#positionOf = positionOf;
   }

@@ -4,11 +4,11 @@ import { assertEquals, assertRejects } from "@std/assert";
 import { FelixError } from "../../errors/felix_error.ts";
 import type { HeldClaim } from "../claim_types.ts";
 import { RemovalWatch } from "./removal_watch.ts";
-import type { ToldPosition } from "./removal_watch.ts";
+import type { ReportedPosition } from "./removal_watch.ts";
 
 /** A watch that has seen the group at 3, as `b1` said, and what it is told from then on. */
-async function watching(later: ToldPosition): Promise<() => Promise<number>> {
-  let told: ToldPosition = { position: 3n, broker: "b1" };
+async function watching(later: ReportedPosition): Promise<() => Promise<number>> {
+  let told: ReportedPosition = { position: 3n, broker: "b1" };
   const watch = new RemovalWatch("ns/orders/g", () => Promise.resolve(told));
   const polled = async (...offsets: bigint[]): Promise<number> => {
     const claims = offsets.map((offset) => ({

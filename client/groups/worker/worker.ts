@@ -184,8 +184,8 @@ export class ClaimWorker implements GroupWorker {
   }
 
   #failed(plan: WorkerPlan, shard: number, error: unknown): void {
-    const goesOn = plan.failed(shard, error, monotonicMs(), this.#source.random());
-    if (!goesOn && this.#stopping === null) this.#giveUp(error);
+    const continues = plan.failed(shard, error, monotonicMs(), this.#source.random());
+    if (!continues && this.#stopping === null) this.#giveUp(error);
   }
 
   async #poll(plan: WorkerPlan, order: PollOrder): Promise<void> {

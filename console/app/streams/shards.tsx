@@ -1,6 +1,6 @@
 // The shards of a stream: who leads each, its replicas and its offsets.
 
-import type { FelixClient, InspectedCopy } from "@felix/client";
+import type { FelixClient, InspectedReplica } from "@felix/client";
 import type { JSX } from "preact";
 import { useScope } from "../scope.ts";
 import { count } from "../ui/format.ts";
@@ -14,7 +14,7 @@ interface ShardRow {
   readonly shard: number;
   readonly leader: string;
   /** `null` without `node.view`. */
-  readonly followers: readonly InspectedCopy[] | null;
+  readonly followers: readonly InspectedReplica[] | null;
   /** Or why they are not known. */
   readonly bounds: { readonly oldest: bigint; readonly tail: bigint } | Error;
 }
@@ -75,7 +75,7 @@ export function Shards({ name, shards }: { name: string; shards: number }): JSX.
   );
 }
 
-function follower({ nodeId, state, lag }: InspectedCopy): JSX.Element {
+function follower({ nodeId, state, lag }: InspectedReplica): JSX.Element {
   const text = state !== "shipping" ? state : lag ? `lag ${count(lag)}` : "in sync";
   return (
     <div key={nodeId}>

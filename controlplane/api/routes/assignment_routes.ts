@@ -20,11 +20,11 @@ export interface RoutedAssignment extends ShardAssignment {
   /** The leader came with another data directory than the one that holds its copy. */
   readonly copy_missing?: true;
   /** Each copy as the leader last reported it. Absent: there is no report of this assignment. */
-  readonly copies?: readonly CopyStanding[];
+  readonly copies?: readonly ReplicaStatus[];
 }
 
 /** How far a copy is. */
-interface CopyStanding {
+interface ReplicaStatus {
   readonly node_id: string;
   /** One past its last record on disk. Absent: its broker has not been reached. */
   readonly durable_offset?: number;
@@ -55,7 +55,7 @@ export function reported(state: Metadata, assignment: RoutedAssignment): RoutedA
   // Of an only copy nothing is told but that it is damaged: that it is not is no news.
   const isSilent = Object.keys({ ...report.offsets, ...report.halted }).length === 0;
   if (replicas.length === 0 && isSilent) return assignment;
-  const copies = [leader, ...replicas].map((node_id): CopyStanding => {
+  const copies = [leader, ...replicas].map((node_id): ReplicaStatus => {
     const durable_offset = report.offsets[node_id];
     const halted = report.halted[node_id]?.reason;
     return {

@@ -47,11 +47,11 @@ export function addFleetRoutes(app: OpenAPIHono<ApiVariables>, context: ApiConte
   }, async ({ path: { feature }, query }) => {
     const dry_run = query.dry_run === "true";
     if (!dry_run) await store.write({ op: "finalize_fleet_feature", feature });
-    return { feature, dry_run, ...standingOf(store.state, feature) };
+    return { feature, dry_run, ...conditionOf(store.state, feature) };
   });
 }
 
-function standingOf(state: Metadata, feature: string) {
+function conditionOf(state: Metadata, feature: string) {
   const serving = [...state.nodes.values()].filter(isServing);
   const lacking = serving.filter(({ status }) => !status.features?.includes(feature))
     .map(({ node_id }) => node_id);

@@ -2,7 +2,7 @@
 
 import { z } from "@hono/zod-openapi";
 import type { OpenAPIHono } from "@hono/zod-openapi";
-import { removalNeedsClusterRight } from "../../auth/providers/issuer_administration.ts";
+import { removalNeedsClusterPermission } from "../../auth/providers/issuer_administration.ts";
 import { allows } from "../../auth/permissions.ts";
 import { CLUSTER } from "../../auth/rbac_object.ts";
 import type { ApiContext, ApiVariables } from "../api_context.ts";
@@ -43,7 +43,7 @@ export function addIssuerRoutes(app: OpenAPIHono<ApiVariables>, context: ApiCont
     audit: "idp.delete",
   }, async ({ path: { tenant: tenant_id, issuer }, caller, request }) => {
     const policies = [...store.state.policies.under([tenant_id])];
-    if (removalNeedsClusterRight(tenant_id, caller.permissions, policies)) {
+    if (removalNeedsClusterPermission(tenant_id, caller.permissions, policies)) {
       demand(request, "tenant.manage", CLUSTER);
     }
     await store.write({ op: "delete_idp_issuer", tenant_id, issuer });

@@ -10,7 +10,7 @@ import type { ApiContext, ApiVariables } from "../api_context.ts";
 import { ApiError, found } from "../errors.ts";
 import { overCluster, overNode } from "../guards.ts";
 import { LifecycleName, NodeBody, NodePatchBody, NodeViewBody } from "../../model/node_schemas.ts";
-import { standingOf } from "../node_view.ts";
+import { conditionOf } from "../node_view.ts";
 import { afterOf, pageFrom, pageOf, PageQuery } from "../paging.ts";
 import { json, routesOf } from "../route.ts";
 import type { Read } from "../route.ts";
@@ -48,7 +48,7 @@ function viewOf(context: ApiContext, node: Node, heard: HeardNode | undefined) {
   const health = heard?.health === undefined ? {} : { health: heard.health };
   const bridged_from = bridgesOf(store.state, policy.bridges)
     .filter(({ destination }) => destination === node.spec.region).map(({ source }) => source);
-  const placement = standingOf(node, clock, heard?.health);
+  const placement = conditionOf(node, clock, heard?.health);
   return { node: shown, placement, bridged_from, ...health };
 }
 

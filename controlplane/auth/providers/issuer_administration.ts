@@ -11,7 +11,7 @@ import { mayWritePolicy, scopesOf, visiblePolicies } from "../rbac_administratio
  * Whether storing `next` needs `tenant.manage` over the cluster besides the tenant. `current` is
  * what the tenant has under that name; `trustedElsewhere`: another tenant has the issuer too.
  */
-export function needsClusterRight(
+export function needsClusterPermission(
   next: IdpIssuer,
   current: IdpIssuer | null,
   trustedElsewhere: boolean,
@@ -23,7 +23,7 @@ export function needsClusterRight(
  * Whether removing an issuer needs `tenant.manage` over the cluster besides the tenant: not for a
  * caller who writes the tenant's policies, while none of `policies` gives anybody more than that.
  */
-export function removalNeedsClusterRight(
+export function removalNeedsClusterPermission(
   tenant: string,
   permissions: readonly Permission[],
   policies: readonly Policy[],

@@ -4,14 +4,14 @@
 import { assertEquals } from "@std/assert";
 import { TestApi } from "../../api/testing/api_fixture.ts";
 import { ROWS } from "../../api/testing/contract_rows_fixture.ts";
-import { needsClusterRight } from "./issuer_administration.ts";
+import { needsClusterPermission } from "./issuer_administration.ts";
 import { ISSUER, labIssuer } from "../testing/provider_lab.ts";
 
 Deno.test("an issuer that is trusted already is not taken over by a tenant's administrator", () => {
   const current = labIssuer({ audiences: ["a", "b"] });
-  assertEquals(needsClusterRight(current, null, false), false);
-  assertEquals(needsClusterRight(current, null, true), true);
-  assertEquals(needsClusterRight(labIssuer({ audiences: ["b", "a"] }), current, true), false);
+  assertEquals(needsClusterPermission(current, null, false), false);
+  assertEquals(needsClusterPermission(current, null, true), true);
+  assertEquals(needsClusterPermission(labIssuer({ audiences: ["b", "a"] }), current, true), false);
   const changes = [
     { jwks_url: "https://evil.example/keys" },
     { discovery_url: "https://evil.example/" },
@@ -20,7 +20,7 @@ Deno.test("an issuer that is trusted already is not taken over by a tenant's adm
     { claim_mappings: { subject_claim: "sub", groups_claim: null } },
   ];
   for (const change of changes) {
-    assertEquals(needsClusterRight({ ...current, ...change }, current, false), true);
+    assertEquals(needsClusterPermission({ ...current, ...change }, current, false), true);
   }
 });
 

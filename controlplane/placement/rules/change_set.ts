@@ -3,7 +3,7 @@
 // before anybody goes; a set that is short is filled before a member is replaced.
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
-import { chooseNext, favourite, hasRoom } from "../choose.ts";
+import { chooseNext, favourite, hasCapacity } from "../choose.ts";
 import { type Decision, revise, WAITING, waiting, without } from "../decision.ts";
 import { currentReport, isHalted, mayReceive, members } from "../evidence.ts";
 import type { Broker } from "../fleet.ts";
@@ -40,7 +40,7 @@ export function isLost({ fleet, input }: Pass, shard: Shard, id: string): boolea
 
 function newcomers(pass: Pass, shard: Shard, current: ShardAssignment): Broker[] {
   return pass.fleet.eligible(shard).filter((broker) =>
-    hasRoom(broker) && broker.id !== current.leader && !current.replicas.includes(broker.id)
+    hasCapacity(broker) && broker.id !== current.leader && !current.replicas.includes(broker.id)
   );
 }
 

@@ -3,7 +3,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { planEviction } from "./eviction.ts";
 import { listReplication } from "../listings.ts";
-import { keepCopy } from "../operator_moves.ts";
+import { keepReplica } from "../operator_moves.ts";
 import { Cluster, streamOf } from "../testing/placement_fixture.ts";
 
 function start(brokers: readonly string[], replication_factor = 3, shards = 1): Cluster {
@@ -70,7 +70,7 @@ Deno.test("restored replicas that wait for a lost one name a command that is acc
   const { leader } = cluster.at("s");
   const { remedy } = listReplication(cluster.input()).items[0]!;
   assert(remedy?.endsWith(`felix shard abandon t1/ns/s/0 --keep ${leader}`), remedy);
-  assertEquals(keepCopy(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
+  assertEquals(keepReplica(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
 });
 
 Deno.test("an election that stalls while a member is gone names the command", () => {
@@ -81,7 +81,7 @@ Deno.test("an election that stalls while a member is gone names the command", ()
   assertEquals(remedy(), undefined);
   cluster.wait(40_000);
   assert(remedy()?.includes("felix shard abandon t1/ns/s/0 --keep"));
-  assertEquals(keepCopy(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
+  assertEquals(keepReplica(cluster.input(), cluster.at("s"), leader).assignment.replicas, []);
   cluster.report("s");
   assertEquals(remedy(), undefined);
 });

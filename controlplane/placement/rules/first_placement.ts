@@ -2,7 +2,7 @@
 // that an operator gave up (spec/controlplane.md §9.4). Rule: a set is as large as it can be made,
 // and for a new `Quorum` shard a broker that is down counts, so that an outage shrinks no quorum.
 
-import { chooseFollowers, chooseLeader, hasRoom } from "../choose.ts";
+import { chooseFollowers, chooseLeader, hasCapacity } from "../choose.ts";
 import { assign, type Decision, UNPLACEABLE, unplaceable } from "../decision.ts";
 import type { Pass } from "../pass.ts";
 import type { Shard } from "../shard.ts";
@@ -22,7 +22,7 @@ export function placeAnew(pass: Pass, shard: Shard): Decision {
   const followers = chooseFollowers(fleet, shard, leader.id, shard.owner.factor - 1);
   const live = followers.length + 1;
   if (shard.owner.isQuorum && shard.assignment === undefined && live < shard.owner.factor) {
-    const absent = fleet.absent(shard).filter(hasRoom).slice(0, shard.owner.factor - live);
+    const absent = fleet.absent(shard).filter(hasCapacity).slice(0, shard.owner.factor - live);
     if (absent.length >= live) return unplaceable(UNPLACEABLE.noMajority);
     followers.push(...absent.map(({ id }) => id));
   }

@@ -4,7 +4,7 @@
 
 import type { ShardAssignment } from "../../model/records.ts";
 import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
-import { chooseFollowers, favourite, hasRoom } from "../choose.ts";
+import { chooseFollowers, favourite, hasCapacity } from "../choose.ts";
 import { assign, type Decision, revise, WAITING, waiting } from "../decision.ts";
 import { placeAnew } from "./first_placement.ts";
 import { moveRefusal, type Pass } from "../pass.ts";
@@ -31,7 +31,7 @@ function planBalance(pass: Pass, shard: Shard, current: ShardAssignment): Decisi
     fleet,
     shard,
     fleet.eligible(shard).filter((broker) =>
-      (isMember(broker.id) || hasRoom(broker)) && isUnderShare(pass, broker.id)
+      (isMember(broker.id) || hasCapacity(broker)) && isUnderShare(pass, broker.id)
     ),
   );
   if (destination === undefined) return null;

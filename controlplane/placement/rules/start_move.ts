@@ -4,7 +4,7 @@
 
 import type { MoveReason, ReplicaReport, ShardAssignment } from "../../model/records.ts";
 import { isOverShare, isUnderShare, queueMove } from "./balance.ts";
-import { furthest, hasRoom } from "../choose.ts";
+import { furthest, hasCapacity } from "../choose.ts";
 import { followersUnder } from "./cut_over.ts";
 import { type Decision, revise, WAITING, waiting } from "../decision.ts";
 import { currentReport, isHalted, isNear, isSuspected, mayReceive } from "../evidence.ts";
@@ -56,7 +56,7 @@ function chooseDestination(
   const level = copies.filter((id) => report?.caught_up.includes(id) && isUnderShare(pass, id));
   if (level.length > 0) return furthest(fleet, shard, level);
   const fresh = fleet.eligible(shard).filter((broker) =>
-    broker.id !== current.leader && !current.replicas.includes(broker.id) && hasRoom(broker) &&
+    broker.id !== current.leader && !current.replicas.includes(broker.id) && hasCapacity(broker) &&
     fleet.isHealthy(broker.id) && mayReceive(pass, shard, current, broker.id) &&
     isReached(broker.id)
   );

@@ -17,7 +17,7 @@ import {
 } from "../../format/epochs.ts";
 import type { Epoch } from "../../format/epochs.ts";
 import { decodeReplica, encodeReplica } from "../../format/replica.ts";
-import type { Replica } from "../../format/replica.ts";
+import type { ReplicaState } from "../../format/replica.ts";
 import { StorageError } from "../../storage_error.ts";
 import type { GroupCommit } from "../group_commit.ts";
 import { writeFileSynced } from "../segment.ts";
@@ -60,7 +60,10 @@ export async function readPromises(
     if (found !== null) return found;
     throw new StorageError("corruption", `${label}: the file ${name} is corrupt`);
   };
-  const replica = await read<Replica>(REPLICA_FILE, decodeReplica, { generation: 0, commit: 0 });
+  const replica = await read<ReplicaState>(REPLICA_FILE, decodeReplica, {
+    generation: 0,
+    commit: 0,
+  });
   const ballot = await read(BALLOT_FILE, decodeBallot, NO_BALLOT);
   const { commit } = replica;
   if (commit > tail) {

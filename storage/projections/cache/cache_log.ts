@@ -18,7 +18,7 @@ import type { CacheCondition, CacheIndex, CacheRequest, WriteResult } from "./ca
 import type { Compactable, CompactionEnvironment } from "../compactor.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
 import { IndexSnapshots } from "./index_snapshots.ts";
-import type { LogKeeper } from "../ordered_writes.ts";
+import type { LogCommitter } from "../ordered_writes.ts";
 import type { KeyRange } from "./key_bytes.ts";
 import { PackedEntries } from "./packed_entries.ts";
 import { Projection } from "../projection.ts";
@@ -93,16 +93,16 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /**
    * Builds the index of an open log, to which nobody else appends. `CorruptionError` when a record
-   * is no cache record. `replayed` is told each change on the way. `keeper` commits its writes.
+   * is no cache record. `replayed` is told each change on the way. `committer` commits its writes.
    */
   static async open(
     log: SegmentLog,
     environment: CacheEnvironment,
     replayed?: Replayed,
-    keeper?: LogKeeper,
+    committer?: LogCommitter,
   ): Promise<CacheLog> {
     const cache = new CacheLog(log, environment, replayed);
-    await cache.projection.begin(keeper);
+    await cache.projection.begin(committer);
     return cache;
   }
 

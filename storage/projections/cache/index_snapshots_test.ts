@@ -11,8 +11,8 @@ import { StorageError } from "../../storage_error.ts";
 import { LogStore } from "../../store.ts";
 import type { Replayed } from "./cache_change.ts";
 import { type CacheEnvironment, CacheLog } from "./cache_log.ts";
-import type { LogKeeper } from "../ordered_writes.ts";
-import { Pace } from "../throttle.ts";
+import type { LogCommitter } from "../ordered_writes.ts";
+import { Throttle } from "../throttle.ts";
 import { ValueMemory } from "./value_memory.ts";
 
 const KEYS = ["", "a", "ab", "b", "\uFEFFa", "äö", "日本", "a😀", "long".repeat(20)];
@@ -27,14 +27,14 @@ class Shard {
   cache!: CacheLog;
   readonly environment: CacheEnvironment = {
     values: new ValueMemory(0),
-    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    pace: new Throttle(0, () => 0, () => Promise.resolve()),
     nowMs: () => this.now,
     onCompactionFailed: () => {},
     compactionFloorBytes: 600,
     snapshotFloorRecords: 4,
   };
 
-  static async open(keeper?: LogKeeper, replayed?: Replayed): Promise<Shard> {
+  static async open(committer?: LogCommitter, replayed?: Replayed): Promise<Shard> {
     const shard = new Shard();
     shard.store = await LogStore.open({
       disk: shard.disk,
@@ -45,7 +45,7 @@ class Shard {
     });
     const key = { tenant: "t", namespace: "n", name: "c", shard: 0 };
     shard.log = await shard.store.openLog("caches", key);
-    shard.cache = await CacheLog.open(shard.log, shard.environment, replayed, keeper);
+    shard.cache = await CacheLog.open(shard.log, shard.environment, replayed, committer);
     return shard;
   }
 

@@ -48,7 +48,7 @@ async function unpackBrokers(directory: string): Promise<void> {
 }
 
 /** How many copies each shard of both streams has. */
-async function copiesOf(cluster: ReplicatedCluster): Promise<number[]> {
+async function replicasOf(cluster: ReplicatedCluster): Promise<number[]> {
   const shards = (await cluster.copies()).filter(({ stream }) => stream in STREAMS);
   return [...new Set(shards.map(({ current_replicas }) => current_replicas))];
 }
@@ -65,7 +65,7 @@ async function setCopies(
     const flags = `--replication-factor ${copies} --consistency ${consistency}`;
     await done(felix, `stream update ${stream} -n made-up ${flags}`);
   }
-  const areThere = async () => `${await copiesOf(cluster)}` === `${copies}`;
+  const areThere = async () => `${await replicasOf(cluster)}` === `${copies}`;
   await poll(areThere, { deadlineMs: 120_000, everyMs: 200, what: `${copies} copies` });
   await cluster.settled();
   for (const load of loads) {
@@ -99,7 +99,7 @@ async function upgrade(cluster: ReplicatedCluster, loads: readonly Load[]): Prom
     await cluster.settled();
     for (const load of loads) await load.flows();
   }
-  assertEquals(await copiesOf(cluster), [1]);
+  assertEquals(await replicasOf(cluster), [1]);
   assertMatch(await done(felix, "feature list"), new RegExp(`\n${FEATURE} +yes +no\n`));
   await done(felix, `feature finalize ${FEATURE} --yes`);
   const { code, err } = await felix("cache update values -n made-up --replication-factor 3");

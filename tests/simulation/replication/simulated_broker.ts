@@ -13,11 +13,11 @@ import {
 } from "@felix/storage";
 import {
   assignedShard,
-  CopyPace,
-  DEFAULT_COPY_LIMITS,
+  DEFAULT_REPLICATION_LIMITS,
   NotLeadingError,
   refusal,
   ReplicationDriver,
+  ReplicationThrottle,
 } from "@felix/broker/replication";
 import type {
   AssignedShard,
@@ -120,7 +120,7 @@ export class SimulatedBroker {
       self: this.id,
       storeId: this.store,
       store,
-      pace: new CopyPace(DEFAULT_COPY_LIMITS),
+      pace: new ReplicationThrottle(DEFAULT_REPLICATION_LIMITS),
       server: NO_CLIENTS,
       log: silentLog,
       retentionOf: () => ({}),

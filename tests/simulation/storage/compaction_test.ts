@@ -4,7 +4,14 @@
 // S15, spec/storage.md §14 and §20 I17, I18).
 
 import { assert, assertEquals } from "@std/assert";
-import { CacheLog, CounterLog, LogStore, Pace, SimulatedDisk, ValueMemory } from "@felix/storage";
+import {
+  CacheLog,
+  CounterLog,
+  LogStore,
+  SimulatedDisk,
+  Throttle,
+  ValueMemory,
+} from "@felix/storage";
 
 import { AssertionError } from "node:assert";
 import { everyCrash } from "../crash_points.ts";
@@ -38,7 +45,7 @@ class World {
     });
     const environment = {
       values: new ValueMemory(0),
-      pace: new Pace(0, () => 0, () => Promise.resolve()),
+      pace: new Throttle(0, () => 0, () => Promise.resolve()),
       nowMs: () => this.now,
       onCompactionFailed: () => {},
       compactionFloorBytes: 100,

@@ -360,8 +360,8 @@ export class GroupTracker {
       give(offset, attempts);
     }
     // What is being set aside takes nobody's place.
-    const hasRoom = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
-    while (hasRoom()) {
+    const hasCapacity = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
+    while (hasCapacity()) {
       const lost = this.#lost.next;
       const offset = lost ?? this.#next(tail);
       if (offset === undefined) break;

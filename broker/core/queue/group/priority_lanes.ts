@@ -96,7 +96,7 @@ export class Lanes {
       const lane = this.#ready.find(({ length }) => length > 0)?.shift();
       if (lane === undefined) break;
       lane.isReady = false;
-      if (!this.#hasRoom(lane)) continue;
+      if (!this.#hasCapacity(lane)) continue;
       const job = popLowest(lane.waiting);
       this.#waiting--;
       const offset = Math.floor(job / PRIORITIES);
@@ -153,14 +153,14 @@ export class Lanes {
     this.#update(lane);
   }
 
-  #hasRoom({ id, held }: Lane): boolean {
+  #hasCapacity({ id, held }: Lane): boolean {
     return id < 0 || held < this.perKey;
   }
 
   #update(lane: Lane): void {
     const first = lane.waiting[0];
     if (first === undefined && lane.held === 0) this.#lanes.delete(lane.id);
-    if (first === undefined || lane.isReady || !this.#hasRoom(lane)) return;
+    if (first === undefined || lane.isReady || !this.#hasCapacity(lane)) return;
     lane.isReady = true;
     this.#ready[PRIORITIES - 1 - first % PRIORITIES]!.push(lane);
   }

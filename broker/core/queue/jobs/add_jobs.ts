@@ -47,7 +47,9 @@ export interface AddedJob {
 const PRODUCER_SHARE = 0.9;
 const encoder = new TextEncoder();
 
-/** Resolves when the jobs are committed. @throws {GroupRefused | StorageError | UnkeptError} */
+/**
+ * Resolves when the jobs are committed. @throws {GroupRefused | StorageError | CommitUnknownError}
+ */
 export function addJobs(on: GroupShard, ledger: JobLedger, add: AddRequest): Promise<AddedJob[]> {
   const { producer, sequence, jobs } = add;
   const { journal, environment: { wallMs, jobs: { counters } } } = on;

@@ -2,7 +2,7 @@
 // holds ids until the outcome is known. If that can never be known, nothing more is appended.
 
 import { StorageError } from "@felix/storage";
-import { type KeepFailure, UnkeptError } from "../../committer.ts";
+import { type CommitFailure, CommitUnknownError } from "../../committer.ts";
 import { type RecordBatch, recordBatchOf } from "../../stream/record_batch.ts";
 import { Ring } from "../../ring.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
@@ -29,17 +29,17 @@ export class JobAppender {
   readonly #committed: (job: StampedJob, offset: number) => void;
   readonly #queued = new Ring<Append>();
   readonly #staged = new Set<Append>();
-  #failure: KeepFailure | null = null;
+  #failure: CommitFailure | null = null;
 
   /** `committed` is called for each job before its append resolves. */
   constructor(shard: StreamShard, committed: (job: StampedJob, offset: number) => void) {
     this.#shard = shard;
     this.#committed = committed;
-    shard.onJobRoom = (): void => this.#stageQueued();
+    shard.onJobCapacity = (): void => this.#stageQueued();
   }
 
   /** Why nothing can be appended any more. */
-  get failure(): KeepFailure | null {
+  get failure(): CommitFailure | null {
     return this.#failure;
   }
 
@@ -49,7 +49,7 @@ export class JobAppender {
     return Math.min(oldest?.first ?? Infinity, this.#shard.tail);
   }
 
-  /** Appends jobs of one publisher. @throws {StorageError | UnkeptError} */
+  /** Appends jobs of one publisher. @throws {StorageError | CommitUnknownError} */
   append(jobs: readonly StampedJob[]): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     const append = { ...Promise.withResolvers<void>(), jobs, first: 0 };
@@ -59,7 +59,7 @@ export class JobAppender {
   }
 
   /** Fails every append, now and from now on. */
-  close(failure: KeepFailure): void {
+  close(failure: CommitFailure): void {
     this.#failure ??= failure;
     for (const { reject } of this.#staged) reject(failure);
     while (this.#queued.length > 0) this.#queued.shift()!.reject(failure);
@@ -75,13 +75,13 @@ export class JobAppender {
     }
   }
 
-  #ended(append: Append, failure: KeepFailure | null): void {
+  #ended(append: Append, failure: CommitFailure | null): void {
     if (this.#failure !== null) return;
     if (failure === null) {
       append.jobs.forEach((job, at) => this.#committed(job, append.first + at));
       this.#staged.delete(append);
       append.resolve();
-    } else if (failure instanceof UnkeptError && failure.verdict !== null) {
+    } else if (failure instanceof CommitUnknownError && failure.verdict !== null) {
       failure.verdict.then(() => this.#ended(append, null), (error) => this.close(error));
     } else if (failure instanceof StorageError && this.#shard.log!.tail === append.first) {
       this.#staged.delete(append);

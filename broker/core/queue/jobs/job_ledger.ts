@@ -180,7 +180,7 @@ export class JobLedger {
       if (before === null) this.#applied = this.#on.shard.tail;
       const applied = this.#applied;
       const { journal, shard: { tail } } = this.#on;
-      const floor = Math.min(applied, journal.oldestKept);
+      const floor = Math.min(applied, journal.oldestRetained);
       const retentionMs = retentionMsOf(this.#stored.settings.values());
       const checkpoint: Checkpoint = {
         applied,

@@ -106,7 +106,7 @@ export class ShardJobs {
     await this.configure(group, { keep: true });
   }
 
-  /** Adds jobs. @throws {GroupRefused | StorageError | UnkeptError | NotReadyError} */
+  /** Adds jobs. @throws {GroupRefused | StorageError | CommitUnknownError | NotReadyError} */
   add(request: AddRequest, group: string | null): Promise<AddedJob[]> {
     const bytes = request.jobs.reduce((sum, job) => sum + JOB_BYTES + bodyBytes(job), 0);
     return this.#bounded(bytes, async () => {

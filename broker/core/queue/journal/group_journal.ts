@@ -3,7 +3,7 @@
 // operation, so every prefix of the log is valid; a conversion that has started is never undone.
 
 import { CacheLog, StorageError } from "@felix/storage";
-import type { CacheEnvironment, LogKeeper, SegmentLog, WriteResult } from "@felix/storage";
+import type { CacheEnvironment, LogCommitter, SegmentLog, WriteResult } from "@felix/storage";
 import { parseOwner } from "./history_format.ts";
 import { StoredJobs } from "./stored_jobs.ts";
 import { transientBytes } from "../../slab.ts";
@@ -30,10 +30,8 @@ export type JournalLogName = "group_cursors" | "group_dead_letters";
 export interface JournalLeader {
   /** Opens a log, creating it on every replica if necessary. @throws {StorageError} */
   open(name: JournalLogName): Promise<SegmentLog>;
-  /** Commit writes at the shard's consistency. */
-  readonly keepers: Readonly<Record<JournalLogName, LogKeeper>>;
-  /** Resolves when the stream below `next` is fsynced and on a majority. */
-  secureStream(next: number): Promise<void>;
+  /** Commits the writes to one of the shard's logs at the shard's consistency. */
+  committer(name: JournalLogName | "stream"): LogCommitter;
 }
 
 /** Where a journal is stored. */
@@ -42,7 +40,7 @@ export interface JournalStorage {
   /** Whether the legacy dead-letter log exists. */
   readonly hasDeadLetterLog: boolean;
   /** Opens or creates a log, which the caller closes. @throws {StorageError} */
-  open(name: JournalLogName): Promise<{ log: SegmentLog; keeper?: LogKeeper }>;
+  open(name: JournalLogName): Promise<{ log: SegmentLog; committer?: LogCommitter }>;
   /** Called when a log has been read, with the function that holds back writes to it. */
   opened?(name: JournalLogName, pause: () => () => void): void;
   /** Whether every broker that may get this journal reads the unified format. */
@@ -141,7 +139,7 @@ export class GroupJournal {
   }
 
   /** The lowest record that the stream has to hold for a group with `keep`, or `Infinity`. */
-  get oldestKept(): number {
+  get oldestRetained(): number {
     if (this.jobs.moved.size > 0) return this.needed(0, Infinity).first ?? Infinity;
     let oldest = Infinity;
     for (const [name, { keep }] of this.jobs.settings) {
@@ -310,13 +308,13 @@ export class GroupJournal {
     name: JournalLogName,
     replay: Replay,
   ): Promise<OpenLog> {
-    const { log, keeper } = await this.#storage.open(name);
+    const { log, committer } = await this.#storage.open(name);
     // The state holds every value already.
     const environment = {
       ...this.#storage.environment,
       packed: { allocate: transientBytes },
     };
-    const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), keeper);
+    const cache = await CacheLog.open(log, environment, replay.bind(null, log.label), committer);
     this.#storage.opened?.(name, () => cache.projection.pause());
     return { log, cache };
   }

@@ -19,7 +19,7 @@ const MAX_PAGES = 4;
 /** A read that runs is waited for by who wants a record this near behind its first. */
 const NEAR_RECORDS = 1024;
 /** A larger page is not kept. */
-const MAX_KEPT_BYTES = 512 * 1024;
+const MAX_CACHED_BYTES = 512 * 1024;
 
 /** Consecutive records: of one append, or as the log has them. */
 export type RecordPage =
@@ -100,7 +100,7 @@ export class RecordPages {
       (sum, { payload, extension }) => sum + payload.length + (extension?.length ?? 0),
       0,
     );
-    return bytes > MAX_KEPT_BYTES ? page : this.#keep(page);
+    return bytes > MAX_CACHED_BYTES ? page : this.#keep(page);
   }
 
   async #readMoved(first: number): Promise<RecordPage> {

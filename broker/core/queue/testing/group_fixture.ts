@@ -1,7 +1,14 @@
 // A shard with groups on a simulated disk and in simulated time, that can be restarted and lose
 // power. Used by tests only.
 
-import { LogStore, Pace, RealDisk, SimulatedDisk, StorageError, ValueMemory } from "@felix/storage";
+import {
+  LogStore,
+  RealDisk,
+  SimulatedDisk,
+  StorageError,
+  Throttle,
+  ValueMemory,
+} from "@felix/storage";
 import type { CacheEnvironment, LogSettings, NewRecord, SegmentLog } from "@felix/storage";
 import { StreamRegistry } from "../../stream/stream_registry.ts";
 import type { StreamShard } from "../../stream/stream_shard.ts";
@@ -285,7 +292,7 @@ export function journalEnvironment(compactionFloorBytes?: number): CacheEnvironm
   return {
     ...compactionFloorBytes === undefined ? {} : { compactionFloorBytes },
     values: new ValueMemory(0),
-    pace: new Pace(0, () => 0, () => Promise.resolve()),
+    pace: new Throttle(0, () => 0, () => Promise.resolve()),
     nowMs: () => 0,
     onCompactionFailed: (label, error) => {
       throw new StorageError("io", `${label}: ${error}`);

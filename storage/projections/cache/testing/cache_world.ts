@@ -5,7 +5,7 @@ import { StorageError } from "../../../storage_error.ts";
 import { LogStore } from "../../../store.ts";
 import { CacheLog } from "../cache_log.ts";
 import type { CacheWatch, KeyFilter, WatchStart } from "../cache_watchers.ts";
-import { Pace } from "../../throttle.ts";
+import { Throttle } from "../../throttle.ts";
 import { ValueMemory } from "../value_memory.ts";
 
 /** When the tests begin, Unix milliseconds. */
@@ -45,7 +45,7 @@ export class World {
     const log = await this.store.openLog("caches", KEY);
     this.cache = await CacheLog.open(log, {
       values: this.values,
-      pace: new Pace(0, () => 0, () => Promise.resolve()),
+      pace: new Throttle(0, () => 0, () => Promise.resolve()),
       nowMs: () => this.now,
       onCompactionFailed: (label, error) => this.failures.push(`${label}: ${error}`),
       compactionFloorBytes: floor,

@@ -107,8 +107,8 @@ export async function isLedByAnother(scene: Scene, former = scene.leader): Promi
 
 /** Waits until the control plane has noticed that a broker is silent. */
 export async function isMissed(cluster: SimulatedCluster, { id }: SimulatedBroker): Promise<void> {
-  const isAway = async () => !(await cluster.members()).includes(id);
-  await poll(isAway, { everyMs: 100, what: `${id} is missed` });
+  const isUnreachable = async () => !(await cluster.members()).includes(id);
+  await poll(isUnreachable, { everyMs: 100, what: `${id} is missed` });
 }
 
 /** Fills the disk of a broker, and waits until a write has failed. */
