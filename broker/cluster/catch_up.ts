@@ -6,7 +6,6 @@ import { type ControlPlane, ControlPlaneError } from "./control_plane/control_pl
 
 const POLL_MS = 2000;
 
-/** What the wait needs. */
 export interface CatchUpOptions {
   readonly node: string;
   readonly controlPlane: Pick<ControlPlane, "ask">;
@@ -23,7 +22,8 @@ export async function awaitCatchUp(options: CatchUpOptions, signal: AbortSignal)
   const deadlineMs = nowMs() + maxWaitMs;
   let reason = "no response from the control plane yet";
   while (nowMs() < deadlineMs) {
-    // Before the first question too: the leaders' last reports may be about the previous process.
+    // Wait before the first request too: the leaders' last reports may be about the previous
+    // process.
     await sleep(Math.min(POLL_MS, deadlineMs - nowMs()), signal);
     if (signal.aborted) return;
     try {

@@ -7,7 +7,7 @@ import { elapsedMs, type Instant } from "./lease.ts";
 
 /** A larger step or offset is a wrong clock. */
 const TOLERANCE_MS = 5000;
-/** An offset has to last this long: when all clocks are set, one of them is the first. */
+/** How long an offset must last: when all clocks are corrected, one of them changes first. */
 const CONFIRM_MS = 2000;
 /** A slower heartbeat measures its own delay rather than the clock. */
 const MAX_ROUND_TRIP_MS = 1500;
@@ -26,8 +26,8 @@ export interface BrokerClock {
 export const SYSTEM_CLOCK: BrokerClock = { nowMs: () => Date.now(), isTrusted: () => true };
 
 /**
- * `doubted`: the wall clock has stepped, or differs from the majority since a moment ago. `wrong`:
- * the majority has confirmed that it differs.
+ * `doubted`: the wall clock has stepped, or has only just begun to differ from the majority.
+ * `wrong`: the majority has confirmed that it differs.
  */
 export type ClockState = "right" | "doubted" | "wrong";
 
@@ -46,7 +46,7 @@ export class ClusterClock implements BrokerClock {
   /** Monotonic time until which the first comparison is awaited. */
   #uncheckedUntilMs = Infinity;
 
-  /** It is not trusted before `start`. */
+  /** Call `start` when heartbeats begin. */
   constructor(wallMs: () => number, monotonicMs: () => number, log: Logger) {
     this.#wallMs = wallMs;
     this.#monotonicMs = monotonicMs;
@@ -55,7 +55,7 @@ export class ClusterClock implements BrokerClock {
     this.#baseMs = this.#checkedMs - monotonicMs();
   }
 
-  /** The wall clock, or the cluster's time while that is wrong. */
+  /** The wall clock, or the cluster's time while the wall clock is wrong. */
   readonly nowMs = (): number => {
     const wallMs = this.#wallMs();
     if (Math.abs(wallMs - this.#checkedMs) <= TOLERANCE_MS) return wallMs;
@@ -69,7 +69,7 @@ export class ClusterClock implements BrokerClock {
   readonly isTrusted = (): boolean =>
     this.state !== "wrong" && this.#monotonicMs() >= this.#uncheckedUntilMs;
 
-  /** Heartbeats begin. Without a response soon, the clock is trusted as it is. */
+  /** Starts the wait for the first comparison. If none arrives in time, the clock is trusted. */
   start(): void {
     this.#uncheckedUntilMs = this.#monotonicMs() + FIRST_CHECK_MS;
   }

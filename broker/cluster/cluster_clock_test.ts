@@ -26,7 +26,7 @@ function machine(offsetMs = 0) {
   return { time, beat, seen };
 }
 
-Deno.test("a step forward is ignored at once, then named, and forgotten when it is undone", () => {
+Deno.test("a step forward is ignored at once, then reported, and cleared when it is undone", () => {
   const { time, beat, seen } = machine();
   beat(0);
   time.offsetMs = HOUR_MS;

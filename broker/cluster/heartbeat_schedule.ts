@@ -1,12 +1,12 @@
-// When to send the next heartbeat (spec/controlplane.md §11.1). Rule: a failure is retried well
-// within the lease, and brokers that started together do not stay together.
+// When to send the next heartbeat (spec/controlplane.md §11.1). Rules: a failure is retried well
+// within the lease; jitter spreads brokers that started together.
 
 import { backoffMs } from "../replication/mod.ts";
 import { usableLeaseMs } from "./lease.ts";
 
 const LONGEST_RETRY_MS = 30_000;
 
-/** What the last answer asked for. */
+/** The timing that the control plane requested in its last response. */
 export interface HeartbeatTimes {
   readonly heartbeatIntervalMs: number;
   readonly expiryTimeoutMs: number;

@@ -1,24 +1,20 @@
-// How long this broker may believe that it is a member (spec/controlplane.md §10). Rule: a lease
-// begins when the accepted heartbeat was sent, not when its answer came, and every doubt about the
-// time shortens it.
+// The broker's membership lease (spec/controlplane.md §10). Rules: a lease starts when the accepted
+// heartbeat was sent, not when its response arrived; uncertainty about time only shortens it.
 
 /** A moment on both clocks, in milliseconds. */
 export interface Instant {
   /** Never goes back, and may stand still while the host sleeps. */
   readonly monotonicMs: number;
-  /** Goes on while the host sleeps, and may be set. */
+  /** Advances while the host sleeps, and may be set. */
   readonly wallMs: number;
 }
 
-/**
- * Milliseconds between two moments, by the clock that saw more of them: a host that slept has to
- * find its leases lapsed.
- */
+/** The larger of both clocks' elapsed times, so that leases lapse while a host sleeps. */
 export function elapsedMs(from: Instant, to: Instant): number {
   return Math.max(to.monotonicMs - from.monotonicMs, to.wallMs - from.wallMs);
 }
 
-/** The part of the control plane's window in which a broker counts itself a member. */
+/** The part of the control plane's expiry timeout for which a broker relies on its lease. */
 export function usableLeaseMs(expiryTimeoutMs: number): number {
   return expiryTimeoutMs - expiryTimeoutMs / 4;
 }
@@ -29,7 +25,7 @@ export interface HeartbeatAnswer {
   readonly expiryTimeoutMs: number;
 }
 
-/** What an answer means: go on, register again, or stay out for good. */
+/** What to do after a response: continue, register again, or stay out permanently. */
 export type Membership = "member" | "register" | "stay_out";
 
 /** The lease of one broker. It starts invalid. */
@@ -38,7 +34,7 @@ export class Lease {
   #usableMs = 0;
   #surrendered: Instant | null = null;
 
-  /** Takes an answer to a heartbeat that was sent at `sent` and came at `now`. */
+  /** Applies the response to a heartbeat that was sent at `sent` and answered at `now`. */
   answer(sent: Instant, now: Instant, { lifecycle, expiryTimeoutMs }: HeartbeatAnswer): Membership {
     if (lifecycle !== "live" && lifecycle !== "draining") {
       this.surrender(now);
@@ -54,7 +50,7 @@ export class Lease {
     return "member";
   }
 
-  /** How long it is good for after a heartbeat, in milliseconds; 0 before the first. */
+  /** Length of the lease after a heartbeat, in milliseconds; 0 before the first. */
   get usableMs(): number {
     return this.#usableMs;
   }
@@ -64,12 +60,12 @@ export class Lease {
     return this.remainingMs(now) > 0;
   }
 
-  /** How long it stays one without another heartbeat. */
+  /** Time left without another heartbeat. */
   remainingMs(now: Instant): number {
     return this.#sent === null ? 0 : Math.max(0, this.#usableMs - elapsedMs(this.#sent, now));
   }
 
-  /** Gives the lease up at once; answers to what was sent before do not bring it back. */
+  /** Ends the lease now. Responses to earlier heartbeats cannot restore it. */
   surrender(now: Instant): void {
     this.#sent = null;
     this.#surrendered = now;

@@ -1,4 +1,4 @@
-// When a broker may count itself a member, and when it may not any more.
+// When a broker's lease is valid.
 
 import { assert, assertEquals } from "@std/assert";
 import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
@@ -15,7 +15,7 @@ Deno.test("lease: it begins when the heartbeat was sent", () => {
   assert(!lease.isValid(at(12_250)));
 });
 
-Deno.test("lease: an answer that comes too late opens nothing", () => {
+Deno.test("lease: a response that arrives too late grants nothing", () => {
   const lease = new Lease();
   lease.answer(at(0), at(11_250), LIVE);
   assert(!lease.isValid(at(11_250)));
@@ -36,7 +36,7 @@ Deno.test("lease: it lapses while the host sleeps; a clock set back does not pro
   assert(lease.isValid(at(11_249, -3_600_000)));
 });
 
-Deno.test("lease: whoever is told to be out gives it up at once", () => {
+Deno.test("lease: a broker that is no longer live gives it up at once", () => {
   for (const [lifecycle, next] of [["down", "register"], ["left", "stay_out"], ["?", "register"]]) {
     const lease = new Lease();
     lease.answer(at(0), at(1), LIVE);

@@ -21,7 +21,6 @@ const SCAN_MS = 600_000;
 const CHECK_MS = 2000;
 const MAX_CHECK_MS = 300_000;
 
-/** What collecting needs. */
 export interface LogCollectorOptions {
   readonly store: LogStore;
   readonly storeId: string;
@@ -77,9 +76,11 @@ export class LogCollector {
     if (this.#removing?.label === label) await this.#removing.done;
   }
 
-  /** Does what is due at the monotonic time `nowMs`; what fails is tried again. */
+  /**
+   * Does the work that is due at the monotonic time `nowMs`. Failures are retried by a later call.
+   */
   async collect(nowMs: number): Promise<void> {
-    // What was remembered for a start without the control plane may be out of date.
+    // Cached metadata may be outdated, so nothing is deleted before the first sync.
     if (this.#options.map.caches.next === null) return;
     try {
       if (nowMs >= this.#nextScanMs) {

@@ -1,6 +1,5 @@
-// This broker's place among the others: it registers, says again and again that it is there, and
-// leaves (spec/controlplane.md §11.1). Rule: two processes never fight over one id: the one that is
-// told that there is a newer one stops.
+// Registers this broker, sends its heartbeats and deregisters it (spec/controlplane.md §11.1).
+// Rule: if two processes use one node id, the older stops when it learns of the newer.
 
 import type { Logger } from "@felix/service";
 import type { ControlPlane } from "./control_plane/control_plane_client.ts";
@@ -9,7 +8,7 @@ import { heartbeatDelayMs, heartbeatTimeoutMs } from "./heartbeat_schedule.ts";
 import { elapsedMs, Lease } from "./lease.ts";
 import type { Instant } from "./lease.ts";
 
-/** What a broker says of itself. */
+/** The body of a broker's registration. */
 export interface Registration {
   readonly node_id: string;
   /** `IP:port`. */
@@ -20,23 +19,21 @@ export interface Registration {
   readonly zone?: string;
   /** Id of its data directory. */
   readonly store_id?: string;
-  /** What it can do that others may not. */
+  /** The fleet features that it supports. */
   readonly features: readonly string[];
 }
 
-/** Counters of a member. */
 export interface MembershipCounters {
   heartbeats: number;
   readonly heartbeatFailures: { rejected: number; unavailable: number };
 }
 
-/** What membership needs. */
 export interface MembershipOptions {
   readonly controlPlane: ControlPlane;
   readonly registration: Registration;
   readonly counters: MembershipCounters;
   readonly log: Logger;
-  /** Told what the fleet has enabled, with every answer. */
+  /** Receives the enabled fleet features, with every response. */
   readonly onFeatures?: (features: ReadonlySet<string>) => void;
   /** What a heartbeat that is sent now reports of the machine. */
   readonly health?: (sent: Instant) => object;
@@ -49,7 +46,7 @@ export interface MembershipOptions {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
 }
 
-/** What the control plane answers to both requests. */
+/** Fields of the responses to both registrations and heartbeats. */
 interface Terms {
   readonly heartbeat_interval_ms: number;
   readonly expiry_timeout_ms: number;
@@ -65,7 +62,7 @@ interface Registered extends Terms {
   readonly node: { readonly status: { readonly incarnation: number; readonly lifecycle: string } };
 }
 
-/** Until the control plane says what it wants. */
+/** Used until the control plane's first response. */
 const FIRST_TERMS: Terms = { heartbeat_interval_ms: 5000, expiry_timeout_ms: 15_000 };
 const REGISTER_TIMEOUT_MS = 5000;
 
@@ -88,7 +85,7 @@ export class Membership {
     this.#accepted = options.now();
   }
 
-  /** Milliseconds since then, or since the start when there was none. */
+  /** Milliseconds since the last accepted heartbeat was sent, or since the start. */
   get heartbeatAgeMs(): number {
     return elapsedMs(this.#accepted, this.#options.now());
   }
@@ -109,8 +106,8 @@ export class Membership {
   }
 
   /**
-   * Is a member until `signal` is aborted. @throws {ControlPlaneError} it may not be one, or
-   * another process is
+   * Registers and sends heartbeats until `signal` is aborted.
+   * @throws {ControlPlaneError} the registration was refused, or a newer process has this id
    */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
@@ -127,8 +124,8 @@ export class Membership {
   }
 
   /**
-   * Says that this broker goes, so that others take over what they can. It says which life of it
-   * ends: the request may arrive after the next one has begun. Never rejects.
+   * Deregisters, so that other brokers take over its shards. The request names the incarnation,
+   * because it may arrive after the broker has restarted. Never rejects.
    */
   async leave(): Promise<void> {
     if (this.#incarnation === null) return;
@@ -144,7 +141,7 @@ export class Membership {
     }
   }
 
-  /** Registers, however long that takes; `null`: it was told to stop. */
+  /** Retries until it is registered; returns the incarnation, or `null` if `signal` was aborted. */
   async #register(signal: AbortSignal): Promise<number | null> {
     const { controlPlane, registration, log, now, sleep, random } = this.#options;
     for (let failures = 1; !signal.aborted; failures++) {
@@ -178,7 +175,7 @@ export class Membership {
     return null;
   }
 
-  /** Heartbeats of one registration, until another one is due or none. */
+  /** Sends heartbeats for one registration, until the broker must register again or stop. */
   async #beat(incarnation: number, signal: AbortSignal): Promise<"register" | "stay_out"> {
     const { registration: { node_id }, controlPlane, counters, log, now } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node_id)}/heartbeat`;
@@ -208,7 +205,7 @@ export class Membership {
           this.lease.surrender(now());
           throw error;
         }
-        // The record is gone: the control plane began anew, or somebody removed it.
+        // The node's record is gone: it was removed, or the control plane lost its state.
         if (status === 404) return "register";
         if (failures++ === 0) log.warn("a heartbeat failed", { error });
       }

@@ -1,5 +1,5 @@
-// A broker among others: it registers, beats, comes back when it was forgotten, and gives way to a
-// newer process of its name.
+// A broker registers, sends heartbeats, registers again when its record is lost, and yields to a
+// newer process with its id.
 
 import { silentLog } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -51,7 +51,7 @@ const registered = (incarnation: number): Reply => [200, {
 }];
 const beat = (lifecycle: string): Reply => [200, { ...TERMS, lifecycle }];
 
-Deno.test("membership: it registers when somebody answers, and beats as it is told", async () => {
+Deno.test("membership: it registers once the control plane responds, and beats at the given interval", async () => {
   const { asked, counters, run, membership } = play(["away", registered(7), beat("live"), "away"]);
   await run();
   assertEquals(asked.map((line) => line.split(" ").slice(0, 2).join(" ")), [
@@ -66,7 +66,7 @@ Deno.test("membership: it registers when somebody answers, and beats as it is to
   assertEquals(membership.heartbeatAgeMs, 1000, "the last one was not answered");
 });
 
-Deno.test("membership: a leader that cannot be reached is named at once, and again", async () => {
+Deno.test("membership: an unreachable leader is reported at once, and in later heartbeats", async () => {
   const { asked, run, membership } = play([registered(7), beat("live"), beat("live"), "away"]);
   membership.suspect(["b2"]);
   await run();
@@ -77,7 +77,7 @@ Deno.test("membership: a leader that cannot be reached is named at once, and aga
   ]);
 });
 
-Deno.test("membership: who was forgotten or taken for dead registers again", async () => {
+Deno.test("membership: a broker that was forgotten or declared dead registers again", async () => {
   const gone: Reply = [404, { code: "not_found" }];
   const { asked, run } = play([registered(1), gone, registered(2), beat("down"), registered(3)]);
   await run();
@@ -90,7 +90,7 @@ Deno.test("membership: who was forgotten or taken for dead registers again", asy
   ]);
 });
 
-Deno.test("membership: a newer process of this name, or a refusal, is the end", async () => {
+Deno.test("membership: a newer process with this id, or a refusal, ends it", async () => {
   const newer = play([registered(1), [409, { code: "conflict" }], "away"]);
   assertEquals((await assertRejects(newer.run, ControlPlaneError)).status, 409);
   assertEquals(newer.membership.lease.isValid({ monotonicMs: 2000, wallMs: 2000 }), false);
@@ -98,7 +98,7 @@ Deno.test("membership: a newer process of this name, or a refusal, is the end", 
   assertEquals((await assertRejects(refused.run, ControlPlaneError)).status, 403);
 });
 
-Deno.test("membership: who was taken out stays out; a bad token is no reason to go", async () => {
+Deno.test("membership: a removed broker stays out; a rejected token does not end it", async () => {
   const out = play([registered(1), beat("left"), "away"]);
   await out.run();
   assertEquals(out.asked.length, 2);
@@ -108,7 +108,7 @@ Deno.test("membership: who was taken out stays out; a bad token is no reason to 
   assertEquals(expired.counters.heartbeats, 1);
 });
 
-Deno.test("membership: who leaves says which of its lives ends", async () => {
+Deno.test("membership: deregistration names the incarnation", async () => {
   const { asked, run, membership } = play([registered(7), "away"]);
   await membership.leave();
   assertEquals(asked, []);

@@ -4,7 +4,7 @@
 import type { ReserveStatus } from "@felix/storage";
 import type { ClusterClock } from "./cluster_clock.ts";
 
-/** Between two looks at the clock and the disk. */
+/** Interval between checks of the clock and the disk. */
 const WATCH_MS = 500;
 
 /** Where the reported facts come from. */

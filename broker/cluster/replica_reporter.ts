@@ -1,6 +1,6 @@
-// Tells the control plane how far the copies of this broker's shards are (spec/replication.md §17).
-// Rules: nothing waits for it, and it never sends what is old: a report that did not arrive is made
-// anew at the next look.
+// Reports the progress of the replicas of this broker's shards to the control plane
+// (spec/replication.md §17). Rules: nothing waits for a report; one that failed is rebuilt from
+// current state instead of being resent.
 
 import type { Logger } from "@felix/service";
 import type { ReportedShard } from "../replication/mod.ts";
@@ -11,26 +11,25 @@ import { ControlPlaneError } from "./control_plane/control_plane_client.ts";
 
 /** Shards in one request. */
 const MAX_SHARDS = 256;
-/** What has not changed is said again after this, well within the time that it is believed. */
+/** An unchanged report is repeated after this, well before the control plane considers it stale. */
 const REPEAT_MS = 10_000;
-/** Between two requests: changes that come in a crowd are taken together. */
+/** Pause between two requests, so that a burst of changes is sent together. */
 const REST_MS = 100;
 const TIMEOUT_MS = 5000;
 
-/** Whom reports come from. */
+/** The source of reports. */
 export interface Reported {
-  /** Of every shard that this broker leads. */
+  /** The reports of every shard that this broker leads. */
   reports(): ReportedShard[];
-  /** Of those that may have changed since this was last asked; one may come twice. */
+  /** The reports that may have changed since the last call, possibly with duplicates. */
   takeReports(): ReportedShard[];
 }
 
-/** What reporting needs. */
 export interface ReplicaReporterOptions {
   readonly node: string;
   readonly controlPlane: ControlPlane;
   readonly reported: Reported;
-  /** Milliseconds between two looks at everything. */
+  /** Milliseconds between two full reports. */
   readonly tickMs: number;
   readonly log: Logger;
   /** Monotonic milliseconds. */
@@ -61,7 +60,7 @@ interface Sent {
 /** Reports for one broker. */
 export class ReplicaReporter {
   readonly #options: ReplicaReporterOptions;
-  /** What the control plane was told last, by shard. */
+  /** The last report that was sent, by shard. */
   #sent = new Map<string, Sent>();
   #waking = new AbortController();
   #isUnreachable = false;
@@ -70,7 +69,7 @@ export class ReplicaReporter {
     this.#options = options;
   }
 
-  /** Something may have changed. */
+  /** Checks for urgent changes now. */
   wake(): void {
     this.#waking.abort();
   }
@@ -90,7 +89,10 @@ export class ReplicaReporter {
     }
   }
 
-  /** Says what the control plane acts on at once: a new leadership, a halt, a drained shard. */
+  /**
+   * Sends the changes that the control plane acts on at once: a new leadership, a halt, a drained
+   * shard.
+   */
   async reportUrgent(signal: AbortSignal): Promise<void> {
     const changed = byName(this.#options.reported.takeReports());
     await this.#tell(
@@ -101,16 +103,16 @@ export class ReplicaReporter {
     );
   }
 
-  /** Says all that is not what it was, and the rest once in a while. */
+  /** Sends every changed report, and unchanged ones that are due for repetition. */
   async reportAll(signal: AbortSignal): Promise<void> {
     const { reported, nowMs } = this.#options;
     reported.takeReports();
     const all = byName(reported.reports());
-    // Whoever leads a shard again begins to speak of it anew.
+    // Forget shards that are no longer led here, so that a new leadership is reported in full.
     this.#sent = new Map([...this.#sent].filter(([name]) => all.has(name)));
     const due = [...all].filter(([name, status]) => {
       const sent = this.#sent.get(name);
-      // A registration clears the word that a leader cannot lead, and may arrive after it.
+      // Always repeat "cannot lead": a registration clears that report, and may arrive after it.
       if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= REPEAT_MS;
     });
@@ -126,7 +128,7 @@ export class ReplicaReporter {
         await controlPlane.ask("POST", path, { body: { shards }, timeoutMs: TIMEOUT_MS, signal });
       } catch (error) {
         if (!(error instanceof ControlPlaneError)) throw error;
-        // Some were overtaken by a newer assignment, which is on its way here.
+        // 409: some reports were superseded by a newer assignment, which this broker will receive.
         if (error.status !== 409) {
           if (!this.#isUnreachable && !signal.aborted) {
             log.warn("replica status cannot be reported", { error });

@@ -1,4 +1,4 @@
-// What a control plane hears of a broker's copies, and when.
+// What a broker reports of its replicas, and when.
 
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
@@ -62,7 +62,7 @@ function play() {
     state,
     reporter,
     heard,
-    /** Shards that were spoken of since the last call, by request. */
+    /** The shards that were reported since the last call, by request. */
     shards: () => heard.splice(0).map(({ shards }) => shards.map(({ shard }) => shard)),
     reportAll: () => reporter.reportAll(signal),
     reportUrgent: () => reporter.reportUrgent(signal),
@@ -95,7 +95,7 @@ Deno.test("replica reporter: a report has the form that the control plane reads"
   }]);
 });
 
-Deno.test("replica reporter: what has not changed is said again after ten seconds", async () => {
+Deno.test("replica reporter: an unchanged report is repeated after ten seconds", async () => {
   await using told = play();
   told.state.reports = [report(0), report(1)];
   await told.reportAll();
@@ -108,7 +108,7 @@ Deno.test("replica reporter: what has not changed is said again after ten second
   assertEquals(told.shards(), [[0, 1]]);
 });
 
-Deno.test("replica reporter: only what is acted on does not wait for the next look", async () => {
+Deno.test("replica reporter: only urgent changes are sent before the next tick", async () => {
   await using told = play();
   const { state } = told;
   for (const changes of [{}, { leaderOffset: 9 }, { isDrained: true }, { generation: 4 }]) {
@@ -125,7 +125,7 @@ Deno.test("replica reporter: many shards go in several requests", async () => {
   assertEquals(told.shards().map(({ length }) => length), [256, 44]);
 });
 
-Deno.test("replica reporter: what did not arrive is said anew, a refusal is heard", async () => {
+Deno.test("replica reporter: a failed report is sent again, a refused one is not", async () => {
   await using told = play();
   told.state.reports = [report(0)];
   for (const status of [500, 409, 200]) {
@@ -135,7 +135,7 @@ Deno.test("replica reporter: what did not arrive is said anew, a refusal is hear
   assertEquals(told.shards(), [[0], [0]]);
 });
 
-Deno.test("replica reporter: it looks at every tick, and when it is woken", async () => {
+Deno.test("replica reporter: it reports at every tick, and when it is woken", async () => {
   await using told = play();
   const { state, reporter } = told;
   const stopping = new AbortController();

@@ -1,4 +1,4 @@
-// Each way in which the control plane is not reached has words of its own.
+// Each cause of an unreachable control plane has its own log message.
 
 import { assertStringIncludes } from "@std/assert";
 import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
@@ -13,7 +13,7 @@ async function failureOf(url: string, client?: Deno.HttpClient): Promise<string>
   return await asking.then(() => "it answered", (error) => error.message);
 }
 
-Deno.test("a control plane that is not reached: the line says what is the matter", async () => {
+Deno.test("an unreachable control plane: the log line names the cause", async () => {
   const authority = await createCertificateAuthority("a test");
   const leaf = await issueCertificate(authority, { names: ["broker.example"] });
   const options = { hostname: "127.0.0.1", port: 0, onListen: () => {} };

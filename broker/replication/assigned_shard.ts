@@ -1,10 +1,10 @@
-// A replicated shard as the control plane assigned it, in the words of the rules here
-// (spec/controlplane.md §3). Pure. Rule: who still copies counts for no majority.
+// Converts a control plane assignment into a replica set (spec/controlplane.md §3). Pure. Rule:
+// learners do not count towards a majority.
 
 import type { ShardKey } from "@felix/storage";
 import type { ReplicaSet } from "./rules/check_sender.ts";
 
-/** An assignment, as much of it as its copies go by. */
+/** The fields of an assignment that replication uses. */
 export interface AssignedCopies {
   readonly generation: number;
   readonly leader: string;
@@ -19,13 +19,13 @@ export interface AssignedCopies {
   readonly copies?: readonly { readonly node_id: string; readonly durable_offset?: number }[];
 }
 
-/** A shard, who has it, and where each copy is. */
+/** A shard, its replica set, and the data directory of each replica. */
 export interface AssignedShard {
   readonly shard: ShardKey;
   readonly set: ReplicaSet;
-  /** Who leads after a leader that is to stop; `null`: nobody is named. */
+  /** The destination of a move in progress; `null`: there is none. */
   readonly successor: string | null;
-  /** Ids of the data directories that hold the copies, by broker. */
+  /** The id of the data directory that holds each replica, by broker. */
   readonly stores: Readonly<Record<string, string>>;
   /** How far the control plane knows each broker's main log to have been. */
   readonly reported?: Readonly<Record<string, number | undefined>>;

@@ -94,7 +94,7 @@ export class CommitTracker implements QuorumCommitter {
       cancel = this.#later(this.#timeoutMs - stallMs, () => {
         this.#failed.timed_out++;
         const verdict = work.then(() => {});
-        // Not everybody waits for it.
+        // Callers may ignore it.
         verdict.catch(() => {});
         reject(new CommitUnknownError("quorum_timeout", verdict));
       });

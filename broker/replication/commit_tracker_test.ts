@@ -1,4 +1,4 @@
-// When a publisher of a shard with copies gets its answer. The replica and the time are the test's.
+// When a write to a replicated shard is answered. The test controls the leader and the time.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { CommitUnknownError } from "../core/mod.ts";
@@ -35,7 +35,7 @@ function committer() {
   return { committer, kept, stalls, timers, elapse, failed };
 }
 
-Deno.test("commit tracker: a write is kept when the replica says so", async () => {
+Deno.test("commit tracker: a write is committed when the leader commits it", async () => {
   const { committer: its, kept, stalls, timers } = committer();
   const done = its.commit({ next: 8 });
   kept[0]!.resolve();
@@ -43,7 +43,7 @@ Deno.test("commit tracker: a write is kept when the replica says so", async () =
   assertEquals([its.durable, stalls, timers], [7, [], []]);
 });
 
-Deno.test("commit tracker: who waits for long is told so, and nobody else begins to", async () => {
+Deno.test("commit tracker: a slow write stalls the shard, and then times out", async () => {
   const { committer: its, kept, stalls, elapse, failed } = committer();
   const late = its.commit({ next: 8 });
   assertEquals([elapse(), elapse()], [1000, 4000]);
@@ -55,18 +55,18 @@ Deno.test("commit tracker: who waits for long is told so, and nobody else begins
   assertEquals(stalls, [true, false], "the others answer again");
 });
 
-Deno.test("commit tracker: the verdict on a write is for whoever wants it", async () => {
+Deno.test("commit tracker: the late verdict on a write may be ignored", async () => {
   const { committer: its, kept, elapse } = committer();
   const late = its.commit({ next: 8 });
   elapse();
   elapse();
   await assertRejects(() => late, CommitUnknownError, "timed out");
   kept[0]!.reject(new NotLeadingError(true));
-  // A failure that nobody takes would end the process in this turn.
+  // An unhandled rejection would end the process in this turn.
   await new Promise((resolve) => setTimeout(resolve));
 });
 
-Deno.test("commit tracker: a lost leadership leaves it open what was kept", async () => {
+Deno.test("commit tracker: after a lost leadership the outcome is unknown", async () => {
   const { committer: its, kept, timers, failed } = committer();
   const lost = its.commit({ next: 8 });
   kept[0]!.reject(new NotLeadingError(true));
@@ -74,7 +74,7 @@ Deno.test("commit tracker: a lost leadership leaves it open what was kept", asyn
   assertEquals([timers, failed.not_leading], [[], 1]);
 });
 
-Deno.test("commit tracker: as long as nobody says that this broker leads, it may not", async () => {
+Deno.test("commit tracker: a leadership that is not confirmed in time counts as lost", async () => {
   const { committer: its, kept, elapse, timers } = committer();
   kept.push(Promise.withResolvers<void>());
   const cutOff = assertRejects(() => its.confirm(), CommitUnknownError);

@@ -1,6 +1,6 @@
-// Writes that wait until a majority holds them (spec/replication.md §8.3). Rule: what waits is
-// answered by the first mark at or above it, of whatever generation this broker leads without a
-// break, or told that it leads no more; it is never left alone.
+// Writes that wait for the high watermark (spec/replication.md §8.3). Rule: every waiter is either
+// resolved, by a watermark of any generation of one unbroken leadership, or rejected when that
+// leadership ends.
 
 interface Waiter {
   readonly next: number;
@@ -8,7 +8,7 @@ interface Waiter {
   reject(reason: Error): void;
 }
 
-/** Those who wait for the mark of one leadership, in the order of their offsets. */
+/** The waiters of one leadership, in offset order. */
 export class CommitWaiters {
   #waiting: Waiter[] = [];
   #mark = 0;
@@ -24,7 +24,7 @@ export class CommitWaiters {
     return promise;
   }
 
-  /** A majority holds everything below `mark`. */
+  /** Raises the high watermark, and resolves the waiters at or below it. */
   raise(mark: number): void {
     this.#mark = Math.max(this.#mark, mark);
     const reached = this.#waiting.findIndex(({ next }) => next > mark);
@@ -32,7 +32,7 @@ export class CommitWaiters {
     for (const { resolve } of done) resolve();
   }
 
-  /** Whoever waits, now or later, is not told whether it was kept. */
+  /** Rejects all current and future waiters; their outcome is unknown. */
   fail(reason: Error): void {
     this.#failure ??= reason;
     for (const { reject } of this.#waiting.splice(0)) reject(reason);

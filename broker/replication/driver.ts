@@ -28,7 +28,6 @@ const POLL_MS = 20;
 /** Silence that a leader without a lease tolerates, before its first heartbeat. */
 const DEFAULT_SILENCE_MS = 3000;
 
-/** What a driver needs. */
 export interface DriverSetup extends ReplicaSetup {
   /** The current assignment of a durable shard; `null`: it has none. */
   readonly assignmentOf: (shard: ReplicatedShard) => AssignedShard | null;
@@ -52,7 +51,6 @@ export interface KnownLease {
 
 /** The replicas of one broker. */
 export class ReplicationDriver {
-  /** Requests sent and answered, by outcome. */
   readonly counters: ReplicationCounters = new ReplicationCounters();
   readonly #setup: DriverSetup;
   readonly #replicas = new Map<string, Replica>();
@@ -67,7 +65,6 @@ export class ReplicationDriver {
   #cancelTick: (() => void) | null = null;
   #isStopped = false;
 
-  /** Has no replicas yet. */
   constructor(setup: DriverSetup) {
     const askAbout: DriverSetup["askAbout"] = (...about) => {
       const ask = setup.askAbout(...about);
@@ -241,7 +238,7 @@ export class ReplicationDriver {
     await this.#until(({ set }) => set.leader !== this.#setup.self, HAND_OVER_MS);
   }
 
-  /** Sends and answers nothing any more. The logs stay open. */
+  /** Stops sending and answering requests. The logs stay open. */
   stop(): void {
     this.#isStopped = true;
     this.#cancelTick?.();
@@ -269,8 +266,8 @@ export class ReplicationDriver {
   }
 
   /**
-   * Whether a log ends in an earlier generation. Records appended to it would pass for that
-   * generation's, of which a former member may bring others.
+   * Whether a log ends in an earlier generation. Appended records would be attributed to that
+   * generation, and could conflict with those that a former member holds for it.
    */
   async #lacksGeneration(kind: ReplicatedShard["kind"], assigned: AssignedShard): Promise<boolean> {
     const { store, self, storeId, retentionOf } = this.#setup;

@@ -1,5 +1,4 @@
-// What a broker does with the copies of its shards: which it opens, which it closes, and what it
-// says of them.
+// Which replicas a broker opens and closes, and what it reports of them.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "@felix/storage";
@@ -42,7 +41,7 @@ Deno.test("driver: a leader and its followers open the log; the leader reports t
   assertEquals(a!.driver.takeReports(), [], "nothing has changed since");
 });
 
-Deno.test("driver: a shard of one copy, or of others, is left alone", async () => {
+Deno.test("driver: an unreplicated shard, or another broker's, is left alone", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ replicas: [] });
   await brokers.assign({ replicas: ["c"], generation: 2 }, { ...SHARD, shard: 1 });
@@ -50,7 +49,7 @@ Deno.test("driver: a shard of one copy, or of others, is left alone", async () =
   await assertRejects(() => a!.write([record("x")]), NotLeadingError);
 });
 
-Deno.test("driver: a copy in another data directory is not touched and says nothing", async () => {
+Deno.test("driver: a replica in another data directory is neither opened nor reported", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ stores: { a: "disk of a", b: "the one before", c: "disk of c" } });
   assertEquals([a!.done, b!.done], [["open"], []]);
@@ -59,7 +58,7 @@ Deno.test("driver: a copy in another data directory is not touched and says noth
   assertEquals((await a!.write([record("x")])).next, 1, "two of three are enough");
 });
 
-Deno.test("driver: nobody promises anything about a shard that it has not heard of", async () => {
+Deno.test("driver: a broker accepts no fence for a shard that it does not know", async () => {
   const [brokers, , b] = await three();
   assertEquals(await refusalOf(b!, "a", 1), "unavailable");
   await brokers.assign({});
@@ -81,7 +80,7 @@ Deno.test("driver: a fenced replica sends its log before its assignment arrives"
   assertEquals(await ask({ kind: "rebuild", base: 0 }), "stale_route");
 });
 
-Deno.test("driver: who has no part any more closes its log and still knows who leads", async () => {
+Deno.test("driver: a removed replica closes its log and still knows the leader", async () => {
   const [brokers, a, b, c] = await three();
   await brokers.assign({});
   await brokers.assign({ generation: 2, leader: "b", replicas: ["c"] });
@@ -93,7 +92,7 @@ Deno.test("driver: who has no part any more closes its log and still knows who l
   assertEquals((await c!.write([record("x")])).next, 1, "the last copy is led on");
 });
 
-Deno.test("driver: a log that has failed is opened anew, for another generation", async () => {
+Deno.test("driver: a failed log is reopened, for another generation", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -127,7 +126,7 @@ Deno.test("driver: a leader that cannot open its log names itself", async () => 
   assertEquals(a!.report?.offsets["a"], 0, "which takes its word back");
 });
 
-Deno.test("driver: so does one whose history is lost, while others are away", async () => {
+Deno.test("driver: a leader whose history is lost reports itself while others are unreachable", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -141,7 +140,7 @@ Deno.test("driver: so does one whose history is lost, while others are away", as
   assertEquals(again.report?.halted, [{ node: "a", reason: "needs_bootstrap" }]);
 });
 
-Deno.test("driver: a damaged copy stays as it is until it counts no more", async () => {
+Deno.test("driver: a damaged replica is left untouched until it no longer votes", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);
@@ -179,7 +178,7 @@ Deno.test("driver: a shard is drained once its successor has all of it", async (
   assertEquals([report?.isDrained, report?.caughtUp], [true, ["b", "c"]]);
 });
 
-Deno.test("driver: a copy that stores nothing is not reported as nearly level", async () => {
+Deno.test("driver: a replica that stores nothing is not reported as nearly in sync", async () => {
   const [brokers, a, , c] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

@@ -1,10 +1,13 @@
-// What replication needs of the process around it. Rule: nothing below this folder has a clock, a
-// timer or a socket of its own, so that a simulation can be all of them.
+// The network and timer interfaces of replication. This folder has no clock, timer or socket of its
+// own, so that a simulation can provide them.
 
 import type { LogAnswer, LogRequest } from "./messages.ts";
 
-/** Asks the replica of a broker; `null`: nobody can say whether it heard. Never rejects. */
+/**
+ * Sends a request to a broker's replica; `null`: no response, and it may have arrived. Never
+ * rejects.
+ */
 export type AskReplica = (node: string, request: LogRequest) => Promise<LogAnswer | null>;
 
-/** Runs something later; call the answer to call it off. */
+/** Runs `run` after a delay; returns a function that cancels it. */
 export type Later = (delayMs: number, run: () => void) => () => void;

@@ -1,4 +1,4 @@
-// Three copies of a shard while links, disks and leaders fail, in an exact order
+// Three replicas of a shard while links, disks and leaders fail, in an exact order
 // (spec/cluster-tests.md §5).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -46,7 +46,7 @@ async function three(isQuorum = true) {
   return { brokers, pass, a, b, c };
 }
 
-Deno.test("faults: who is behind leads with a majority only, and has all [FO14 FO16]", async () => {
+Deno.test("faults: a lagging replica leads only with a majority, and has every record [FO14 FO16]", async () => {
   const { brokers, pass, a, b } = await three();
   await pass("b");
   await write(a, "y");
@@ -71,7 +71,7 @@ Deno.test("faults: a leader that comes back gives up what it alone wrote [FO11 S
   assertEquals(await held(a), "x!y");
 });
 
-Deno.test("faults: a promise outlives a crash between its two files [FE3]", async () => {
+Deno.test("faults: a ballot survives a crash between its two files [FE3]", async () => {
   const { brokers, c } = await three();
   const path = c.disk.paths().find((path) => path.endsWith("/replica"))!;
   const before = c.disk.bytes(path).slice();
@@ -87,7 +87,7 @@ Deno.test("faults: a promise outlives a crash between its two files [FE3]", asyn
   assertEquals(await ask("b", 2), "fenced");
 });
 
-Deno.test("faults: however a leader comes, those before it are refused [FE4]", async () => {
+Deno.test("faults: however a leader is chosen, earlier leaders are refused [FE4]", async () => {
   const draining = { generation: 2, state: "draining", successor: "b" };
   const cutOver = [draining, { generation: 3, ...LED_BY_B }];
   for (const steps of [cutOver, [draining, { generation: 3 }], [{ generation: 3 }]]) {
@@ -99,7 +99,7 @@ Deno.test("faults: however a leader comes, those before it are refused [FE4]", a
     await pass();
     assertEquals([replica.leader?.isServing, replica.leader?.set.generation], [true, 3]);
     for (const node of ["a", "b"]) {
-      // By the promise alone, whatever assignment is known.
+      // By the ballot alone, whatever assignment is known.
       const answer = await new ReplicaLog(logOf(c)).answer({ node, generation: 2 }, FENCE);
       assertEquals(answer.kind === "refused" && answer.code, "fenced_epoch");
     }
@@ -121,7 +121,7 @@ Deno.test("faults: a batch that meets a fence is in its answer, or is refused [F
   assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);
 });
 
-Deno.test("faults: a follower goes on where it is: restarted, empty or ahead [SH1]", async () => {
+Deno.test("faults: a follower resumes from its position: restarted, empty or ahead [SH1]", async () => {
   const { brokers, pass, a, c } = await three();
   let expected = "x";
   for (const disk of [c.disk.afterCrash({ names: "lost", data: "lost" }), undefined]) {
@@ -141,7 +141,7 @@ Deno.test("faults: a follower goes on where it is: restarted, empty or ahead [SH
   }
 });
 
-Deno.test("faults: a copy that halted is shown, not as lag, and made anew [SH4 SH8]", async () => {
+Deno.test("faults: a halted replica is reported, not as lag, and rebuilt [SH4 SH8]", async () => {
   const { pass, a, c } = await three();
   const shown = () => [a.driver.standing(), a.report?.halted];
   await pass("c");
@@ -171,7 +171,7 @@ Deno.test("faults: a learner that waits for a rebuild slot is not reported as ha
   assertEquals(await held(c), await held(a));
 });
 
-Deno.test("faults: a copy that has committed something else stays halted [SH3]", async () => {
+Deno.test("faults: a replica that has committed different records stays halted [SH3]", async () => {
   const { pass, a, c } = await three();
   await logOf(c).append(RecordRun.of(recordOf("u")));
   await logOf(c).generations.advance(2);
@@ -219,7 +219,7 @@ Deno.test("faults: a follower that cannot sync does not count [CD6]", async () =
   assertEquals(isAcknowledged, true);
 });
 
-Deno.test("faults: nor when it is asked again before its log is opened anew [CD6]", async () => {
+Deno.test("faults: a follower whose fsync failed does not count before its log is reopened [CD6]", async () => {
   const { a, c } = await three();
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
@@ -229,9 +229,9 @@ Deno.test("faults: nor when it is asked again before its log is opened anew [CD6
   assertEquals([...await Promise.all([ask(), ask()]), await ask()], Array(3).fill("refused"));
 });
 
-Deno.test("faults: nor for what it holds already and has not synced [CD6]", async () => {
+Deno.test("faults: a follower does not count for records that it holds but has not fsynced [CD6]", async () => {
   const { a, c } = await three();
-  // As a leader does that is replaced while its device is slow.
+  // Like a leader that is replaced while its disk is slow.
   await logOf(c).stage(RecordRun.of(recordOf("y")));
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
@@ -239,7 +239,7 @@ Deno.test("faults: nor for what it holds already and has not synced [CD6]", asyn
   assertEquals(answer, { kind: "stored", durable: logOf(c).durable });
 });
 
-Deno.test("faults: what expired before a majority was asked for holds up no write", async () => {
+Deno.test("faults: records that expired before the raise to Quorum block no write", async () => {
   const { brokers, pass, a } = await three(false);
   await pass("a");
   await write(a, "y");
@@ -250,7 +250,7 @@ Deno.test("faults: what expired before a majority was asked for holds up no writ
   assertEquals(a.leader!.state.mark, 3);
 });
 
-Deno.test("faults: copies go on where retention did not wait for any of them", async () => {
+Deno.test("faults: replication continues after retention has passed every follower", async () => {
   const { pass, a, b, c } = await three(false);
   await pass("a");
   await write(a, "y");
@@ -260,7 +260,7 @@ Deno.test("faults: copies go on where retention did not wait for any of them", a
   assertEquals([await held(b), await held(c)], ["z", "z"]);
 });
 
-Deno.test("faults: a copy that is made anew of nothing leaves its place to the next", async () => {
+Deno.test("faults: the rebuild of an empty log releases its slot", async () => {
   const { pass, a, c } = await three();
   await pass("c");
   await write(a, "y");
@@ -269,7 +269,7 @@ Deno.test("faults: a copy that is made anew of nothing leaves its place to the n
   assertEquals([logOf(c).base, a.pace.rebuilding], [2, 0]);
 });
 
-Deno.test("faults: a copy is not reported as halted while it begins anew", async () => {
+Deno.test("faults: a replica is not reported as halted while it is rebuilt", async () => {
   const { pass, a, c } = await three();
   await pass("c");
   await write(a, "y");

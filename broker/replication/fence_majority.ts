@@ -1,13 +1,12 @@
-// Asks a majority for its promise (spec/replication.md §9.2): to obey no older leader any more, or
-// whether this one is still obeyed. Rule: one answer that names a newer leader ends it, whatever
-// the others say.
+// Fences a majority of the replicas (spec/replication.md §9.2), for an election or to confirm a
+// leadership. Rule: one response that names a newer leader ends the round, whatever the others say.
 
 import type { AskReplica, Later } from "./environment.ts";
 import type { LogAnswer } from "./messages.ts";
 import { isShort } from "./rules/best_log.ts";
 import type { LogEnd, Needed } from "./rules/best_log.ts";
 
-/** Where the log of a replica ends that gave its promise. */
+/** The end of the log of a replica that accepted the fence. */
 export interface Fenced extends LogEnd {
   readonly node: string;
 }
@@ -24,7 +23,7 @@ export interface Stragglers {
   readonly except: string | null;
 }
 
-/** Asks all for their promise, until enough gave it; where their logs and the own one end. */
+/** Fences `voters` until `needed` is met; returns the ends of their logs and of `own`. */
 export async function fenceMajority(
   own: Fenced,
   voters: readonly string[],

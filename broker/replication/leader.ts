@@ -40,10 +40,10 @@ export interface LeadState {
   readonly followers: readonly FollowerState[];
 }
 
-/** What a broker whose lease has lapsed judges its leaderships by. */
+/** What a leader needs to decide whether it may still serve after the broker's lease has lapsed. */
 export interface LapsedLease {
   readonly nowMs: number;
-  /** Longest time without word from a majority. */
+  /** Maximum time without a response from a majority. */
   readonly maxSilenceMs: number;
   /** `Leader` shards stop at once. */
   readonly isStrict: boolean;
@@ -51,7 +51,7 @@ export interface LapsedLease {
   readonly heardMs: (node: string) => number;
 }
 
-/** What a leader tells its replica, and asks of it. */
+/** A leader's callbacks to its replica. */
 export interface LeaderEvents {
   /** `isServing` has changed. */
   onServing(): void;
@@ -136,7 +136,7 @@ export class Leader implements ShardLeader {
     return voters.filter(({ isReached }) => isReached).length >= majorityOf(voters.length + 1);
   }
 
-  /** Starts a generation on every log, the main one first. Waiting writes go on waiting. */
+  /** Starts a generation on every log, the main one first. Waiting writes continue to wait. */
   begin(set: ReplicaSet, logs: readonly StartedLog[]): void {
     invariant(this.#phase !== "ended", "P4: a leadership that has ended never resumes");
     this.#set = set;
@@ -149,8 +149,8 @@ export class Leader implements ShardLeader {
   }
 
   /**
-   * Keeps a shard that is not served from being served until the result is called. Only writers
-   * that exist can be paused, so none may appear while a generation start is being appended.
+   * Prevents the shard from starting to serve until the result is called. Only existing writers can
+   * be paused, so none may appear while a generation start is being appended.
    */
   deferOpening(): () => void {
     this.#isOpeningDeferred = true;

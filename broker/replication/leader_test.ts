@@ -22,7 +22,7 @@ async function open({ isQuorum = true, cutOff = [] as string[] } = {}) {
   return { brokers, a, log: a.driver.logOf(SHARD)!, serves };
 }
 
-Deno.test("a write is acknowledged by a majority, under a promise of one", async () => {
+Deno.test("a write is acknowledged by a majority that has accepted the leader", async () => {
   const { a } = await open();
   assertEquals(await a.write(RECORD), { first: 0, next: 1 });
   assertEquals(a.leader!.state.mark, 1);
@@ -140,7 +140,7 @@ Deno.test("a shard does not begin to be served while a generation start is appen
   assert(await serves(7000, true));
 });
 
-Deno.test("nor does a shard whose first generation is committed during that time", async () => {
+Deno.test("a shard whose first generation commits during a generation start is not served yet", async () => {
   const { brokers, a } = await open();
   await a.write(RECORD);
   brokers.intercept = (_, __, { kind }) => kind === "records" ? null : undefined;

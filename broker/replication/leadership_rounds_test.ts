@@ -1,9 +1,9 @@
-// Who asks is answered by a round that began later, and shares it.
+// Callers share a round that began after their call.
 
 import { assertEquals } from "@std/assert";
 import { LeadershipRounds } from "./leadership_rounds.ts";
 
-Deno.test("leadership rounds: who comes while one runs waits for the next", async () => {
+Deno.test("leadership rounds: a call during a round waits for the next one", async () => {
   const rounds: PromiseWithResolvers<boolean>[] = [];
   const its = new LeadershipRounds(() => {
     rounds.push(Promise.withResolvers<boolean>());

@@ -1,6 +1,6 @@
 // Ships one log to the followers at one generation (spec/replication.md §8). Rules: a follower has
 // one batch in flight and none waits for another; records are sent while the leader still fsyncs
-// them; the high watermark is counted from answers alone.
+// them; the high watermark is computed only from responses.
 
 import { type RecordRun, StorageError } from "@felix/storage";
 import { backoffMs } from "./backoff.ts";
@@ -16,21 +16,20 @@ import { highWatermark } from "./rules/high_watermark.ts";
 
 /** Payload bytes of one batch, unless one record is larger. */
 const BATCH_BYTES = 1024 * 1024;
-/** Wait before a follower that did not answer is tried again, from the first time on. */
+/** Back-off for a follower that did not respond. */
 const RETRY_MS = 50;
 const MAX_RETRY_MS = 2000;
-/** The same for one that may not begin anew yet, or refused to. */
+/** Back-off for a follower that has no rebuild slot yet, or refused a rebuild. */
 const REBUILD_MS = 5000;
 const MAX_REBUILD_MS = 300_000;
 
-/** A broker that holds a copy. */
+/** A broker that holds a replica. */
 export interface FollowerName {
   readonly node: string;
-  /** Whether it counts towards a majority; a newcomer that still copies does not. */
+  /** Whether it counts towards a majority; a learner does not. */
   readonly isVoter: boolean;
 }
 
-/** What leading a log needs. */
 export interface ShipperSetup {
   readonly copy: ReplicaLog;
   /** Where its generation begins in the log. */
@@ -38,28 +37,28 @@ export interface ShipperSetup {
   readonly followers: readonly FollowerName[];
   readonly ask: AskReplica;
   readonly later: Later;
-  /** A majority holds everything below `mark`. */
+  /** Called when the high watermark rises to `mark`. */
   readonly onHighWatermark: (mark: number) => void;
   /** Whether the log is compacted. */
   readonly isCompacted: boolean;
   /** Whether a follower may be sent records now; absent: always. */
   readonly mayShip?: (node: string) => boolean;
-  /** How copies are made that no majority needs now. */
+  /** Limits rebuilds and transfers to learners. */
   readonly pace: ReplicationThrottle;
-  /** Whether the shard waits for a copy: then it is not held up. */
+  /** Whether a move waits for this transfer, which is then not throttled. */
   readonly isUrgent?: boolean;
-  /** A follower answered, or did not: it may stand elsewhere now. */
+  /** Called after each response or failure: a follower's position may have changed. */
   readonly onAnswer: () => void;
   /** `isFull` of a follower has changed. */
   readonly onFull?: () => void;
-  /** A follower obeys a newer leader. */
+  /** A follower has accepted a newer leader. */
   readonly onFenced: () => void;
 }
 
 interface Follower extends FollowerName {
   cursor: Cursor;
   isShipping: boolean;
-  /** It stored what it was sent last: a shard is not stopped for a move to one that refuses. */
+  /** It stored the last batch. A shard is not drained for a move to a follower that refuses. */
   isReached: boolean;
   /** Its last answer was a storage error. */
   isFailing: boolean;
@@ -67,13 +66,13 @@ interface Follower extends FollowerName {
   isFull: boolean;
   /** It may lack records that it once confirmed; a learner does until a probe says otherwise. */
   isUnverified: boolean;
-  /** Where it has been told that the log begins. */
+  /** The base offset that it has been sent. */
   base: number;
-  /** Gives back its place among those that begin anew; `null`: it does not. */
+  /** Releases its rebuild slot; `null`: it is not being rebuilt. */
   endRebuild: (() => void) | null;
   /** It waits for a rebuild slot. */
   isQueued: boolean;
-  /** Attempts since something last went well. */
+  /** Consecutive failures. */
   failures: number;
   cancel: (() => void) | null;
 }
@@ -90,7 +89,7 @@ export type FollowerState =
   & Pick<Follower, "node" | "isVoter" | "cursor" | "isReached">
   & Partial<Pick<Follower, "endRebuild" | "isQueued" | "isFailing" | "isFull" | "isUnverified">>;
 
-/** Ships a log at one generation. Whoever promises to obey another leader ends it first. */
+/** Ships a log at one generation. It must be ended before the replica accepts another leader. */
 export class LogShipper {
   /** Where the log ended once the generation had started. */
   readonly inherited: number;
@@ -101,9 +100,9 @@ export class LogShipper {
   /** Where the log ended at the last two ticks, the earlier first. */
   #tails: readonly [number, number];
   #ended = false;
-  /** What was read last: who is level with another follower is sent the same. */
+  /** The last batch that was read, which followers at the same offset share. */
   #read: Reading | null = null;
-  /** Where compaction has let the log begin, and up to where what it has restated lies. */
+  /** The base after the last compaction, and the end of the records that it rewrote. */
   #trimmed = { base: 0, until: 0 };
 
   /** Nothing is sent before the first `wake`. */
@@ -213,7 +212,7 @@ export class LogShipper {
     return end?.isUnverified && isCurrent && end.end >= needed ? "caught_up" : null;
   }
 
-  /** Records were kept, or this replica has a new promise: counts again and ships what is new. */
+  /** Recomputes the high watermark, and ships new records. */
   wake(): void {
     if (this.#ended) return;
     this.#count();
@@ -222,7 +221,7 @@ export class LogShipper {
     }
   }
 
-  /** Sends nothing any more. */
+  /** Stops shipping. */
   end(): void {
     const { log } = this.#setup.copy;
     if (!this.#ended) log.areReplicasFull = false;
@@ -267,7 +266,7 @@ export class LogShipper {
       if (!continues || this.#rest(follower, request)) break;
     }
     follower.isShipping = false;
-    // A shard that rests holds no records.
+    // An idle shard holds no records in memory.
     if (this.#followers.every(({ isShipping }) => !isShipping)) this.#read = null;
   }
 
@@ -279,7 +278,7 @@ export class LogShipper {
     return cursor.next < copy.log.tail && mayShip?.(node) !== false;
   }
 
-  /** Whether a copy that is made waits before it gets more. */
+  /** Throttles a rebuild or a transfer to a learner; returns whether the follower must wait. */
   #rest(follower: Follower, request: LogRequest): boolean {
     const { pace, isUrgent } = this.#setup;
     const isRebuilt = follower.endRebuild !== null;
@@ -291,7 +290,7 @@ export class LogShipper {
     return true;
   }
 
-  /** Whether a follower holds what compaction has removed here, and all that is there instead. */
+  /** Whether a follower can drop compacted records, because it has the rewritten ones. */
   #isToTrim({ cursor, base }: Follower): boolean {
     const { copy: { log }, isCompacted } = this.#setup;
     if (!isCompacted || base >= log.base) return false;
@@ -299,7 +298,7 @@ export class LogShipper {
     return cursor.confirmed >= this.#trimmed.until;
   }
 
-  /** What to ask next; `null` when the own log cannot say or must not. */
+  /** The next request; `null` if the log cannot be read, or the follower must wait. */
   async #next(follower: Follower): Promise<LogRequest | null> {
     const { next, confirmed, halted } = follower.cursor;
     const { copy } = this.#setup;
@@ -311,7 +310,7 @@ export class LogShipper {
       if (follower.isQueued) return null;
     }
     if (halted !== null || next < base) {
-      // What nobody is known to have committed must not become the begin of another's log.
+      // Never bootstrap a follower from an uncommitted base offset.
       if (base > Math.max(this.#mark, generations.floor)) return null;
       return { kind: halted === null ? "bootstrap" : "rebuild", base };
     }
@@ -323,7 +322,7 @@ export class LogShipper {
     try {
       return { kind: "records", batch: await batch };
     } catch (error) {
-      // Another attempt reads anew, while others are still being shipped to.
+      // Drop the failed read, or it would be shared again while other followers are shipping.
       this.#read = null;
       if (error instanceof StorageError) return null;
       throw error;
@@ -339,7 +338,7 @@ export class LogShipper {
       : copy.batchOf(from, records, isWhole);
   }
 
-  /** Goes by an answer; whether to go on at once. */
+  /** Applies a response; returns whether to send the next request at once. */
   #take(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
     follower.isReached = answer?.kind === "stored";
@@ -365,7 +364,7 @@ export class LogShipper {
         this.#setup.onFenced();
         return false;
       }
-      // What was made anew and cannot go on either is left alone for a while.
+      // A follower that halts again during its rebuild backs off.
       const isAgain = follower.endRebuild !== null && follower.cursor.halted !== null;
       if (follower.cursor !== cursor && !isAgain) {
         // Failed sends must not lengthen the much longer back-off of a rebuild.
@@ -398,7 +397,7 @@ export class LogShipper {
     });
   }
 
-  /** Finds up to where a majority holds the log. */
+  /** Recomputes the high watermark. */
   #count(): void {
     const { copy: { log }, start, onHighWatermark } = this.#setup;
     const own = this.kept;
@@ -425,7 +424,7 @@ function movedBy(cursor: Cursor, request: LogRequest, durable: number): Cursor {
     case "rebuild":
       return { next: durable, confirmed: 0, halted: null };
     default:
-      // A follower that is past the begin was only told where that is now.
+      // For a follower that is past the base, the bootstrap only announced the new base.
       return "base" in request && cursor.next >= request.base
         ? cursor
         : afterBootstrap(cursor, durable);

@@ -20,7 +20,7 @@ class FailingLog extends ReplicaLog {
   }
 }
 
-/** A leader of one record whose followers hold something else, and are made anew if they may. */
+/** A leader with one record, whose followers have diverged. */
 async function leadDiverged(limits: ReplicationLimits) {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
@@ -54,17 +54,17 @@ async function leadDiverged(limits: ReplicationLimits) {
   return { lead, anew, rests, pace };
 }
 
-Deno.test("copies that cannot go on begin anew, as many at a time as may [SH4]", async () => {
+Deno.test("halted replicas are rebuilt, up to the concurrency limit [SH4]", async () => {
   const none = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 0 });
   assertEquals([none.anew.size, none.rests], [0, [50, 50]]);
   const one = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, rebuildBytesPerSecond: 500 });
-  // The other one waits for its turn; a copy that is level need not rest.
+  // The other waits for a slot; a replica that is in sync is not throttled.
   assertEquals([one.anew.size, one.rests], [1, [50]]);
   const both = await leadDiverged({ ...DEFAULT_REPLICATION_LIMITS, maxRebuilds: 2 });
   assertEquals([both.anew.size, both.lead.isInSync("a"), both.pace.rebuilding], [2, true, 0]);
 });
 
-Deno.test("a read that failed is tried again, whoever else is being shipped to", async () => {
+Deno.test("a failed read is retried while other followers are being shipped to", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const log = await store.openLog("streams", KEY);

@@ -1,15 +1,15 @@
-// What replicas of a log say to each other, as plain values; `broker/peers/protocol` has their
-// bytes (spec/replication.md §3).
+// The messages between the replicas of a log, as plain values; `broker/peers/protocol` encodes them
+// (spec/replication.md §3).
 
 import type { Epoch, RecordRun } from "@felix/storage";
 
-/** A leader, by the generation that it was named at. */
+/** A leader and its generation. */
 export interface Leadership {
   readonly node: string;
   readonly generation: number;
 }
 
-/** Logs of a shard's consumer groups: what was set aside, and how far each group is. */
+/** The logs of a shard's consumer groups: dead letters and cursors. */
 export type GroupLogName = "group_dead_letters" | "group_cursors";
 
 /** Logs that every replica has: of a stream, or of a cache and its counters. */
@@ -18,7 +18,7 @@ export type OwnLogName = "stream" | "cache" | "counters";
 /** Logs that a shard may have. */
 export type ShardLogName = OwnLogName | GroupLogName;
 
-/** Records on their way from one replica to another. */
+/** Records that one replica sends to another. */
 export interface ReplicationBatch {
   /** Offset of the first record. */
   readonly first: number;
@@ -32,15 +32,15 @@ export interface ReplicationBatch {
 
 /** What a leader asks of a replica. */
 export type LogRequest =
-  /** Store these. */
+  /** Store these records. */
   | { readonly kind: "records"; readonly batch: ReplicationBatch }
   /** My log begins at `base`, and yours ends before it. */
   | { readonly kind: "bootstrap"; readonly base: number }
-  /** Begin anew at `base`, as far as nothing committed is lost. */
+  /** Rebuild from `base`, without dropping committed records. */
   | { readonly kind: "rebuild"; readonly base: number }
-  /** Obey no older leader any more, and say what you hold. */
+  /** Reject older leaders from now on, and report where your log ends. */
   | { readonly kind: "fence" }
-  /** You said that you may lack records; you now hold all that is committed. */
+  /** You reported that you may lack records; you now hold all that are committed. */
   | { readonly kind: "in_sync" }
   /** Send me what you hold from `from` on. */
   | { readonly kind: "fetch"; readonly from: number; readonly maxBytes: number };
@@ -57,13 +57,12 @@ export type RefusalCode =
   | "log_conflict"
   | "fenced_epoch";
 
-/** A refusal. */
 export interface ReplicationRefusal {
   readonly kind: "refused";
   readonly code: RefusalCode;
-  /** Where to go on after `log_gap`, else 0. */
+  /** The offset to continue from after `log_gap`, otherwise 0. */
   readonly expected: number;
-  /** For people. */
+  /** Human-readable explanation. */
   readonly detail: string;
 }
 
@@ -75,7 +74,7 @@ export type LogAnswer =
     readonly kind: "fenced";
     readonly end: number;
     readonly commit: number;
-    /** Who wrote the last record; 0: there is none; `null`: a file was damaged that said it. */
+    /** The generation of the last record; 0: the log is empty; `null`: its history is damaged. */
     readonly lastGeneration: number | null;
     /** The replica may lack records that it once confirmed. */
     readonly isUnverified?: boolean;
@@ -95,7 +94,7 @@ export function isFullRefusal(answer: LogAnswer | null): boolean {
     answer.detail.startsWith(FULL_DETAIL);
 }
 
-/** A refusal for the reason given. */
+/** Creates a refusal. */
 export function refusal(code: RefusalCode, detail: string, expected = 0): ReplicationRefusal {
   return { kind: "refused", code, expected, detail };
 }

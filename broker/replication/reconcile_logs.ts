@@ -1,7 +1,6 @@
-// How a replica becomes the leader of a log (spec/replication.md §9.2): a majority promises to obey
-// no older leader, the log that is furthest ahead among theirs is taken over, and a record of the
-// new generation is written. Rule: whatever was acknowledged is in one of those logs, so nothing
-// less than a majority will do.
+// Makes a replica the leader of a log (spec/replication.md §9.2): it fences a majority, adopts the
+// most advanced of their logs, and writes a record of the new generation. Rule: only a majority is
+// sure to include a log with every acknowledged record.
 
 import { StorageError } from "@felix/storage";
 import type { ReplicaLog } from "./replica_log.ts";
@@ -12,19 +11,18 @@ import type { Leadership } from "./messages.ts";
 import { furthest, neededOf } from "./rules/best_log.ts";
 import { sameUntil } from "./rules/same_until.ts";
 
-/** Payload bytes asked for at a time. */
+/** Payload bytes of one fetch. */
 const FETCH_BYTES = 1024 * 1024;
 
-/** What came of it. */
+/** The outcome of an election for one log. */
 export type TakenLead =
   /** It leads; its generation begins at `start`. */
   | { readonly kind: "leads"; readonly start: number }
-  /** Another leader is obeyed already: wait for the next assignment. */
+  /** A newer leader has been accepted: wait for the next assignment. */
   | { readonly kind: "superseded" }
   /** Too few answered, or a log could not be read: try again. */
   | { readonly kind: "failed"; readonly reason: string };
 
-/** How a log is taken over. */
 export interface TakeOptions {
   /** This replica may lack records that it once confirmed. */
   readonly isUnverified?: boolean;
@@ -34,7 +32,7 @@ export interface TakeOptions {
 }
 
 /**
- * Takes the lead of a log; `voters` are the others that count.
+ * Takes the lead of a log; `voters` are the other voting replicas.
  * @throws {StorageError} this broker's own log cannot be written
  */
 export async function takeLead(
@@ -72,7 +70,7 @@ export async function takeLead(
   }
 }
 
-/** Makes the own log what the furthest one is; why it could not, or `null`. */
+/** Makes the local log equal to `best`; returns why that failed, or `null`. */
 async function takeOver(
   copy: ReplicaLog,
   self: Leadership,
@@ -81,15 +79,15 @@ async function takeOver(
 ): Promise<string | null> {
   const { log } = copy;
   const { end } = best;
-  // What lies behind the end of a newer generation's log was never acknowledged.
+  // Records after the end of a newer generation's log were never acknowledged.
   if (log.tail > end) await log.truncate(end);
   const { commit, history } = log.generations;
-  // One record is enough to be told who wrote that log.
+  // Fetching one record is enough to learn that log's generation history.
   const first = Math.min(Math.max(commit, log.base), log.tail);
   const probe = (from: number) => ask(best.node, { kind: "fetch", from, maxBytes: 1 });
   let known = await probe(first);
   if (known?.kind === "refused" && known.code === "log_gap") known = await probe(known.expected);
-  // Without that this log might begin anew, and drop what it holds for a majority.
+  // Without that history this log might be reset, and lose records that it holds for a majority.
   if (known?.kind !== "fetched") return `${best.node} did not send its log`;
   let next = Math.max(first, sameUntil(history, known.batch.epochs, [log.tail, end]));
   while (next < end) {
@@ -110,7 +108,9 @@ async function takeOver(
   return null;
 }
 
-/** Notes where the generation begins, with a record wherever one could be missing from a log. */
+/**
+ * Records where the generation begins. An empty log needs no start record, unless `needsRecord`.
+ */
 async function beginGeneration(
   { log }: ReplicaLog,
   { generation }: Leadership,

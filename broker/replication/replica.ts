@@ -87,7 +87,7 @@ export class Replica {
   #applied: ReplicaSet | null = null;
   /** The newest generation that it may have led before; it is elected only above it (P4). */
   #spentGeneration = -1;
-  /** Ticks until a storage error is forgiven. */
+  /** Ticks until the replica may lead again after a storage error. */
   #faultTicks = 0;
   /** Writers of a stream that wait for its next leader. */
   #hold: { readonly release: () => void; ticks: number } | null = null;
@@ -241,7 +241,7 @@ export class Replica {
     for (const { log } of logs.all.values()) problem = log.takeWriteFailure()?.message ?? problem;
     if (problem !== null) {
       this.#noteFault(problem);
-      // A leader that nobody could replace still serves reads, and retention may free its disk.
+      // A leader that cannot be replaced still serves reads, and retention may free its disk.
       const isStuck = state.kind === "leader" ? state.leader.isReplaceable : this.#isNamedLeader;
       if (isStuck && this.#hasPeers) this.#resign(logs);
     }
@@ -329,13 +329,13 @@ export class Replica {
     this.#faultTicks = FAULT_TICKS;
   }
 
-  /** Fails the replica if one of its logs has; answers whether it did. */
+  /** Fails the replica if one of its logs has failed; returns whether it did. */
   #checkLogs(logs: ShardLogs): boolean {
     const fault = logs.fault(this.#hasPeers);
     if (fault === null || this.#state.kind === "stopped") return false;
     this.#fail(fault);
     void this.#step(() => logs.close());
-    // Only opening a log again tells what it holds.
+    // Only reopening a log reveals what it holds.
     this.#reconcile();
     return true;
   }
@@ -551,7 +551,8 @@ async function holdRetention(logs: ShardLogs, set: ReplicaSet, self: string): Pr
   const { isQuorum, leader, followers } = set;
   for (const [name, { log: { generations, base } }] of logs.all) {
     if (isGroupLog(name)) continue;
-    // No majority can come to hold what retention removed before it had to wait for one.
+    // Retention may have removed records before the shard was raised to `Quorum`. No majority can
+    // confirm those any more, so they count as committed.
     const isRaised = isQuorum && leader === self && generations.floor === Infinity;
     if (isRaised) await generations.advance(base);
     await generations.hold(isQuorum && followers.length > 0);

@@ -1,7 +1,7 @@
-// One log as a replica of the shard (spec/replication.md §6, §7). It does what its leader says, as
-// far as that takes nothing that was committed. Rules: a promise is on the device before the answer
-// that gives it; what is answered as stored has been compared or written, never assumed; one
-// request changes the log at a time.
+// The follower's side of one log (spec/replication.md §6, §7). It follows its leader's requests
+// unless they would remove committed records. Rules: a ballot is fsynced before the response that
+// grants it; records are confirmed only after they were compared or written; one request changes
+// the log at a time.
 
 import { RecordKind, StorageError } from "@felix/storage";
 import type { Epoch, LogRecord, NewRecord, RecordRun, SegmentLog } from "@felix/storage";
@@ -19,7 +19,7 @@ import type { HeldLog } from "./rules/check_batch.ts";
 import { sameUntil } from "./rules/same_until.ts";
 import { readWholeBatches } from "./whole_batches.ts";
 
-/** Most payload bytes in an answer to a fetch, unless one record is larger. */
+/** Maximum payload bytes in the response to a fetch, unless one record is larger. */
 const FETCH_BYTES = 4 * 1024 * 1024;
 
 /** How far the batches of one leader have been compared. */
@@ -37,20 +37,17 @@ export class ReplicaLog {
   #working: Promise<unknown> = Promise.resolve();
   readonly #isCompacted: boolean;
 
-  /**
-   * Nothing has been compared yet. `isCompacted`: what lies before the begin of its leader's log is
-   * there again behind it.
-   */
+  /** `isCompacted`: whether records below the leader's base have been rewritten above it. */
   constructor(log: SegmentLog, isCompacted = false) {
     this.log = log;
     this.#isCompacted = isCompacted;
   }
 
-  /** Where it ends. */
+  /** Where the log ends, as an election compares it. */
   get end(): LogEnd {
     const { generations: { history, isLost, commit, floor }, base, tail } = this.log;
     const lastGeneration = isLost ? null : history.at(-1)?.generation ?? 0;
-    // Where retention waits for a majority, all before the begin was committed.
+    // If retention waits for a majority, everything below the base was committed.
     const known = floor === Infinity ? commit : Math.max(commit, base);
     return { lastGeneration, end: tail, commit: known };
   }
@@ -63,17 +60,17 @@ export class ReplicaLog {
     return new StorageError("corruption", `${this.log.label}: ${what}`);
   }
 
-  /** Resolves when nothing is under way that was asked or written before. */
+  /** Resolves when all earlier requests and writes have finished. */
   settled(): Promise<void> {
     return this.#serially(() => Promise.resolve());
   }
 
-  /** Does what a leader asks, or says why not. */
+  /** Executes a leader's request, or refuses it. */
   async answer(from: Leadership, request: LogRequest): Promise<LogAnswer> {
     const { generations } = this.log;
     try {
       if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
-      // What this broker still wrote as a leader would be taken for the records of that one.
+      // Stop local writes first, or they would be attributed to the new leader.
       if (this.#obeys(from)) this.log.isFollowing = true;
       await generations.accept(from.generation, from.node);
       return await this.#serially(async () => {
@@ -98,8 +95,8 @@ export class ReplicaLog {
   }
 
   /**
-   * The records from `from` on, before `until` and in about `maxBytes`, and who wrote them; with
-   * `isWhole` the whole history, by which a log can be compared that has not been yet.
+   * Reads about `maxBytes` of the records in [from, until), with their generations. With `isWhole`
+   * it includes the whole generation history, for a follower whose log has not been compared yet.
    */
   async read(
     from: number,
@@ -162,17 +159,17 @@ export class ReplicaLog {
       await log.truncate(differs);
     }
     if (end > log.tail) await this.#append(batch);
-    // What it wrote as a leader may still be on its way to the device.
+    // Records that it wrote as leader may not be fsynced yet.
     else await log.commit({ next: end });
     if (!this.#obeys(from)) return this.#fenced();
     const compared = Math.max(end, held.verified);
     this.#compared = { generation: from.generation, end: compared };
-    // It is written once in a while: nothing waits for it.
+    // The commit offset is persisted lazily.
     log.generations.advance(Math.min(batch.commit, end)).catch(() => undefined);
     return { kind: "stored", durable: end };
   }
 
-  /** Appends what is not held yet. Who wrote it is known before it is there, or never. */
+  /** Appends the records that are new here. Their generations are recorded first. */
   async #append({ first, records, epochs }: ReplicationBatch): Promise<void> {
     const { log } = this;
     const at = log.tail;
@@ -213,9 +210,9 @@ export class ReplicaLog {
       await log.reset(base);
     }
     const { commit, verified, newest } = this.#held(generation, []);
-    // What the leader has no more can be compared with nothing.
+    // Records below the leader's base cannot be compared, so they must be known to match.
     const isKnown = newest === generation || Math.max(commit, verified, log.base) >= base;
-    // It has let go of more than its leader, and what is there instead is committed.
+    // It has compacted further than its leader, and the rewritten records are committed.
     if (this.#isCompacted && base < log.base && log.base <= Math.max(commit, verified)) {
       return { kind: "stored", durable: log.tail };
     }
@@ -226,7 +223,7 @@ export class ReplicaLog {
     return refusal("log_conflict", `the log holds ${log.base} to ${log.tail}`);
   }
 
-  /** Removes what is before `base`, as far as it has segments of its own, now or the next time. */
+  /** Removes whole segments below `base`, and rolls so that the next call can remove the rest. */
   async #trim(base: number): Promise<void> {
     const { log } = this;
     await log.trimBefore(base);
@@ -269,7 +266,7 @@ export class ReplicaLog {
   }
 }
 
-/** Whether a held record is the leader's; times do not count. */
+/** Whether a local record equals the leader's, ignoring timestamps. */
 function isSame(held: LogRecord, { payload, kind, tag, extension }: NewRecord): boolean {
   const { tag: own } = held;
   if (own === null ? tag !== undefined || held.kind !== (kind ?? 0) : tag === undefined) {

@@ -4,7 +4,7 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { LogStore, RecordRun, SimulatedDisk, StorageError } from "@felix/storage";
 import { ReplicaLog } from "./replica_log.ts";
 
-Deno.test("an answer names nothing behind the batch that it answers", async () => {
+Deno.test("a response confirms nothing beyond its batch", async () => {
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: null });
   const key = { tenant: "t", namespace: "n", name: "s", shard: 0 };

@@ -42,7 +42,7 @@ export interface ShardLeader {
   commit(name: ShardLogName, next: number): Promise<void>;
   /** Resolves when a majority holds the records below `next`, whatever the consistency. */
   replicate(name: ShardLogName, next: number): Promise<void>;
-  /** Resolves when a majority, asked after this call, has no other leader. */
+  /** Resolves when a majority, asked after this call, has confirmed the leadership. */
   confirm(): Promise<void>;
 }
 

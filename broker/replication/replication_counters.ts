@@ -1,4 +1,4 @@
-// What replicas have said to each other, by how it went (spec/replication.md §18).
+// Counts replication requests by outcome (spec/replication.md §18).
 
 import type { LogAnswer, LogRequest } from "./messages.ts";
 
@@ -49,13 +49,13 @@ export class ReplicationCounters {
     error: 0,
   };
 
-  /** A follower has answered, or has not. */
+  /** Counts a follower's response; `null`: there was none. */
   countShipped({ kind }: LogRequest, answer: LogAnswer | null): void {
     if (kind === "fence" || kind === "fetch" || kind === "in_sync") return;
     this.shipped[answer === null ? "unreachable" : shippedOutcome(kind, answer)]++;
   }
 
-  /** This broker has answered a leader. */
+  /** Counts this broker's response to a leader. */
   countReplicated({ kind }: LogRequest, answer: LogAnswer): void {
     if (kind === "fetch" || kind === "in_sync") return;
     this.replicated[answer.kind === "refused" ? REFUSED[answer.code] : DONE[kind]]++;

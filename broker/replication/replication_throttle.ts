@@ -1,39 +1,38 @@
-// How much is done at a time for copies, and how fast they are made (spec/replication.md §8.4,
-// §12.6): whoever serves clients goes first. Rule: a copy that a majority needs now is never slowed
-// down.
+// Limits the concurrency and bandwidth of rebuilds and moves (spec/replication.md §8.4, §12.6), so
+// that clients come first. Rule: a replica that a majority needs is never throttled.
 
 import type { RecentTotal } from "./recent_records.ts";
 import { Semaphore } from "./semaphore.ts";
 
-/** Bounds of one broker. */
+/** The limits of one broker. */
 export interface ReplicationLimits {
-  /** Copies that begin anew at a time because they cannot go on; 0: none does. */
+  /** Maximum concurrent rebuilds; 0 disables them. */
   readonly maxRebuilds: number;
-  /** Bytes a second to each of them; 0: no bound. */
+  /** Bytes per second for each rebuild; 0: unlimited. */
   readonly rebuildBytesPerSecond: number;
-  /** The same to a broker that is to have a copy; 0: no bound. */
+  /** Bytes per second for each learner; 0: unlimited. */
   readonly moveBytesPerSecond: number;
 }
 
-/** No bounds but one copy that begins anew. */
+/** One rebuild at a time, and unlimited bandwidth. */
 export const DEFAULT_REPLICATION_LIMITS: ReplicationLimits = {
   maxRebuilds: 1,
   rebuildBytesPerSecond: 0,
   moveBytesPerSecond: 0,
 };
 
-/** Logs that are opened at a time, and shards whose lead is taken. */
+/** Maximum concurrent log openings, and concurrent elections. */
 const AT_ONCE = 4;
 
-/** Shared by all copies of a broker. */
+/** Shared by all replicas of a broker. */
 export class ReplicationThrottle {
-  /** For opening a log. */
+  /** Limits concurrent log openings. */
   readonly opening: Semaphore = new Semaphore(AT_ONCE);
-  /** For taking a lead, or following another. */
+  /** Limits concurrent role changes, such as elections. */
   readonly settling: Semaphore = new Semaphore(AT_ONCE);
   /** Memory that leaders use for records that their followers still need. */
   readonly recent: RecentTotal = { bytes: 0 };
-  /** Copies that are made anew now. */
+  /** Rebuilds in progress. */
   rebuilding = 0;
   readonly #limits: ReplicationLimits;
 
@@ -41,7 +40,7 @@ export class ReplicationThrottle {
     this.#limits = limits;
   }
 
-  /** A place for a copy that begins anew, to be given back; `null`: there is none. */
+  /** Takes a rebuild slot, and returns the function that releases it; `null`: none is free. */
   begin(): (() => void) | null {
     if (this.rebuilding >= this.#limits.maxRebuilds) return null;
     this.rebuilding++;
@@ -52,7 +51,7 @@ export class ReplicationThrottle {
     };
   }
 
-  /** Milliseconds to wait after `bytes` were sent to a copy that is made. */
+  /** Milliseconds to wait after sending `bytes` for a rebuild or to a learner. */
   restMs(bytes: number, isRebuilt: boolean): number {
     const { rebuildBytesPerSecond, moveBytesPerSecond } = this.#limits;
     const rate = isRebuilt ? rebuildBytesPerSecond : moveBytesPerSecond;

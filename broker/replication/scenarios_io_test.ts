@@ -1,6 +1,5 @@
-// Holds the replicas of a log to the scenarios in `testdata/`: lines and what comes of each. A file
-// is written anew with `deno test -A broker/replication/scenarios_io_test.ts -- --update`; then its
-// diff is the review.
+// Runs the scenarios in `testdata/`: commands and their expected output. Regenerate them with `deno
+// test -A broker/replication/scenarios_io_test.ts -- --update`, and review the diff.
 
 import { assertEquals } from "@std/assert";
 import { Scenario } from "./testing/scenario_fixture.ts";

@@ -1,7 +1,7 @@
-// Lets few do something at a time, in the order in which they came: a broker that is given
-// thousands of shards at once has to go on answering everybody else, or it is taken for dead.
+// Limits concurrent work, in FIFO order. A broker that is assigned thousands of shards at once must
+// keep responding, or it is considered dead.
 
-/** A queue for as many as may go at once. */
+/** A counting semaphore. */
 export class Semaphore {
   readonly #most: number;
   #running = 0;
@@ -12,7 +12,7 @@ export class Semaphore {
     this.#most = most;
   }
 
-  /** Does `work` when its turn has come. */
+  /** Runs `work` once a permit is free. */
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
     if (this.#running === this.#most) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));

@@ -1,9 +1,9 @@
-// Few at a time, in order, and a failure gives its place back.
+// The semaphore limits concurrency in FIFO order, and a failure releases its permit.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { Semaphore } from "./semaphore.ts";
 
-Deno.test("turns: who comes later waits until somebody is done, or has failed", async () => {
+Deno.test("semaphore: later work waits until earlier work has finished or failed", async () => {
   const turns = new Semaphore(2);
   const begun: number[] = [];
   const works = [0, 1, 2, 3].map(() => Promise.withResolvers<void>());

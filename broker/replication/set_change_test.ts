@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { assignedShard } from "./assigned_shard.ts";
 import { assignmentOf, SHARD, TestDrivers } from "./testing/driver_fixture.ts";
 
-/** How much is kept of one record, when only `told` has heard who is `joining`. */
+/** How much of one record is committed when only `told` knows that `joining` is a learner. */
 async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
   const brokers = new TestDrivers();
   const started = { a: await brokers.start("a"), b: await brokers.start("b") };
@@ -17,10 +17,10 @@ async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
   return started.a.leader!.committed("stream");
 }
 
-Deno.test("a changed set: writes go on, whether leader or follower hears of it first", async () => {
+Deno.test("a changed set: writes continue, whether leader or follower learns of it first", async () => {
   assertEquals([await keptWhenOnly("a"), await keptWhenOnly("b")], [1, 1]);
 });
 
-Deno.test("a changed set: who begins anew does not count for a leader that is late", async () => {
+Deno.test("a changed set: a learner does not count for a leader with an older assignment", async () => {
   assertEquals(await keptWhenOnly("b", "b"), 0);
 });

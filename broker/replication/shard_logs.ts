@@ -149,7 +149,7 @@ export class ShardLogs {
     });
   }
 
-  /** Closes every log. What one could not write any more is missing when it is opened again. */
+  /** Closes every log, ignoring storage errors: reopening detects what was not written. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const name of LOGS_OF[this.#shard.kind]) {

@@ -1,27 +1,27 @@
-// What the leader of a shard says of its copies (spec/replication.md §17). Pure. Rule: a follower
-// is caught up only by what it has answered at this generation.
+// Builds a leader's report of its replicas (spec/replication.md §17). Pure. Rule: a follower counts
+// as caught up only by its responses at this generation.
 
 import type { ShardKey } from "@felix/storage";
 import type { AssignedShard } from "./assigned_shard.ts";
 import type { Leader } from "./leader.ts";
 import type { FollowerState } from "./log_shipper.ts";
 
-/** A copy that cannot go on. */
+/** A halted replica. */
 export interface HaltedReplica {
   readonly node: string;
   readonly reason: "diverged" | "needs_bootstrap";
 }
 
-/** How far the copies of a shard are. */
+/** The progress of a shard's replicas. */
 export interface ShardReport {
   readonly shard: ShardKey;
   readonly generation: number;
   readonly caughtUp: readonly string[];
-  /** One past the last record that each holds: the leader, and who was reached last. */
+  /** The end offset of the leader, and of each follower that responded to its last request. */
   readonly offsets: Readonly<Record<string, number>>;
-  /** `null`: this broker is to lead and cannot. */
+  /** `null`: this broker is assigned to lead but cannot. */
   readonly leaderOffset: number | null;
-  /** Nothing is written any more, and the successor has it all. */
+  /** Writes have stopped, and the successor has every record. */
   readonly isDrained: boolean;
   readonly halted: readonly HaltedReplica[];
 }
@@ -52,7 +52,8 @@ export function reportOf(
   // A learner's progress is shown, but it is not admitted before it is verified.
   const isAwaited = (isUnverified: boolean | undefined, held: number): boolean =>
     isUnverified === true && held >= shippers[0]!.inherited;
-  // The control plane changes the set by these offsets, so they speak for the other logs as well.
+  // The control plane changes the set by these offsets, so a follower is listed only if it has the
+  // other logs too.
   const reached = followers.filter(({ node, isReached, isUnverified, cursor }) =>
     !halts.has(node) && !isAwaited(isUnverified, cursor.confirmed) && cursor.halted === null &&
     (isReached || kept === 0) &&
@@ -79,7 +80,8 @@ export function reportOf(
 
 function haltOf(follower: FollowerState): HaltedReplica["reason"] | null {
   const { cursor: { halted }, endRebuild, isQueued, isFailing, isVoter } = follower;
-  // A follower that is being rebuilt would be given up just before it recovers.
+  // A follower that is being rebuilt is not reported, or it would be replaced just before it
+  // recovers.
   const isRecovering = endRebuild || isQueued && !isVoter;
   if (halted !== null && halted !== "fenced" && !isRecovering) return halted;
   return isFailing && isVoter ? "needs_bootstrap" : null;
@@ -101,7 +103,10 @@ export function reportOfLost(
   };
 }
 
-/** The report of a healthy replica that needs a new generation; its offset says that it is. */
+/**
+ * The report of a healthy replica that needs a new generation. The offset distinguishes it from a
+ * lost one.
+ */
 export function reportOfRestart(assigned: AssignedShard, tail: number): ShardReport {
   return { ...reportOfLost(assigned), offsets: { [assigned.set.leader]: tail } };
 }

@@ -1,14 +1,15 @@
-// Records on their way to another copy. Rule: they do not end within a producer's batch. The next
-// leader would begin its generation behind the part, and store that twice when it is sent again.
+// Reads records for another replica without ending inside a producer's batch. Otherwise the next
+// leader could start its generation after a partial batch, and store that part twice when it is
+// resent.
 
 import { RecordKind, RecordRun } from "@felix/storage";
 import type { SegmentLog } from "@felix/storage";
 
-/** What is sure to fit a frame between brokers (spec/replication.md §2). */
+/** Limits that fit a frame between brokers (spec/replication.md §2). */
 export const MAX_RECORDS = 65_536;
 const MAX_BYTES = 32 * 1024 * 1024;
 
-/** About `maxBytes` from `from` on and before `until`, and the rest of a batch that they begin. */
+/** Reads about `maxBytes` of [from, until), extended to the end of a producer's batch. */
 export async function readWholeBatches(
   log: SegmentLog,
   from: number,

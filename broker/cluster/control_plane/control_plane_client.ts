@@ -1,13 +1,13 @@
-// Requests to the control plane, to whichever of its instances answers (spec/controlplane.md
-// §11.1). Rule: what an instance refuses, the others would refuse as well; what it cannot do, or
-// does not answer in time, the next one is asked.
+// Sends requests to whichever control plane instance responds (spec/controlplane.md §11.1). Rule: a
+// 4xx response is final, since every instance would give it; after a 5xx or a timeout the next
+// instance is tried.
 
 import { reasonOf } from "@felix/service";
 
-/** Most milliseconds that a timer of the runtime waits; given more, it fires at once. */
+/** The runtime's timers fire at once if they are given a longer delay. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-/** A request that was refused, or that nobody answered. */
+/** A request that was refused, or that no instance responded to. */
 export class ControlPlaneError extends Error {
   override readonly name = "ControlPlaneError";
 
@@ -17,11 +17,10 @@ export class ControlPlaneError extends Error {
   }
 }
 
-/** What requests are made with. */
 export interface ControlPlaneOptions {
   /** Base URLs of the instances. */
   readonly urls: readonly string[];
-  /** The broker's own token, as it is now; `null`: requests show none. */
+  /** Returns the broker's current token; `null`: requests carry none. */
   readonly token: ((signal: AbortSignal) => string | Promise<string>) | null;
   /** Called when the token was answered with 401. */
   readonly refused?: () => void;
@@ -39,7 +38,7 @@ export class ControlPlane {
   }
 
   /**
-   * Asks for `path` and answers the JSON; each instance has `timeoutMs`. `signal` gives it up.
+   * Sends a request and returns its JSON. `timeoutMs` applies to each instance.
    * @throws {ControlPlaneError}
    */
   async ask<Answer>(

@@ -1,4 +1,4 @@
-// Several instances of the control plane: the next one is asked, keys are remembered.
+// Failover between control plane instances, and the cache of keys.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { ClusterMemory } from "../metadata/metadata_cache.ts";
@@ -7,7 +7,7 @@ import { keyFailover } from "./key_failover.ts";
 
 const URLS = ["http://a/", "http://b"];
 
-/** Answers by host: a status, or nobody is there. */
+/** Responds by host: with a status, or with a network error. */
 function network(hosts: Record<string, number | null>) {
   const asked: string[] = [];
   const fetch = (input: URL | RequestInfo): Promise<Response> => {
@@ -22,7 +22,7 @@ function network(hosts: Record<string, number | null>) {
 
 const options = () => ({ timeoutMs: 1000, signal: new AbortController().signal });
 
-Deno.test("control plane: what one instance cannot do the next one is asked for", async () => {
+Deno.test("control plane: a request that one instance fails goes to the next", async () => {
   const hosts: Record<string, number | null> = { a: 503, b: 200 };
   const { asked, fetch } = network(hosts);
   const plane = new ControlPlane({ urls: URLS, token: () => "t", fetch });
@@ -37,7 +37,7 @@ Deno.test("control plane: what one instance cannot do the next one is asked for"
   assertEquals([away.status, asked.slice(4)], [null, ["b/z", "a/z"]]);
 });
 
-Deno.test("keys: from whoever answers, then for a time from memory", async () => {
+Deno.test("keys: from any instance that responds, then for a limited time from the cache", async () => {
   const hosts: Record<string, number | null> = { a: null, b: 200 };
   let saved: string | null = null;
   let nowMs = 0;
@@ -66,7 +66,7 @@ Deno.test("keys: from whoever answers, then for a time from memory", async () =>
   await assertRejects(ask, TypeError);
 });
 
-Deno.test("keys: an instance that knows no such tenant does not speak for the others", async () => {
+Deno.test("keys: a 404 from one instance is not final", async () => {
   const hosts: Record<string, number | null> = { a: 404, b: 200 };
   const { asked, fetch } = network(hosts);
   const keys = keyFailover({ urls: URLS, fetch, memory: null, keepMs: 0, wallMs: () => 0 });
@@ -91,7 +91,7 @@ Deno.test("keys: an instance that hangs leaves time for the next one", async () 
   assertEquals(await (await keys).json(), { from: "b" });
 });
 
-Deno.test("control plane: a time longer than the runtime's timers is waited for", async () => {
+Deno.test("control plane: a timeout beyond the runtime's timer limit does not fire at once", async () => {
   const waits: boolean[] = [];
   const slow = async (_input: URL | RequestInfo, init?: RequestInit): Promise<Response> => {
     await new Promise((resolve) => setTimeout(resolve, 20));

@@ -14,11 +14,10 @@ export interface CredentialSecret {
   readonly secret: string;
 }
 
-/** What an `ExchangedCredential` needs. */
 export interface ExchangedCredentialOptions {
   /** Reads the file; called for each exchange, so a rotated secret needs no restart. */
   readonly read: () => CredentialSecret;
-  /** Asked without a token. */
+  /** A client that sends no token. */
   readonly controlPlane: Pick<ControlPlane, "ask">;
   readonly counters: Pick<CredentialCounters, "refreshes">;
   readonly log: Logger;
@@ -47,7 +46,7 @@ export function parseCredentialSecret(path: string, text: string): CredentialSec
   );
 }
 
-/** Fetches a token when a request needs one, and the next when two thirds of it are over. */
+/** Fetches a token when a request needs one, and renews it after two thirds of its lifetime. */
 export class ExchangedCredential {
   readonly #options: ExchangedCredentialOptions;
   #token: string | null = null;
@@ -107,7 +106,7 @@ export class ExchangedCredential {
           hint: "`felix credential rotate` or `create --node ID` writes a new file for it",
         });
       }
-      // To its callers a 401 is something that may pass: the file may yet be replaced.
+      // Callers retry after a 401, which is right here: the file may still be replaced.
       this.#failure = new ControlPlaneError((error as Error).message, isRefused ? 401 : null);
     }
     this.#lastExchangeMs = nowMs();

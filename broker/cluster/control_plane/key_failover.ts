@@ -1,21 +1,19 @@
-// Fetches the keys that verify tokens from whichever instance of the control plane answers, and
-// from memory when none does (spec/controlplane.md §11.3). Rules: that one instance knows no such
-// tenant says little, since it may have just begun to learn what the others know; one that hangs
-// leaves time to ask the next.
+// Fetches the keys that verify tokens from any control plane instance, or from the cache if none
+// responds (spec/controlplane.md §11.3). Rules: a 404 from one instance is not final, since it may
+// be catching up; an instance that hangs leaves time to ask the next.
 
 import type { ClusterMemory } from "../metadata/metadata_cache.ts";
 
-/** How long one instance has to answer, of the five seconds that whoever asks waits. */
+/** Timeout for one instance, out of the caller's five seconds. */
 const EACH_MS = 1500;
 
-/** What fetching keys needs. */
 export interface KeyFailoverOptions {
-  /** Base URLs of the instances; keys are asked for at the first one. */
+  /** Base URLs of the instances. The caller's URL starts with the first one. */
   readonly urls: readonly string[];
   readonly fetch: typeof fetch;
-  /** `null`: nothing is remembered. */
+  /** `null`: keys are not cached. */
   readonly memory: ClusterMemory | null;
-  /** How long remembered keys serve, in milliseconds. */
+  /** How long cached keys may be used, in milliseconds. */
   readonly keepMs: number;
   readonly wallMs: () => number;
 }

@@ -1,6 +1,6 @@
-// The token that this broker shows the control plane (spec/auth.md §10): given by the settings, and
-// renewed here when there is a refresh token. Rule: a refresh token is good for one renewal, so the
-// next one is on the device before what came with it is used.
+// The broker's token for the control plane (spec/auth.md §10): taken from the settings, and renewed
+// here if there is a refresh token. Rule: a refresh token works once, so its successor is fsynced
+// before the new access token is used.
 
 import type { Logger } from "@felix/service";
 import { decodeJwt } from "jose";
@@ -8,38 +8,37 @@ import { backoffMs } from "../../replication/mod.ts";
 import type { ControlPlane } from "./control_plane_client.ts";
 import { ControlPlaneError } from "./control_plane_client.ts";
 
-/** What a token says of itself, unverified. */
+/** Unverified claims of a token. */
 export interface TokenFacts {
-  /** `null`: nobody's. */
+  /** `null`: it names no tenant. */
   readonly tenant: string | null;
-  /** Wall clock milliseconds; `Infinity`: it says nothing about an end. */
+  /** Wall clock milliseconds; `Infinity`: it does not expire. */
   readonly expiresMs: number;
-  /** From its making to its end. */
+  /** From its issue to its expiry. */
   readonly lifeMs: number;
 }
 
-/** A file whose content is replaced in one step. */
+/** A file that is replaced atomically. */
 export interface RefreshTokenFile {
-  /** @throws what the file system says */
+  /** @throws the file system's error */
   read(): string;
-  /** Resolves when it is on the device. */
+  /** Resolves when the text is fsynced. */
   write(text: string): Promise<void>;
 }
 
 export interface CredentialCounters {
   /** Renewals with the refresh token. */
   readonly refreshes: { ok: number; rejected: number; unavailable: number };
-  /** Tokens that somebody put in the place of the one before. */
+  /** Tokens that replaced the configured one, as when its file was rewritten. */
   readonly rotations: { ok: number; rejected: number };
 }
 
-/** What a credential needs. */
 export interface NodeCredentialOptions {
-  /** The token of the settings, as it is now. @throws what the file system says */
+  /** Reads the configured token. @throws the file system's error */
   readonly given: () => string;
-  /** `null`: whoever gives the token replaces it. */
+  /** `null`: the token is renewed externally. */
   readonly refreshFile: RefreshTokenFile | null;
-  /** Asked without a token. */
+  /** A client that sends no token. */
   readonly controlPlane: ControlPlane;
   readonly counters: CredentialCounters;
   readonly log: Logger;
@@ -54,14 +53,13 @@ interface Renewed {
   readonly refresh_token: string;
 }
 
-/** Between two looks at whether a renewal is due. */
+/** Interval between checks whether a renewal is due. */
 const LOOK_MS = 30_000;
 const FIRST_RETRY_MS = 1000;
 const LAST_RETRY_MS = 60_000;
 /**
- * For one instance, and for all of them. A request that is given up may have spent the token: the
- * next one has to come while the control plane still takes it again, for 30 s unless
- * `FELIX_REFRESH_REUSE_GRACE_SECONDS` says otherwise.
+ * Timeouts for one instance and for all. A request that timed out may have spent the refresh token,
+ * so the retry must fall within `FELIX_REFRESH_REUSE_GRACE_SECONDS` (30 s by default).
  */
 const ANSWER_MS = 5000;
 const RENEWAL_MS = 15_000;
@@ -69,36 +67,36 @@ const RENEWAL_MS = 15_000;
 /** The credential of one broker. */
 export class NodeCredential {
   readonly #options: NodeCredentialOptions;
-  /** What the settings said last; `null`: nothing yet. */
+  /** The configured token when it was last read; `null`: not read yet. */
   #given: string | null = null;
   #isUnreadable = false;
   #token = "";
   #facts = factsOf("");
-  /** When it ends, by this clock. */
+  /** When the token expires, by this machine's clock. */
   #endMs = Infinity;
   #dueMs = Infinity;
-  /** Came with a renewal and is not kept yet. */
+  /** A renewal whose refresh token is not stored yet. */
   #unkept: Renewed | null = null;
-  /** A refresh token that is good for nothing any more. */
+  /** A refresh token that the control plane has rejected. */
   #refused: string | null = null;
 
   constructor(options: NodeCredentialOptions) {
     this.#options = options;
   }
 
-  /** What to show, as it is now. */
+  /** The current token. */
   token(): string {
     this.#look();
     return this.#token;
   }
 
-  /** Seconds for which it holds; -1: it says nothing about an end. */
+  /** Seconds until the token expires; -1: never. */
   expiresInSeconds(): number {
     const leftMs = this.#endMs - this.#options.nowMs();
     return leftMs === Infinity ? -1 : Math.max(0, leftMs / 1000);
   }
 
-  /** Renews the token once if it is time. Never rejects; answers whether all is well. */
+  /** Renews the token if that is due. Never rejects; returns false if the renewal failed. */
   async renewIfDue(): Promise<boolean> {
     const { refreshFile, nowMs, counters: { refreshes }, log } = this.#options;
     this.#look();
@@ -123,7 +121,7 @@ export class NodeCredential {
     }
   }
 
-  /** Keeps the token valid until `signal` is aborted; what has begun by then is finished. */
+  /** Renews the token until `signal` is aborted. A renewal in flight is completed. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#options.refreshFile === null) return;
     for (let failures = 0; !signal.aborted;) {
@@ -135,7 +133,7 @@ export class NodeCredential {
     }
   }
 
-  /** Takes a token that somebody has put in the place of the one before, if it is good for more. */
+  /** Switches to the configured token if it has changed and is valid. */
   #look(): void {
     const { given, counters: { rotations }, log, nowMs } = this.#options;
     const before = this.#given;
@@ -171,7 +169,7 @@ export class NodeCredential {
     const { felix_token, refresh_token } = this.#unkept;
     await file.write(`${refresh_token}\n`);
     this.#unkept = null;
-    // It was made a moment ago, whatever the clocks say.
+    // Uses its lifetime instead of its expiry, so that a wrong clock does not matter.
     this.#take(felix_token, factsOf(felix_token).lifeMs);
   }
 
@@ -196,7 +194,7 @@ export class NodeCredential {
   }
 }
 
-/** What `token` says of itself; nothing, if it cannot be read. */
+/** Reads the claims of `token`; an unreadable token has none. */
 export function factsOf(token: string): TokenFacts {
   try {
     const { tid, exp = Infinity, iat = 0 } = decodeJwt(token);

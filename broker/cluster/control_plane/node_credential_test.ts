@@ -1,5 +1,4 @@
-// The broker's own token: renewed in time, replaced by hand, and never at the cost of the chain of
-// refresh tokens.
+// The broker's own token: renewal, manual replacement, and an unbroken chain of refresh tokens.
 
 import { createLog } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";
@@ -91,7 +90,7 @@ Deno.test("credential: it is renewed after two thirds of its life, again and aga
   assertEquals(counters.refreshes, { ok: 2, rejected: 0, unavailable: 0 });
 });
 
-Deno.test("credential: while nobody answers it is tried with longer and longer rests", async () => {
+Deno.test("credential: renewal backs off while the control plane is unreachable", async () => {
   const { state, asked, counters, runUntil } = world();
   state.answer = "away";
   await runUntil(780);
@@ -99,7 +98,7 @@ Deno.test("credential: while nobody answers it is tried with longer and longer r
   assertEquals(counters.refreshes.unavailable, 8);
 });
 
-Deno.test("credential: a refresh token that was refused is shown no more", async () => {
+Deno.test("credential: a rejected refresh token is not sent again", async () => {
   const { state, asked, credential } = world(tokenUntil(0));
   state.answer = "refused";
   assertEquals(await credential.renewIfDue(), false);
@@ -114,7 +113,7 @@ Deno.test("credential: a refresh token that was refused is shown no more", async
   assertEquals(asked.length, 2);
 });
 
-Deno.test("credential: a refusal names its cure, and silence is no refusal", async () => {
+Deno.test("credential: a refusal logs the remedy, and a timeout is not a refusal", async () => {
   const { state, lines, credential } = world(tokenUntil(0));
   for (const answer of ["away", "refused"] as const) {
     state.answer = answer;
@@ -126,7 +125,7 @@ Deno.test("credential: a refusal names its cure, and silence is no refusal", asy
   assertStringIncludes(refused!.hint!, "felix token exchange ID-TOKEN --save FILE");
 });
 
-Deno.test("credential: what a renewal brings is not used before it is kept", async () => {
+Deno.test("credential: a renewed token is not used before its refresh token is stored", async () => {
   const { state, asked, credential } = world(tokenUntil(0));
   state.isDiskFull = true;
   assertEquals(await credential.renewIfDue(), false);
@@ -138,7 +137,7 @@ Deno.test("credential: what a renewal brings is not used before it is kept", asy
   assertEquals([state.file, credential.expiresInSeconds()], ["r1\n", 900]);
 });
 
-Deno.test("credential: a token that is put in its place counts, unless it has expired", () => {
+Deno.test("credential: a replaced token is used, unless it has expired", () => {
   const { state, counters, credential } = world(tokenUntil(5));
   const [first, second] = [state.given!, tokenUntil(0)];
   assertEquals(credential.token(), first);
@@ -161,7 +160,7 @@ Deno.test("credential: clocks that differ by hours make no difference", async ()
   assertEquals(asked, ["600 r0 ok", "1200 r1 ok"]);
 });
 
-Deno.test("credential: a token without an end needs no renewal", async () => {
+Deno.test("credential: a token without expiry needs no renewal", async () => {
   const { asked, credential, runUntil } = world("opaque");
   await runUntil(100_000);
   assertEquals([asked, credential.expiresInSeconds()], [[], -1]);

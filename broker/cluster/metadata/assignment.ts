@@ -1,5 +1,5 @@
-// Shards and who serves them, as the control plane's API names them (spec/controlplane.md §3, §6).
-// Rule: only what a broker acts on is here; what else an answer holds is ignored.
+// Shard assignments as the control plane's API returns them (spec/controlplane.md §3, §6). Only the
+// fields that a broker uses are declared.
 
 /** One shard of a stream or cache. */
 export interface AssignmentKey {
@@ -11,24 +11,24 @@ export interface AssignmentKey {
   readonly kind: "stream" | "cache";
 }
 
-/** Who serves a shard. */
+/** The leader and replicas of a shard. */
 export interface Assignment extends AssignmentKey {
   readonly leader: string;
   readonly replicas: readonly string[];
   readonly generation: number;
   readonly state: "assigning" | "active" | "draining";
-  /** Who is to lead next. */
+  /** The destination of a move in progress. */
   readonly successor?: string;
-  /** The successor counts for no majority yet. */
+  /** The successor does not count towards a majority yet. */
   readonly successor_is_learner?: boolean;
   readonly joining?: string;
-  /** Nor does the one that joins. */
+  /** The joining replica does not count towards a majority yet. */
   readonly joining_is_learner?: boolean;
   /** The last generation whose records an operator gave up. */
   readonly abandoned_generation?: number;
   /** How a key picks its shard; absent: `modulo`. */
   readonly routing?: "modulo" | "jump_hash";
-  /** Which data directory holds a copy, by broker. */
+  /** The id of the data directory that holds each replica, by broker. */
   readonly stores?: Readonly<Record<string, string>>;
 }
 
@@ -41,7 +41,7 @@ export interface AssignmentChange {
   readonly assignment: Assignment | null;
 }
 
-/** One text per shard; names hold no `/`. */
+/** A unique string for a shard. Names contain no `/`. */
 export function shardText(key: AssignmentKey): string {
   return `${key.tenant_id}/${key.namespace}/${key.stream}/${key.shard}/${key.kind}`;
 }

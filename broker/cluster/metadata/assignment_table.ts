@@ -1,5 +1,5 @@
-// Which broker serves which shard, as far as this broker has heard (spec/controlplane.md §6,
-// §11.3). Rule: a shard's generation never goes back.
+// This broker's view of the shard assignments (spec/controlplane.md §6, §11.3). Rule: a shard's
+// generation never decreases.
 
 import type { Assignment, AssignmentChange, AssignmentKey } from "./assignment.ts";
 import { shardText } from "./assignment.ts";
@@ -7,9 +7,9 @@ import { checkPage } from "./feed_page.ts";
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 import type { FollowedTable } from "./follow_feed.ts";
 
-/** The assignments, and where in the feed they are from. */
+/** The assignments, and their position in the feed. */
 export class AssignmentTable implements FollowedTable<Assignment, AssignmentChange> {
-  /** Shards whose assignment is another one since this was last emptied, by their text. */
+  /** Shards whose assignment has changed, by `shardText`. The consumer deletes entries. */
   readonly changed: Map<string, AssignmentKey> = new Map();
   #held = new Map<string, Assignment>();
   #next: number | null = null;
@@ -23,7 +23,6 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
     return this.#held.size;
   }
 
-  /** Who serves a shard. */
   get(key: AssignmentKey): Assignment | undefined {
     return this.#held.get(shardText(key));
   }
@@ -34,9 +33,8 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
   }
 
   /**
-   * Replaces everything. A snapshot from before the known position is refused unless the feed
-   * itself said that it began anew (`isReset`): an instance that lags would take shards back in
-   * time.
+   * Replaces all assignments. A snapshot from before the known position is refused unless the feed
+   * was reset (`isReset`), because a lagging instance would revert assignments.
    */
   applySnapshot(snapshot: FeedSnapshot<Assignment>, isReset = false): boolean {
     if (!isReset && snapshot.next_seq < (this.#next ?? 0)) return false;
@@ -50,7 +48,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
     return true;
   }
 
-  /** Holds what was known before, which the next snapshot replaces whatever its position. */
+  /** Loads cached assignments. The next snapshot replaces them, whatever its position. */
   restore(items: readonly Assignment[]): void {
     this.applySnapshot({ items, next_seq: 0 }, true);
     this.#next = null;
@@ -63,7 +61,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
       const text = shardText(key);
       const before = this.#held.get(text)?.generation ?? 0;
       if (op === "unassigned" || assignment === null) {
-        // An entry without a record has no generation; the feed's order speaks for it.
+        // A removal has no generation, so the feed's order decides.
         if (!this.#held.delete(text)) continue;
       } else if (assignment.generation > before) this.#held.set(text, assignment);
       else continue;

@@ -1,4 +1,4 @@
-// What the table keeps of snapshots and changes, and when it asks to begin anew.
+// How the table applies snapshots and changes, and when it needs a new snapshot.
 
 import { assertEquals } from "@std/assert";
 import { AssignmentTable } from "./assignment_table.ts";
@@ -25,7 +25,7 @@ Deno.test("assignment table: changes apply by generation", () => {
   assertEquals([table.get(S)?.leader, table.next, changedIn(table)], ["b", 7, ["s"]]);
 });
 
-Deno.test("assignment table: a shard without a broker goes, and may come back", () => {
+Deno.test("assignment table: an unassigned shard is removed, and may come back", () => {
   const table = start();
   const gone = { seq: 5, op: "unassigned", key: S, assignment: null } as const;
   const again = assignmentOf("s", { generation: 9 });
@@ -35,7 +35,7 @@ Deno.test("assignment table: a shard without a broker goes, and may come back", 
   assertEquals(table.get(S), again);
 });
 
-Deno.test("assignment table: the signs that only a snapshot helps", () => {
+Deno.test("assignment table: a gap or a reset requires a snapshot", () => {
   assertEquals(new AssignmentTable().applyChanges({ items: [], next_seq: 0 }), "gap_in_history");
   const table = start();
   const page = { items: [changeOf(6, assignmentOf("s", { generation: 2 }))], next_seq: 7 };

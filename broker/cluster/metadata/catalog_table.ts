@@ -7,10 +7,13 @@ import type { FollowedTable } from "./follow_feed.ts";
 type Kind = "tenant" | "stream" | "cache" | "revocation";
 type Names = Readonly<Record<string, string>>;
 
-/** A change of a feed; the member named after the table holds the record, or `null`: it is gone. */
+/**
+ * A change in a feed. The member named after the table holds the record, or `null` if it was
+ * deleted.
+ */
 export interface CatalogChange {
   readonly seq: number;
-  /** What names the record; a tenant's is in the change itself. */
+  /** The record's key. A tenant's key is in the change itself. */
   readonly key?: Names;
 }
 
@@ -52,7 +55,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     return { before, now };
   }
 
-  /** Has the record of that name taken with the next change. */
+  /** Includes the named record in the next `takeChanged`. */
   touch(names: object): void {
     const name = this.#nameOf(names);
     if (!this.#touched.has(name)) this.#touched.set(name, this.#items.get(name));
@@ -66,7 +69,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   }
 
   /**
-   * What a snapshot does not have, or has anew, is not served any more. Nobody said that it was
+   * A record that the snapshot lacks or replaces is no longer served, but does not count as
    * deleted: the control plane may have lost its state.
    */
   applySnapshot({ items, next_seq }: FeedSnapshot<Item>, isReset = false): boolean {
@@ -78,7 +81,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     return true;
   }
 
-  /** Holds what was known before, which the next snapshot replaces whatever its position. */
+  /** Loads cached records. The next snapshot replaces them, whatever its position. */
   restore(items: readonly Item[]): void {
     this.applySnapshot({ items, next_seq: 0 }, true);
     this.#next = null;
@@ -105,7 +108,7 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
     this.#items.delete(name);
   }
 
-  /** Names hold no `/`. */
+  /** Names contain no `/`. */
   #nameOf(names: object): string {
     if (this.#kind === "revocation") return (names as Names)["id"]!;
     const { tenant_id, namespace, [this.#kind]: name } = names as Names;

@@ -1,4 +1,4 @@
-// What a broker takes for deleted: only what the feed says was deleted, for the files go with it.
+// Only a deletion in the feed counts as one, because it removes files.
 
 import { assertEquals } from "@std/assert";
 import { CatalogTable } from "./catalog_table.ts";
@@ -7,7 +7,7 @@ const key = { tenant_id: "t1", namespace: "ns", stream: "s" };
 const life = (incarnation: number) => ({ ...key, incarnation });
 const change = (seq: number, stream: object | null) => ({ seq, key, stream });
 
-Deno.test("catalog: a deletion in the feed deletes, also where the name is taken at once", () => {
+Deno.test("catalog: a deletion in the feed deletes, even if the name is reused at once", () => {
   const table = new CatalogTable("stream");
   table.applySnapshot({ items: [life(1)], next_seq: 0 });
   table.applyChanges({ items: [change(0, null), change(1, life(2))], next_seq: 2 });
@@ -15,7 +15,7 @@ Deno.test("catalog: a deletion in the feed deletes, also where the name is taken
   assertEquals([table.takeDeleted(), table.get(key)], [[], life(2)]);
 });
 
-Deno.test("catalog: another life in a snapshot deletes nothing", () => {
+Deno.test("catalog: another incarnation in a snapshot deletes nothing", () => {
   const table = new CatalogTable("stream");
   table.applySnapshot({ items: [life(1)], next_seq: 5 });
   table.applySnapshot({ items: [life(2)], next_seq: 0 }, true);

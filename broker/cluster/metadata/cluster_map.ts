@@ -1,5 +1,5 @@
-// What a broker knows of its cluster: what there is, who serves it, and where they are. Rule: it
-// only remembers and answers; who keeps it up to date is `ClusterMember`.
+// A broker's view of its cluster: streams, caches, assignments and broker addresses. It does no
+// I/O; `MetadataSync` updates it.
 
 import type { RetentionPolicy } from "@felix/storage";
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
@@ -20,7 +20,7 @@ import { AssignmentTable } from "./assignment_table.ts";
 import { CatalogTable } from "./catalog_table.ts";
 import { shardView } from "./shard_view.ts";
 
-/** A stream as the control plane lists it, as much of it as a broker goes by. */
+/** The fields that a broker uses of a stream in the control plane's catalog. */
 export interface ListedByControlPlane {
   readonly tenant_id: string;
   readonly namespace: string;
@@ -29,7 +29,7 @@ export interface ListedByControlPlane {
   readonly durable: boolean;
   readonly routing?: "modulo" | "jump_hash";
   readonly incarnation?: number;
-  /** Who acknowledges a write: its leader, or a majority of the copies. */
+  /** Who acknowledges a write: its leader, or a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
   readonly retention: {
     readonly max_age_seconds: number | null;
@@ -37,20 +37,20 @@ export interface ListedByControlPlane {
   };
 }
 
-/** A cache, likewise. */
+/** The fields that a broker uses of a cache in the control plane's catalog. */
 export interface CacheOfControlPlane {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly cache: string;
   readonly shards: number;
   readonly incarnation?: number;
-  /** Who acknowledges a write: its leader, or a majority of the copies. */
+  /** Who acknowledges a write: its leader, or a majority of the replicas. */
   readonly consistency?: "Leader" | "Quorum";
 }
 
 /** A broker of the cluster. */
 export interface KnownBroker extends BrokerAddress {
-  /** The control plane hears from it. */
+  /** Whether the control plane receives its heartbeats. */
   readonly isRoutable: boolean;
   /** Id of its data directory. */
   readonly store_id?: string;
@@ -66,30 +66,30 @@ export interface KnownBroker extends BrokerAddress {
 export interface ShardLeadership {
   readonly leader: string;
   readonly generation: number;
-  /** `null`: nobody has told lives apart. */
+  /** `null`: the stream or cache has no incarnation. */
   readonly incarnation: number | null;
 }
 
-/** Everything that is known, as it is kept for a start without the control plane. */
+/** The map as it is saved for a start without the control plane. */
 export interface SavedMap {
   readonly tenants: readonly { readonly tenant_id: string }[];
   readonly streams: readonly ListedByControlPlane[];
   readonly caches: readonly CacheOfControlPlane[];
   readonly assignments: readonly Assignment[];
   readonly brokers: readonly KnownBroker[];
-  /** Absent in what earlier releases kept. */
+  /** Absent in the files of earlier releases. */
   readonly features?: readonly string[];
   /** Ids of deleted credentials; absent in the files of earlier releases. */
   readonly revocations?: readonly string[];
 }
 
-/** Copies that this broker has of shards with several. */
+/** This broker's replicas of replicated shards. */
 export interface LocalReplicas {
-  /** Whether it has one, or had one and looks after the shard still. */
+  /** Whether the replication driver manages the shard here, even if it has since left the set. */
   has(shard: NamedShard): boolean;
   /** Whether the shard that it leads is ready for clients. */
   isServing(shard: NamedShard): boolean;
-  /** How its copy is; `null`: it has none. */
+  /** The status of the local replica; `null`: there is none. */
   inspect(shard: NamedShard): ReplicaStatus | null;
 }
 
@@ -100,35 +100,34 @@ export class ClusterMap implements ClusterView {
   readonly caches = new CatalogTable<CacheOfControlPlane>("cache");
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
-  /** `null`: this broker keeps no copies with others. */
+  /** `null`: this broker does not replicate. */
   copies: LocalReplicas | null = null;
   features: ReadonlySet<string> = new Set();
   isStale = false;
-  /** How long this broker counts itself a member yet, in milliseconds. */
+  /** The time left of this broker's lease, in milliseconds. */
   leaseMs: () => number = () => 0;
   #brokers = new Map<string, KnownBroker>();
   readonly #storeId: string | null;
-  /** The directory that this broker had in its life before; `undefined`: nobody has said yet. */
+  /**
+   * The data directory that this node id was registered with before; `undefined`: not known yet.
+   */
   #storeBefore: string | null | undefined;
 
   /**
-   * `self`: this broker, as clients are told. `storeId`: of its data directory; `null`: everything
-   * is in memory.
+   * `self`: this broker's advertised address. `storeId`: the id of its data directory; `null`:
+   * everything is in memory.
    */
   constructor(public self: BrokerAddress, storeId: string | null = null) {
     this.#storeId = storeId;
   }
 
-  /** Takes the list of brokers as it is now. */
+  /** Replaces the list of brokers. */
   setBrokers(brokers: readonly KnownBroker[]): void {
     this.#brokers = new Map(brokers.map((broker) => [broker.node_id, broker]));
     this.#storeBefore ??= this.#brokers.get(this.self.node_id)?.store_id ?? null;
   }
 
-  /**
-   * Shards that this broker is to serve and refuses: another directory than the one that it was
-   * started with holds their records.
-   */
+  /** Shards that are assigned to this broker, but whose records are in another data directory. */
   refused(): Assignment[] {
     return [...this.assignments.values()].filter((assignment) =>
       assignment.leader === this.self.node_id && !this.#holds(assignment)
@@ -140,12 +139,12 @@ export class ClusterMap implements ClusterView {
     const { kind, tenant_id, namespace, stream } = assignment;
     const isKept = kind === "cache" ||
       this.streams.get({ tenant_id, namespace, stream })?.durable === true;
-    // An assignment of an earlier release does not say it.
+    // Assignments of earlier releases name no data directory.
     const store = assignment.stores?.[this.self.node_id] ?? this.#storeBefore ?? this.#storeId;
     return !isKept || store === this.#storeId;
   }
 
-  /** The control plane is away: who was gone may be back, and nobody can tell. */
+  /** Treats every broker as reachable, for when the control plane cannot say which are. */
   trustAll(): void {
     this.setBrokers([...this.#brokers.values()].map((each) => ({ ...each, isRoutable: true })));
   }
@@ -161,14 +160,14 @@ export class ClusterMap implements ClusterView {
       this.#isReady(shard, assignment);
   }
 
-  /** A shard of several copies is served once a majority follows this one. */
+  /** A replicated shard is served once a majority follows this broker. */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
     if (this.replicasOf(shard) === null) return true;
     const isCopied = replicas.length > 0 || this.copies?.has(shard) === true;
     return !isCopied || this.copies?.isServing(shard) === true;
   }
 
-  /** Who leads a shard, since which change, and of which life of its stream or cache. */
+  /** The leader and generation of a shard, and the incarnation of its stream or cache. */
   leadershipOf(shard: NamedShard): ShardLeadership | null {
     const { leader, generation } = this.assignments.get(keyOf(shard)) ?? {};
     if (leader === undefined || generation === undefined) return null;
@@ -191,7 +190,7 @@ export class ClusterMap implements ClusterView {
     return own === undefined || region === own || bridged_from.includes(own);
   }
 
-  /** Who has the copies of a shard that is kept on disk; `null`: it is none, or nobody has it. */
+  /** The replica set of a durable shard; `null`: it is in memory, unknown or unassigned. */
   replicasOf({ kind, tenant, namespace, name, shard }: NamedShard): AssignedShard | null {
     const scope = { tenant_id: tenant, namespace };
     const stream = this.streams.get({ ...scope, stream: name });
@@ -206,7 +205,7 @@ export class ClusterMap implements ClusterView {
     return assignedShard(key, assignment, listed.consistency === "Quorum");
   }
 
-  /** What is kept of a stream, where it says so itself. */
+  /** The stream's own retention policy; empty if it has none. */
   retentionOf({ tenant, namespace, name }: Omit<NamedShard, "kind" | "shard">): RetentionPolicy {
     const listed = this.streams.get({ tenant_id: tenant, namespace, stream: name });
     return listed === undefined ? {} : retentionPolicy(listed.retention);
@@ -277,7 +276,7 @@ export class ClusterMap implements ClusterView {
     };
   }
 
-  /** Shards that wait for a majority from now on count as changed, though no assignment has. */
+  /** Marks shards that were raised to `Quorum` as changed, although their assignments are not. */
   #noteRaised(
     kind: AssignmentKey["kind"],
     name: string,
@@ -292,7 +291,9 @@ export class ClusterMap implements ClusterView {
     }
   }
 
-  /** What the catalog refused of `taken` comes again: in the next round if it is transient. */
+  /**
+   * Queues what the catalog refused for the next change, or for the next round if it is transient.
+   */
   putBack(taken: CatalogFile, refused: readonly RefusedChange[]): void {
     if (refused.some(({ isTransient }) => isTransient)) this.streams.changed = true;
     const names = new Set(refused.map(({ name }) => name));
@@ -317,7 +318,7 @@ export class ClusterMap implements ClusterView {
     };
   }
 
-  /** Knows what was known before, until the control plane says more. */
+  /** Loads a saved map, which counts as stale until the next sync. */
   restore({ tenants, streams, caches, assignments, brokers, features }: SavedMap): void {
     this.isStale = true;
     this.features = new Set(features);

@@ -1,5 +1,5 @@
-// What a page of a feed leads to (spec/controlplane.md §6). Rule: a feed that has a hole or has
-// begun anew is never applied: only a snapshot closes the hole.
+// Checks whether a page of a change feed can be applied (spec/controlplane.md §6). Rule: after a
+// gap or a reset, only a snapshot is applied.
 
 /** An answer of a snapshot route. */
 export interface FeedSnapshot<Item> {
@@ -13,10 +13,10 @@ export interface FeedChanges<Change extends { readonly seq: number }> {
   readonly next_seq: number;
 }
 
-/** Why the feed alone does not lead on: changes were evicted, or its numbering began anew. */
+/** Why a snapshot is needed: changes were evicted, or the feed's numbering was reset. */
 export type ResyncReason = "gap_in_history" | "sequence_reset";
 
-/** Where to go on after a page that was asked for with `since`; or why it must not be applied. */
+/** The position after a page that was requested with `since`, or why it must not be applied. */
 export function checkPage(
   since: number | null,
   { items, next_seq }: FeedChanges<{ readonly seq: number }>,
@@ -24,7 +24,8 @@ export function checkPage(
   const first = items[0]?.seq ?? next_seq;
   if (since === null || first > since) return "gap_in_history";
   if (next_seq < since) return "sequence_reset";
-  // A page does not say whether it was cut: the last entry is what counts, and the end is empty.
+  // A page does not say whether it is complete, so continue after its last entry until one is
+  // empty.
   const last = items.at(-1);
   return last === undefined
     ? { next: next_seq, hasMore: false }

@@ -1,9 +1,9 @@
-// Brings what is known of one feed up to date: changes from where it stands, or a snapshot where
-// they do not lead on (spec/controlplane.md §6, §11.2).
+// Brings a table up to date with one feed: by its changes, or by a snapshot if they do not continue
+// from the table's position (spec/controlplane.md §6, §11.2).
 
 import type { FeedChanges, FeedSnapshot, ResyncReason } from "./feed_page.ts";
 
-/** What a feed is kept in. */
+/** A table that mirrors a feed. */
 export interface FollowedTable<Item, Change extends { readonly seq: number }> {
   readonly next: number | null;
   /** `false`: the snapshot is older than what is known. */
@@ -16,8 +16,8 @@ export interface FollowedTable<Item, Change extends { readonly seq: number }> {
 export type Ask = <Answer>(path: string, waitMs?: number) => Promise<Answer>;
 
 /**
- * Follows the feed `name` to its head; waits up to `waitMs` for a change when there is none.
- * Answers why there had to be another snapshot, if there had to be one.
+ * Follows the feed `name` to its head, and waits up to `waitMs` if there is no change. Returns the
+ * reason if it had to resynchronize from a snapshot.
  */
 export async function followFeed<Item, Change extends { readonly seq: number }>(
   ask: Ask,
@@ -36,11 +36,11 @@ export async function followFeed<Item, Change extends { readonly seq: number }>(
       if (outcome.hasMore) continue;
       return fault;
     }
-    // Once a round: who answers like this again will hardly do better at once.
+    // Resynchronize at most once per round: an immediate retry would fail the same way.
     if (fault !== null) return fault;
     fault = outcome;
     const isReset = outcome === "sequence_reset";
-    // An instance that is behind waits until it knows as much as this broker does.
+    // With `min_seq`, a lagging instance waits until it has caught up with this broker.
     await snapshot(isReset ? "" : `?min_seq=${table.next}`, isReset);
   }
 }

@@ -1,5 +1,5 @@
-// A feed with random pages, evictions, resets and instances that lag: whoever follows it ends with
-// what it holds (spec/controlplane.md §17 test 3).
+// A feed with random pages, evictions, resets and lagging instances: a follower ends with the
+// feed's state (spec/controlplane.md §17 test 3).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -60,7 +60,7 @@ const step: fc.Arbitrary<Step> = fc.record({
   id: fc.integer({ min: 0, max: 4 }),
 });
 
-Deno.test("whoever follows a feed misses nothing", async () => {
+Deno.test("following a feed misses no change", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { maxLength: 40 }),
@@ -78,7 +78,7 @@ Deno.test("whoever follows a feed misses nothing", async () => {
           } else if (kind === "evict") server.evicted = Math.max(0, server.next - id);
           else if (kind === "follow") await followFeed(server.ask, "tenants", table, 0);
           else if (server.next > (table.next ?? 0) || server.next === 0) {
-            // A numbering that began anew shows only while it is behind what was known.
+            // A reset can only be detected while the new numbering is below the known position.
             continue;
           } else {
             server.changes = [];

@@ -1,10 +1,10 @@
-// What a broker remembers of its cluster for a start while the control plane is down: the map, and
-// the keys that verify tokens. Rule: it is a convenience: what cannot be read was never there, and
-// what cannot be written is remembered while the broker runs.
+// Caches the cluster map and the keys that verify tokens, for a start while the control plane is
+// down. It is best effort: an unreadable file counts as empty, and after a failed write the data
+// stays in memory.
 
 import type { SavedMap } from "./cluster_map.ts";
 
-/** An answer with keys, and when it came, in milliseconds since 1970. */
+/** A response with keys, and its Unix time in milliseconds. */
 interface SavedKeys {
   readonly text: string;
   readonly atMs: number;
@@ -18,24 +18,24 @@ interface Contents {
   readonly keys: Readonly<Record<string, SavedKeys>>;
 }
 
-/** Where it is kept. Neither call throws. */
+/** The cache's file. Neither method throws. */
 export interface MemoryFile {
   /** `null`: there is nothing yet. */
   read(): string | null;
-  /** Replaces it in one step. */
+  /** Replaces the file atomically. */
   write(text: string): void;
 }
 
-/** The memory of one broker. */
+/** The metadata cache of one broker. */
 export class ClusterMemory {
-  /** The map as it was last remembered. */
+  /** The map that the file held at the start. */
   readonly map: SavedMap | null;
   readonly #file: MemoryFile | null;
   readonly #keys: Map<string, SavedKeys>;
   #map: SavedMap | null;
   #keysWrittenMs = -Infinity;
 
-  /** Reads what is there. `null`: it remembers only while it runs. */
+  /** Reads the file. With `null`, nothing is persisted. */
   constructor(file: MemoryFile | null) {
     this.#file = file;
     const contents = parse(file?.read() ?? null);
@@ -43,18 +43,18 @@ export class ClusterMemory {
     this.#keys = new Map(Object.entries(contents.keys));
   }
 
-  /** Remembers the map. */
+  /** Saves the map. */
   keepMap(map: SavedMap): void {
     this.#map = map;
     this.#write();
   }
 
-  /** Keys that were answered for `path`. */
+  /** The cached keys for `path`. */
   keysOf(path: string): SavedKeys | undefined {
     return this.#keys.get(path);
   }
 
-  /** Remembers keys; changed ones are written at once. */
+  /** Caches keys. Changed keys are written at once. */
   keepKeys(path: string, keys: SavedKeys): void {
     const isNew = this.#keys.get(path)?.text !== keys.text;
     this.#keys.set(path, keys);
@@ -69,7 +69,7 @@ export class ClusterMemory {
   }
 }
 
-/** A file that a crash cut off is no JSON. */
+/** A file that a crash truncated is not valid JSON, and counts as empty. */
 function parse(text: string | null): Contents {
   const nothing = { map: null, keys: {} };
   if (text === null) return nothing;

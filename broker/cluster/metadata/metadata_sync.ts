@@ -1,5 +1,5 @@
-// Keeps a broker's map of its cluster up to date, and its catalog with it (spec/controlplane.md
-// §11.2, §11.3). Rule: while the control plane is away, everything stays as it was.
+// Synchronizes a broker's cluster map and catalog with the control plane (spec/controlplane.md
+// §11.2, §11.3). Rule: while the control plane is unreachable, nothing changes.
 
 import type { Logger } from "@felix/service";
 import { StorageError } from "@felix/storage";
@@ -14,16 +14,15 @@ import { ControlPlaneError } from "../control_plane/control_plane_client.ts";
 import { followFeed } from "./follow_feed.ts";
 import type { Ask, FollowedTable } from "./follow_feed.ts";
 
-/** What following needs. */
 export interface ClusterMemberOptions {
   readonly map: ClusterMap;
   readonly memory: ClusterMemory;
   readonly controlPlane: ControlPlane;
-  /** Milliseconds between two rounds without news. */
+  /** Milliseconds between two rounds when nothing changes. */
   readonly syncIntervalMs: number;
-  /** Hands the catalog what changed in the control plane's; answers what it refused. */
+  /** Applies catalog changes locally; returns those that were refused. */
   readonly apply: (file: CatalogFile) => Promise<readonly RefusedChange[]>;
-  /** Serves a shard from now on, or leaves it, as the map says. */
+  /** Starts or stops serving a shard, according to the map. */
   readonly place: (shard: CatalogShard) => Promise<void>;
   readonly log: Logger;
   /** Monotonic milliseconds. */
@@ -32,9 +31,9 @@ export interface ClusterMemberOptions {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
 }
 
-/** The map is written down this often at most. */
+/** Minimum interval between two saves of the map. */
 const SAVE_MS = 5000;
-/** Between two rounds: changes that come in a crowd are taken together. */
+/** Pause between two rounds, so that a burst of changes is applied together. */
 const REST_MS = 25;
 /** How long a request may take beyond the time that it is asked to wait. */
 const TIMEOUT_MS = 5000;
@@ -63,7 +62,7 @@ export class ClusterMember {
   #isUnsaved = false;
   #savedMs = -Infinity;
   #isUnreachable = false;
-  /** Shards that were refused when that was last said. */
+  /** The number of refused shards that was last logged. */
   #refused = 0;
   /** Keys of shards that could not be opened. */
   readonly #unopened = new Set<string>();
@@ -73,8 +72,8 @@ export class ClusterMember {
   }
 
   /**
-   * Learns what there is and what this broker serves, from the control plane or, when that does not
-   * answer, from the last time. Resolves when it knows, or when `signal` is aborted.
+   * Loads the metadata from the control plane or, if that is unreachable, from the cache. Resolves
+   * once it is loaded, or when `signal` is aborted.
    */
   async start(signal: AbortSignal): Promise<void> {
     const { map, memory, log, sleep, syncIntervalMs } = this.#options;
@@ -102,7 +101,7 @@ export class ClusterMember {
     if (this.#isUnsaved) this.#save();
   }
 
-  /** One look at everything; answers whether the control plane answered. */
+  /** Synchronizes every feed once; returns whether the control plane responded. */
   async #round(waitMs: number, signal: AbortSignal): Promise<boolean> {
     const { map, controlPlane, log } = this.#options;
     const ask: Ask = (path, waiting = 0) =>
@@ -120,7 +119,7 @@ export class ClusterMember {
     try {
       await follow("shard-assignments", map.assignments, waitMs);
       map.setBrokers(await listBrokers(ask));
-      // Last, so that whoever finds a new stream also finds who serves it.
+      // After the assignments, so that a new stream is never known without its leader.
       await follow("tenants", map.tenants);
       await follow("streams", map.streams);
       await follow("caches", map.caches);
@@ -166,14 +165,14 @@ export class ClusterMember {
       this.#isUnsaved = true;
       try {
         await place({ kind, tenant, namespace, name, shard });
-        // A later change of the same shard has its turn in the next round.
+        // A later change of the same shard is applied in the next round.
         if (assignments.changed.get(key) === assignment) assignments.changed.delete(key);
         if (this.#unopened.delete(key)) {
           log.info("shard opened after an earlier failure", { shard: key });
         }
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
-        // It is tried again in every round, but damage does not go away by itself.
+        // Other errors are retried in every round, but corruption does not heal by itself.
         if (error.code === "corruption") assignments.changed.delete(key);
         if (this.#unopened.has(key)) continue;
         this.#unopened.add(key);
@@ -182,7 +181,7 @@ export class ClusterMember {
     }
   }
 
-  /** Says so when another directory holds what this broker is to serve, and when that is over. */
+  /** Logs when shards are refused because another data directory holds them, and when that ends. */
   #reportRefused(): void {
     const refused = this.#options.map.refused();
     if (refused.length === this.#refused) return;

@@ -1,4 +1,4 @@
-// Following the control plane: what there is and who serves it, and what is left when it is away.
+// Metadata sync: the catalog and assignments, also while the control plane is unreachable.
 
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
@@ -150,7 +150,7 @@ Deno.test("member: a refused stream is tried again with each change", async () =
   assertEquals(applied, [["s"], ["s", "a"], ["s", "b"], ["s"], ["c"]]);
 });
 
-Deno.test("member: what a later snapshot lacks, or has in another life, is replaced", async () => {
+Deno.test("member: what a later snapshot lacks, or has in another incarnation, is replaced", async () => {
   const { start, state } = world();
   state.answers["streams"] = ["gone", "anew", "same"].map(inMemory);
   const { map, catalog } = await start();
@@ -164,7 +164,7 @@ Deno.test("member: what a later snapshot lacks, or has in another life, is repla
   assertEquals((await catalog.apply(map.takeCatalog())).removed, ["cache t1/ns/c"]);
 });
 
-Deno.test("member: without the control plane it serves what it was told last", async () => {
+Deno.test("member: without the control plane it serves from cached metadata", async () => {
   const { start, state } = world();
   state.isUnreachable = true;
   assertEquals((await start()).isStopped(), true, "it waits when it knows nothing");
@@ -183,7 +183,7 @@ Deno.test("member: it knows the enabled features before it has registered again"
   for (const _restart of [1, 2]) assertEquals([...(await start()).map.features], ["deno_jobs"]);
 });
 
-Deno.test("member: a broker that was gone counts as reachable once nobody can tell", async () => {
+Deno.test("member: every broker counts as reachable while the control plane is not", async () => {
   const { start, state } = world();
   state.nodes = [node("me"), node("other", false)];
   const { map, follow } = await start();
@@ -235,7 +235,7 @@ Deno.test("member: what another data directory holds is refused until that is ba
   assertEquals(await refused("disk 2"), [true, 0, "served"], "there is nothing on disk of it");
 });
 
-Deno.test("member: the shards of a stream that is raised to Quorum are placed anew", async () => {
+Deno.test("member: the shards of a stream that is raised to Quorum are placed again", async () => {
   const { start, change } = world();
   const { placed, follow } = await start();
   for (const expected of [[shard(0), shard(1)], []]) {

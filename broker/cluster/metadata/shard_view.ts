@@ -1,5 +1,5 @@
-// What a member of a cluster tells an operator of a shard (spec/wire.md §4.11). Pure. Rule: there
-// is a `reason` exactly when the assignment or the copy keeps this broker from serving it.
+// Describes a shard for an operator (spec/wire.md §4.11). Pure. Rule: there is a `reason` exactly
+// when the assignment or the replica prevents this broker from serving the shard.
 
 import type { ShardReplica, ShardView } from "@felix/wire";
 import type { ReplicaStatus } from "../../replication/mod.ts";
@@ -12,9 +12,9 @@ export interface KnownShard {
   /** Whether its records are in the data directory that the broker has. */
   readonly isHeld: boolean;
   readonly isServed: boolean;
-  /** `null`: the broker keeps no copy with others. */
+  /** `null`: this broker has no replica of it. */
   readonly copy: ReplicaStatus | null;
-  /** How long the broker counts itself a member yet; 0: it does not. */
+  /** The time left of the broker's lease; 0: it has lapsed. */
   readonly leaseMs: number;
 }
 
@@ -56,7 +56,7 @@ function roleOf(known: KnownShard): Partial<ShardView> {
   if (phase === "fencing" && copy?.lead && leaseMs === 0) {
     return { role, phase: "active", reason: "lease_lapsed" };
   }
-  // A cache is read between the fence and its first request.
+  // An active leader that does not serve yet is still loading a cache.
   const reason = phase === "active" ? "opening" : phase;
   return { role, phase: reason, reason };
 }

@@ -1,4 +1,4 @@
-// An assignment for tests, by what matters to them, and a stream whose copies are counted.
+// Assignments and a `Quorum` stream for tests.
 
 import type { Assignment, AssignmentChange } from "../metadata/assignment.ts";
 

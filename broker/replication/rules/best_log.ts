@@ -1,11 +1,12 @@
-// Which log a new leader goes on from (spec/replication.md §9.2). Pure. Rule: the newest generation
-// wins, then the longest log; a longer log of an older generation may be what nobody acknowledged.
+// Chooses the log that a new leader continues (spec/replication.md §9.2). Pure. Rule: the newest
+// generation wins, then the longest log; a longer log of an older generation may end in
+// unacknowledged records.
 
 import { majorityOf } from "./high_watermark.ts";
 
 /** Where a log ends. */
 export interface LogEnd {
-  /** The generation that wrote its last record; 0 for an empty log, `null`: nobody knows. */
+  /** The generation of its last record; 0 for an empty log, `null` if its history is damaged. */
   readonly lastGeneration: number | null;
   /** Offset of the next record. */
   readonly end: number;
@@ -22,8 +23,9 @@ export function furthest<Log extends LogEnd>(logs: readonly Log[]): Log | undefi
 }
 
 /**
- * Whether the furthest may lack what a log without a generation holds for a majority: one that has
- * just begun anew, or a damaged one in an even set, which may just have lost the other holder.
+ * Whether the furthest log may lack committed records. The evidence is a log without a generation
+ * that reaches further: one that was just reset, or a damaged one without which there is no
+ * majority.
  */
 export function isShort(logs: readonly LogEnd[], majority: number): boolean {
   const reached = furthest(logs)?.end ?? 0;
@@ -39,9 +41,9 @@ function isAhead(one: LogEnd, other: LogEnd): boolean {
 
 /** How many replicas have to answer before one can lead. */
 export interface Needed {
-  /** Promises: a majority, so that no older leader can acknowledge anything any more. */
+  /** Accepted fences: a majority, so that no older leader can commit any more. */
   readonly promises: number;
-  /** Logs that can be compared: one at least of every majority that may have acknowledged. */
+  /** Comparable logs: enough to overlap every majority that may have acknowledged a write. */
   readonly logs: number;
 }
 

@@ -1,8 +1,8 @@
-// What a follower makes of a batch before and after it has compared it with its own log
-// (spec/replication.md §7.1). Pure. Rule: what an older generation wrote and is not known to be the
-// leader's is compared before anything behind it is kept, and may be cut; nothing else is.
+// Decides what a follower does with a batch (spec/replication.md §7.1). Pure. Rule: records of an
+// older generation that are not known to match the leader's are compared before anything is
+// appended after them, and only those may be truncated.
 
-/** What a follower has of a log. */
+/** The state of a follower's log. */
 export interface HeldLog {
   /** The oldest offset that is held. */
   readonly base: number;
@@ -18,12 +18,12 @@ export interface HeldLog {
 
 /** What to do with a batch. */
 export type BatchVerdict =
-  /** It cannot be compared: the leader goes on at `expected`. */
+  /** The batch does not connect to the log: the leader must continue at `expected`. */
   | { readonly kind: "gap"; readonly expected: number }
   /** The records from `from` to before `to` are held: compare them, then append the rest. */
   | { readonly kind: "compare"; readonly from: number; readonly to: number };
 
-/** Judges a batch of the records from `first` to before `end`, of which there is one at least. */
+/** Checks a non-empty batch of the records in [first, end). */
 export function checkBatch(
   held: HeldLog,
   generation: number,
@@ -41,26 +41,26 @@ export function checkBatch(
 }
 
 /**
- * What a difference means. `cut`: the own records from there on were never acknowledged.
- * `below_commit`: the leader contradicts what is committed.
+ * What a difference means. `cut`: the local records from there on were never acknowledged.
+ * `below_commit`: the leader contradicts a committed record.
  */
 export type Difference = "cut" | "conflict" | "below_commit";
 
-/** Judges the first offset at which a leader's record is not the one that is held. */
+/** Classifies the first offset at which the leader's record differs from the local one. */
 export function checkDifference(held: HeldLog, generation: number, offset: number): Difference {
   const { commit, newest, verified } = held;
   if (offset < commit) return "below_commit";
   return newest < generation && offset >= verified ? "cut" : "conflict";
 }
 
-/** What a follower does when its leader asks it to begin anew. */
+/** What a follower does when its leader requests a rebuild. */
 export type RebuildVerdict =
-  /** Nothing is left that must stay: the log begins at `base`. */
+  /** No committed record has to stay: the log is reset to `base`. */
   | { readonly kind: "reset"; readonly base: number }
   /** What is committed stays, and is compared from `next` on. */
   | { readonly kind: "keep"; readonly cut: number; readonly next: number };
 
-/** Judges a rebuild of a log that begins at `base` on its leader (spec/replication.md §7.3). */
+/** Decides a rebuild, where the leader's log begins at `base` (spec/replication.md §7.3). */
 export function checkRebuild(held: HeldLog, base: number): RebuildVerdict {
   const from = Math.max(held.base, base);
   const kept = Math.min(held.commit, held.tail);

@@ -1,21 +1,21 @@
-// Whether a replica listens to a broker at all (spec/replication.md §7). Pure. Rule: the newest
-// assignment that this broker knows says who leads; another one may only fence and fetch ahead of
-// it, because this broker may hear of the new leader late, or be cut off from the control plane.
+// Decides whether a replica accepts requests from a broker (spec/replication.md §7). Pure. Rule:
+// the newest known assignment names the leader. A sender with a newer generation may only fence and
+// fetch, which lets an election succeed while this broker is cut off from the control plane.
 
 import { refusal } from "../messages.ts";
 import type { Leadership, LogRequest, ReplicationRefusal } from "../messages.ts";
 
-/** Who has a shard, as the control plane assigned it. */
+/** The replicas of a shard, as the control plane assigned them. */
 export interface ReplicaSet {
   readonly generation: number;
   readonly leader: string;
-  /** The others that hold a copy. */
+  /** The replicas other than the leader. */
   readonly followers: readonly string[];
-  /** Those among them that still copy, and count for no majority. */
+  /** Followers that are still catching up, and do not count towards a majority. */
   readonly learners: readonly string[];
   /** Whether a majority acknowledges its writes. */
   readonly isQuorum: boolean;
-  /** The leader is to stop: what is written is shipped, nothing more is taken. */
+  /** The leader is handing over: it ships what it has, and accepts no more writes. */
   readonly isDraining: boolean;
 }
 
@@ -31,8 +31,9 @@ export function checkSender(
   { node, generation }: Leadership,
   kind: LogRequest["kind"],
 ): ReplicationRefusal | null {
-  // The two hear of a changed set at different times, and writes do not wait for that. Not so with
-  // a learner: at another generation it may be counted for a copy that it has lost, or gives up.
+  // Leader and follower learn of a changed set at different times, and writes must not wait for
+  // that. A learner is excluded: another generation might count it for records that it has lost or
+  // is about to drop.
   const isVoter = set?.followers.includes(self) && !set.learners.includes(self);
   if (isVoter && set?.leader === node) return null;
   if (set === null || generation > set.generation) {
@@ -42,7 +43,7 @@ export function checkSender(
       : refusal("stale_route", "this broker does not have the assignment yet");
   }
   if (generation < set.generation) {
-    // Its own next assignment is on its way to the leader: it is late, not replaced.
+    // The leader has not received its own next assignment yet: it is late, not replaced.
     if (set.leader === node) {
       return refusal("stale_route", "the sender leads at a newer generation");
     }

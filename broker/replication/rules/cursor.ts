@@ -3,20 +3,20 @@
 
 import type { LogRequest, ReplicationRefusal } from "../messages.ts";
 
-/** Why a follower is sent nothing any more. */
+/** Why replication to a follower has stopped. */
 export type Halt =
-  /** It holds something else where both hold a record. */
+  /** Its records differ from the leader's at the same offset. */
   | "diverged"
   /** Its log ends before the leader's begins. */
   | "needs_bootstrap"
-  /** It obeys a newer leader. */
+  /** It has accepted a newer leader. */
   | "fenced";
 
 /** A follower as its leader sees it. */
 export interface Cursor {
   /** What to send next. */
   readonly next: number;
-  /** Up to where it holds the leader's log, as it said. */
+  /** The offset below which it has confirmed the leader's log. */
   readonly confirmed: number;
   readonly halted: Halt | null;
 }
@@ -32,15 +32,12 @@ export function afterStored(cursor: Cursor, durable: number, end: number): Curso
   return { ...cursor, next: held, confirmed: held };
 }
 
-/** After the follower moved its empty log to where the leader's begins, or spans that already. */
+/** After the follower reset its empty log to the leader's base, or found that it covers it. */
 export function afterBootstrap(cursor: Cursor, durable: number): Cursor {
   return { ...cursor, next: durable };
 }
 
-/**
- * After a request was refused; the same cursor when that changes nothing: another attempt may fare
- * better.
- */
+/** After a refusal. Returns the same cursor if the request should simply be retried. */
 export function afterRefusal(
   cursor: Cursor,
   asked: LogRequest["kind"],

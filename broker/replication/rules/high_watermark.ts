@@ -1,14 +1,14 @@
-// Up to where a majority holds the log (spec/replication.md §8.2). Pure. Rule: a leader counts what
-// others wrote only together with a record of its own generation, or a later leader that lacks that
-// record could still replace them (Raft §5.4.2).
+// Computes the high watermark (spec/replication.md §8.2). Pure. Rule: records of earlier
+// generations commit only together with one of the leader's own, or a later leader could still
+// replace them (Raft §5.4.2).
 
 /** What the voters hold. */
 export interface HeldByVoters {
-  /** Up to where each voter has said, at this generation, that it holds the log. */
+  /** The offset that each voter has confirmed at this generation. */
   readonly confirmed: readonly number[];
-  /** Voters, those included of which nothing is known. */
+  /** The number of voters, including those that have confirmed nothing. */
   readonly voters: number;
-  /** Where the leader's own generation begins; `Infinity`: it has not. */
+  /** Where the leader's own generation begins; `Infinity`: it has not begun. */
   readonly start: number;
 }
 
@@ -17,7 +17,7 @@ export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** One past the last record that is kept whoever leads next; 0 when there is none. */
+/** One past the last record that every future leader will have; 0 when there is none. */
 export function highWatermark({ confirmed, voters, start }: HeldByVoters): number {
   const needed = majorityOf(voters);
   if (confirmed.length < needed) return 0;

@@ -8,21 +8,21 @@ Deno.test("a majority is more than half", () => {
   assertEquals([1, 2, 3, 4, 5].map(majorityOf), [1, 2, 2, 3, 3]);
 });
 
-Deno.test("the mark is what enough voters hold, those that said nothing counted", () => {
+Deno.test("the high watermark is what a majority holds, counting silent voters", () => {
   const voters = 3;
   assertEquals(highWatermark({ confirmed: [9, 4, 7], voters, start: 0 }), 7);
   assertEquals(highWatermark({ confirmed: [9], voters, start: 0 }), 0);
   assertEquals(highWatermark({ confirmed: [9], voters: 1, start: 0 }), 9);
 });
 
-Deno.test("what others wrote counts with a record of the leader, as in figure 8 [FE6]", () => {
+Deno.test("earlier generations commit only with a record of the leader, as in figure 8 [FE6]", () => {
   // The record at 5 came from an older generation: a later leader may still replace it.
   const held = { voters: 5, start: 6 };
   assertEquals(highWatermark({ ...held, confirmed: [6, 6, 6] }), 0);
   assertEquals(highWatermark({ ...held, confirmed: [7, 7, 7] }), 7);
 });
 
-Deno.test("whatever they hold, a majority holds everything below the mark", () => {
+Deno.test("a majority always holds everything below the high watermark", () => {
   const positions = fc.array(fc.nat(20), { minLength: 1, maxLength: 7 });
   fc.assert(fc.property(positions, fc.nat(3), fc.nat(20), (confirmed, silent, start) => {
     const voters = confirmed.length + silent;

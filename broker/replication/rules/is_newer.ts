@@ -1,6 +1,6 @@
-// Which of two words about a shard's copies counts (spec/replication.md §9.1). Pure. Rule: a shard
-// that is raised to `Quorum` gets no new generation for it, and waits for a majority at once; one
-// that is lowered keeps its promise until its generation ends.
+// Orders two replica sets of a shard (spec/replication.md §9.1). Pure. Rule: a raise to `Quorum`
+// applies at once, without a new generation; a shard that is lowered stays `Quorum` until its
+// generation ends.
 
 import type { ReplicaSet } from "./check_sender.ts";
 

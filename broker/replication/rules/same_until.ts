@@ -1,6 +1,6 @@
-// Up to where two logs are the same, by who wrote them (spec/replication.md §7.1). Pure. Rule: one
-// leader wrote a generation, each record at one offset and once; so two logs that hold a record of
-// one generation at one offset are the same up to there (the log matching property of Raft §5.3).
+// Finds the common prefix of two logs from their generation histories (spec/replication.md §7.1).
+// Pure. A generation has one leader, which writes each offset once. So two logs with the same
+// generation at an offset are equal up to it (log matching, Raft §5.3).
 
 import type { Epoch } from "@felix/storage";
 

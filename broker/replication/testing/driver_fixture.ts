@@ -123,14 +123,14 @@ export class TestDrivers {
     this.#drivers.delete(self);
   }
 
-  /** Tells every broker who has the shard, and waits for what comes of it. */
+  /** Gives every broker the assignment, and waits until it is applied. */
   async assign(assignment: Partial<AssignedCopies>, shard = SHARD): Promise<void> {
     const assigned = assignedShard(shard, assignmentOf(assignment), this.isQuorum);
     for (const broker of this.#drivers.values()) void broker.assign(assigned);
     await settled();
   }
 
-  /** Everything that waits for a time has its turn. */
+  /** Fires every pending timer. */
   async elapse(): Promise<void> {
     for (const run of this.#later.splice(0)) run();
     await settled();

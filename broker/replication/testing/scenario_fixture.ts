@@ -34,7 +34,7 @@ export class Scenario {
       case "leads":
         return await this.#lead({ node: name, generation: Number(rest[0]) }, rest.slice(1));
       default: {
-        // `b 5 fence a`: b, leader of generation 5, asks a for its promise.
+        // `b 5 fence a`: b, leader of generation 5, fences a.
         const sender = { node: name, generation: Number(word) };
         const [kind, to, at = "0"] = rest as [string, string, string?];
         const answer = await this.#ask(sender, kind, to, Number(at));
