@@ -1,5 +1,5 @@
-// A shard whose records are kept by more than its log: acks, readers and duplicates wait for the
-// committer's word (spec/semantics.md §3.3, spec/replication.md §8.3, §8.5).
+// A shard with a quorum committer: acks, readers and duplicates wait for the commit
+// (spec/semantics.md §3.3, spec/replication.md §8.3, §8.5).
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";
@@ -13,7 +13,7 @@ import { StreamRegistry } from "./stream/stream_registry.ts";
 const SCOPE = { tenant: "acme", namespace: "main", stream: "orders" };
 const KEY = { tenant: "acme", namespace: "main", name: "orders", shard: 0 };
 
-/** Keeps what the test says. */
+/** Commits when the test says so. */
 class TestCommitter implements QuorumCommitter {
   within = <Result>(work: Promise<Result>) => work;
   readonly isQuorum = true;
@@ -91,7 +91,7 @@ async function open() {
   return { committer, log, shard, outcomes, publish, pipeline };
 }
 
-Deno.test("nothing is acknowledged or read before it is kept", async () => {
+Deno.test("nothing is acknowledged or read before it is committed", async () => {
   const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -107,7 +107,7 @@ Deno.test("nothing is acknowledged or read before it is kept", async () => {
   assertEquals([outcomes.length, drain(subscriber)], [2, ["1:b"]]);
 });
 
-Deno.test("a batch that is sent again is answered when the original is kept", async () => {
+Deno.test("a resent batch is answered when the original is committed", async () => {
   const { committer, outcomes, publish } = await open();
   publish("a", 0n);
   publish("a", 0n);
@@ -119,7 +119,7 @@ Deno.test("a batch that is sent again is answered when the original is kept", as
   assertEquals(outcomes, [written, written]);
 });
 
-Deno.test("who loses the shard says that nobody knows, and shows nobody the records", async () => {
+Deno.test("after a lost leadership the outcome is unknown, and readers do not see the records", async () => {
   const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -142,7 +142,7 @@ Deno.test("a write that fails with an earlier one ignores its own timeout", asyn
   assertEquals(outcomes, Array(2).fill({ kind: "unknown", code: "leadership_lost" }));
 });
 
-Deno.test("a record that is kept late is shown late, and was no success", async () => {
+Deno.test("a record that commits after its timeout is delivered, but was not acknowledged", async () => {
   const { committer, shard, outcomes, publish, pipeline } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -158,9 +158,9 @@ Deno.test("a record that is kept late is shown late, and was no success", async 
   assertEquals([outcomes.length, drain(subscriber)], [1, ["0:a"]]);
 });
 
-Deno.test("while nothing can be kept, nothing is written, and what waits is refused", async () => {
+Deno.test("while the shard is stalled nothing is written, and queued publishes are refused", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
-  // One more than may be on their way waits in its queue.
+  // One more than may be in flight waits in the queue.
   for (let at = 0; at < 33; at++) publish(`${at}`);
   await settled();
   assertEquals([log.tail, outcomes], [32, []]);
@@ -177,7 +177,7 @@ Deno.test("while nothing can be kept, nothing is written, and what waits is refu
   assertEquals([outcomes.length, shard.tail], [35, 33]);
 });
 
-Deno.test("a shard that gets copies is served on, and another one says what is kept", async () => {
+Deno.test("a shard that gains replicas stays served, with a new committer", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   shard.log!.setCommitter(log);
   publish("a");

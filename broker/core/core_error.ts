@@ -1,5 +1,5 @@
-// The errors of the broker core: one class, one stable code per failure that a caller may meet, and
-// the assertion that holds the invariants of README.md in production as well as in tests.
+// The errors of the broker core, and the assertion that enforces the invariants of README.md, also
+// in production.
 
 /** What went wrong. */
 export type CoreErrorCode =
@@ -12,7 +12,7 @@ export type CoreErrorCode =
 export class CoreError extends Error {
   override readonly name = "CoreError";
 
-  /** `code` is stable; `message` is for people. */
+  /** `code` is stable; `message` is human-readable. */
   constructor(readonly code: CoreErrorCode, message: string) {
     super(message);
   }

@@ -1,5 +1,5 @@
-// A first-in first-out queue in a circular array: no element moves but when the array grows, and a
-// queue that has held nothing yet holds no array. Its size is bounded by whoever pushes.
+// A FIFO queue in a circular array. Elements move only when the array grows, and an unused queue
+// allocates none. The caller bounds its size.
 
 const FIRST_CAPACITY = 4;
 
@@ -20,7 +20,7 @@ export class Ring<T> {
     return this.#length === 0 ? undefined : this.#slots[this.#head];
   }
 
-  /** The element `index` places behind the front; `undefined` past the end. */
+  /** The element `index` places after the front; `undefined` past the end. */
   at(index: number): T | undefined {
     if (index < 0 || index >= this.#length) return undefined;
     return this.#slots[(this.#head + index) & this.#mask];

@@ -107,7 +107,7 @@ Deno.test("ST6: drop_old discards the new envelope and counts it as emulated", (
   assertEquals([counters.dropped, counters.dropOldEmulated], [2, 2]);
 });
 
-Deno.test("ST13: a subscribe at the tail is live only, one behind it is in the future", () => {
+Deno.test("ST13: a subscribe at the tail is live only, one after it is in the future", () => {
   const shard = newShard();
   for (let at = 0; at < 10; at++) shard.append([batchOf(`${at}`)]);
   const subscriber = subscribed(shard, { offset: 10 });
@@ -322,7 +322,7 @@ Deno.test("ST33: a durable stream is refused without durable storage", () => {
   assertEquals(registry.list(), []);
 });
 
-Deno.test("ST34: durability never changes; a removed stream can be made anew", () => {
+Deno.test("ST34: durability never changes; a removed stream can be created again", () => {
   const registry = new StreamRegistry();
   const stream = registry.register({ ...durable, durable: false });
   stream.shards[0]!.append([batchOf("x")]);

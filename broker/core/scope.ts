@@ -3,7 +3,7 @@
 
 import { CoreError } from "./core_error.ts";
 
-/** Largest width of a stream or cache (spec/controlplane.md §2). */
+/** Maximum shard count of a stream or cache (spec/controlplane.md §2). */
 export const MAX_SHARDS = 1024;
 
 /** A map key that no other scope has: the lengths in it keep the names apart. */
@@ -17,7 +17,7 @@ export function checkScope(tenant: string, namespace: string, name: string): voi
   throw new CoreError("invalid_definition", "tenant, namespace and name must not be empty");
 }
 
-/** Refuses a width outside 1 to `MAX_SHARDS` (`invalid_definition`). */
+/** Refuses a shard count outside 1 to `MAX_SHARDS` (`invalid_definition`). */
 export function checkShards(shards: number): void {
   if (Number.isInteger(shards) && shards >= 1 && shards <= MAX_SHARDS) return;
   throw new CoreError(

@@ -32,7 +32,7 @@ export class Slab {
 
 const TRANSIENT = new Slab();
 
-/** Zeroed memory for bytes that are soon dropped: a view that is kept pins its whole slab. */
+/** Zeroed memory for short-lived bytes: a view that is retained pins its whole slab. */
 export function transientBytes(bytes: number): Uint8Array<ArrayBuffer> {
   return TRANSIENT.allocate(bytes);
 }

@@ -1,6 +1,5 @@
-// The caches of one broker: found like streams, of a width in shards, each in the one memory that
-// they share or on logs of its own. A cache and a stream may share a name; they know nothing of
-// each other.
+// The caches of one broker, by name. A cache's shards are either in the shared cache memory or on
+// their own logs. A cache and a stream with the same name are unrelated.
 
 import type { LogCommitter, SegmentLog } from "@felix/storage";
 import { CacheMemory, CacheStore } from "./cache_store.ts";
@@ -9,47 +8,49 @@ import type { ServedCache, ServedCounters } from "./replicated_cache.ts";
 import { CoreError } from "../core_error.ts";
 import { checkScope, checkShards, scopeKey } from "../scope.ts";
 
-/** What a cache is declared to be (spec/semantics.md §6). */
+/** The definition of a cache (spec/semantics.md §6). */
 export interface CacheDefinition {
   readonly tenant: string;
   readonly namespace: string;
   readonly cache: string;
-  /** Width, 1 to 1024. */
+  /** Shard count, 1 to 1024. */
   readonly shards: number;
-  /** Tells it from others that had its name before; absent: a catalog file lists it. */
+  /**
+   * Distinguishes it from earlier caches of the same name; absent if it comes from a catalog file.
+   */
   readonly incarnation?: number;
 }
 
-/** A log that this broker leads, and who says what is kept of it. */
+/** A log that this broker leads, with its committers. */
 export interface LedLog {
   readonly log: SegmentLog;
   readonly committer: LogCommitter;
   readonly lead: Pick<QuorumCommitter, "isStalled" | "within" | "confirm">;
 }
 
-/** The logs of a shard of which other brokers have copies. */
+/** The logs of a replicated cache shard. */
 export interface LedCache {
   readonly cache: LedLog;
   readonly counters: LedLog;
-  /** Whether this broker leads both still. */
+  /** Whether this broker still leads both. */
   readonly isLed: () => boolean;
 }
 
-/** One shard of a cache that is kept on logs. */
+/** One shard of a durable cache. */
 export interface CacheOnLogs {
-  /** What requests go to; `null`: another broker serves it. */
+  /** The target of requests; `null`: another broker serves the shard. */
   readonly served: ServedCache | null;
   /** Bytes of its current values and open counters while it is served; absent: unknown. */
   readonly storedBytes?: number;
-  /** Its counters, opened when they are first wanted. @throws {StorageError} */
+  /** Its counters, opened on first use. @throws {StorageError} */
   counters(): Promise<ServedCounters>;
-  /** Serves it, alone. @throws {StorageError} */
+  /** Serves it without replication. @throws {StorageError} */
   take(): Promise<void>;
-  /** Serves it as its leader, if it is that still when all is read. @throws {StorageError} */
+  /** Loads it, and serves it if this broker still leads by then. @throws {StorageError} */
   lead(led: LedCache): Promise<void>;
-  /** Reads what its leader has written, as far as that is committed. */
+  /** Applies the committed records of its leader. */
   follow(cache: SegmentLog, counters: SegmentLog): void;
-  /** Nothing is written to one of its logs until the answer is called. */
+  /** Stops writes to one of its logs until the result is called. */
   pause(log: "cache" | "counters"): () => void;
   /** Ends watches and compactions; with `isLeft` the logs are closed as well. */
   leave(isLeft: boolean): Promise<void>;
@@ -57,7 +58,7 @@ export interface CacheOnLogs {
 
 /** A registered cache. */
 export class Cache {
-  /** Its shards by index; none when it is on logs. */
+  /** Its in-memory shards by index; empty if it is durable. */
   readonly shards: CacheStore[] = [];
   /** `false` once removed. */
   active = true;
@@ -76,7 +77,7 @@ export class CacheRegistry {
   /** The memory of all of them. */
   readonly memory: CacheMemory;
   readonly #caches = new Map<string, Cache>();
-  /** Where the next sweep goes on: cache and shard in the order of registration. */
+  /** The position of the next sweep: cache and shard, in order of registration. */
   #sweepCache = 0;
   #sweepShard = 0;
 
@@ -86,10 +87,9 @@ export class CacheRegistry {
   }
 
   /**
-   * Registers a cache, or answers the one that already has this very definition. `logs`: where it
-   * is kept; without them it is in memory.
-   *
-   * @throws {CoreError} `invalid_definition`, or `definition_changed` for another width.
+   * Registers a cache, or returns the existing one with the same definition. Without `logs` it is
+   * in memory.
+   * @throws {CoreError} `invalid_definition`, or `definition_changed` for another shard count
    */
   register(definition: CacheDefinition, logs: readonly CacheOnLogs[] | null = null): Cache {
     const { tenant, namespace, cache: name, shards } = definition;
@@ -110,7 +110,7 @@ export class CacheRegistry {
     return cache;
   }
 
-  /** Removes a cache and its entries and answers it; `undefined` if there is none. */
+  /** Removes a cache with its entries, and returns it; `undefined` if there is none. */
   remove(tenant: string, namespace: string, cache: string): Cache | undefined {
     const key = scopeKey(tenant, namespace, cache);
     const removed = this.#caches.get(key);
@@ -131,17 +131,14 @@ export class CacheRegistry {
     return [...this.#caches.values()];
   }
 
-  /** Ends up to `maxEntries` entries of every shard on a log whose time has passed. */
+  /** Removes up to `maxEntries` expired entries from every durable shard. */
   sweepLogs(wallMs: number, maxEntries: number): void {
     for (const { logs } of this.#caches.values()) {
       for (const { served } of logs ?? []) served?.sweep(wallMs, maxEntries);
     }
   }
 
-  /**
-   * Sweeps one shard in memory a call, each in its turn: up to `maxEntries`. Answers how many it
-   * removed.
-   */
+  /** Sweeps up to `maxEntries` of the next in-memory shard; returns how many it removed. */
   sweep(wallMs: number, maxEntries: number): number {
     const caches = this.list();
     const cache = caches[this.#sweepCache];

@@ -6,7 +6,7 @@ import { CoreError } from "../core_error.ts";
 
 const definition = { tenant: "acme", namespace: "main", cache: "users", shards: 2 };
 
-Deno.test("the same definition answers the same cache; another width is refused", () => {
+Deno.test("the same definition returns the same cache; another shard count is refused", () => {
   const registry = new CacheRegistry({ budgetBytes: 10_000 });
   const cache = registry.register(definition);
   assertStrictEquals(registry.register({ ...definition }), cache);

@@ -1,7 +1,6 @@
-// The entries of one cache shard in memory: last write wins, expiry is absolute and looked at on
-// every read (spec/semantics.md §6.1, §6.2). All shards of a broker share one `CacheMemory`, which
-// is never exceeded (B11): the entry used least recently, in whichever shard, makes room for a new
-// one.
+// The entries of one cache shard in memory: last write wins, and expiry is checked on every read
+// (spec/semantics.md §6.1, §6.2). All shards of a broker share one `CacheMemory`, which is never
+// exceeded (B11): the least recently used entry of any shard is evicted.
 
 import { HeldValues, KeyTable, MAX_SLAB_VALUE_BYTES } from "@felix/storage";
 import type { CacheCondition, KeyRange } from "@felix/storage";
@@ -16,9 +15,9 @@ const COLUMNS = 3;
 
 /** The memory of all caches of one broker. */
 export class CacheMemory {
-  /** Entries that made room for others. */
+  /** Entries that were evicted. */
   evicted = 0;
-  /** Entries removed because their time had passed. */
+  /** Entries that were removed because they had expired. */
   expired = 0;
   /** The values of all entries, in their order of use; for `CacheStore`. */
   readonly held: HeldValues = new HeldValues();
@@ -51,7 +50,7 @@ export class CacheMemory {
 export class CacheStore {
   readonly #memory: CacheMemory;
   readonly #table: KeyTable;
-  /** The row at which the next sweep goes on. */
+  /** The row at which the next sweep continues. */
   #sweepRow = 0;
   /** Entries that expire; without any a sweep has nothing to do. */
   #mortal = 0;
@@ -65,7 +64,7 @@ export class CacheStore {
     this.#table = new KeyTable(COLUMNS, memory.held, (row) => this.#forget(row));
   }
 
-  /** Entries held, expired ones that nobody has met yet included. */
+  /** The number of entries, including expired ones that have not been removed yet. */
   get size(): number {
     return this.#table.size;
   }
@@ -79,16 +78,15 @@ export class CacheStore {
     }
   }
 
-  /** Bytes that they cost. */
+  /** Bytes charged for its entries. */
   get bytes(): number {
     return this.#bytes;
   }
 
   /**
-   * Stores a copy of `value`. `ttlMs`: life in milliseconds, 0 = it has passed at once, `null` = no
-   * end; it replaces the one that the key had. `wallMs`: milliseconds since the Unix epoch.
-   *
-   * @throws {CacheLimitError} when the entry can never fit; what the key had stays.
+   * Stores a copy of `value`. `ttlMs` replaces the key's TTL: 0 expires at once, `null` never.
+   * `wallMs`: milliseconds since the Unix epoch.
+   * @throws {CacheLimitError} the entry can never fit; the key is unchanged
    */
   put(key: string, value: Uint8Array, ttlMs: number | null, wallMs: number): void {
     const expiresAtMs = ttlMs === null ? 0 : Math.max(1, wallMs + ttlMs);
@@ -123,7 +121,7 @@ export class CacheStore {
     return this.versionOf(key, wallMs) === (condition === "absent" ? null : condition.version);
   }
 
-  /** Removes the key. Answers the value it had; `null` if it was missing or expired. */
+  /** Removes the key and returns its value; `null` if it was missing or expired. */
   delete(key: string, wallMs: number): Uint8Array | null {
     const row = this.#findLive(key, wallMs);
     if (row === -1) return null;
@@ -132,7 +130,7 @@ export class CacheStore {
     return value;
   }
 
-  /** Looks at up to `maxEntries` entries, going round. Answers how many expired ones it removed. */
+  /** Checks the next `maxEntries` entries; returns how many expired ones it removed. */
   sweep(wallMs: number, maxEntries: number): number {
     let removed = 0;
     for (let looked = 0; looked < maxEntries && this.#mortal > 0; looked++) {
@@ -149,7 +147,7 @@ export class CacheStore {
     return removed;
   }
 
-  /** Removes everything: the cache is gone. */
+  /** Removes every entry. */
   clear(): void {
     this.#table.clear();
     this.#sweepRow = this.#mortal = this.#bytes = 0;
@@ -160,7 +158,7 @@ export class CacheStore {
     const table = this.#table;
     const memory = this.#memory;
     const bytes = costOf(key, value);
-    // The key's own old value makes room first, but only once it is sure that the new one fits.
+    // Drop the key's old value only once the new one is sure to fit.
     if (bytes > memory.budgetBytes) memory.makeRoom(bytes);
     if (known !== -1) table.drop(known);
     memory.makeRoom(bytes);
@@ -173,7 +171,7 @@ export class CacheStore {
     return row;
   }
 
-  /** The row of a key; -1 if it is missing, or expired and hereby removed. */
+  /** The row of a key; -1 if it is missing or expired. An expired entry is removed. */
   #findLive(key: string, wallMs: number): number {
     const row = this.#table.find(key);
     if (row === -1 || !this.#isExpired(row, wallMs)) return row;

@@ -24,7 +24,7 @@ Deno.test("a put copies its value, also over one of the same length", () => {
   assertEquals([store.size, store.bytes], [1, ENTRY_OVERHEAD_BYTES + 2 + 1]);
 });
 
-Deno.test("empty keys and values are legal; ttl 0 has passed at once", () => {
+Deno.test("empty keys and values are legal; a TTL of 0 expires at once", () => {
   const store = new CacheStore(new CacheMemory(10_000));
   store.put("", valueOf(), null, T0);
   assertEquals(store.get("", T0), valueOf());
@@ -45,7 +45,7 @@ Deno.test("an entry that can never fit is refused by name and leaves the key as 
   assertEquals([memory.bytes, memory.evicted], [memory.budgetBytes, 0]);
 });
 
-Deno.test("the entry used least recently makes room, in whichever store it is", () => {
+Deno.test("the least recently used entry is evicted, from any store", () => {
   const each = ENTRY_OVERHEAD_BYTES + 2 + 1;
   const memory = new CacheMemory(3 * each);
   const [first, second] = [new CacheStore(memory), new CacheStore(memory)];
@@ -144,7 +144,7 @@ Deno.test("B11: two stores of one memory behave as a bounded map in order of use
       } else if (each.kind === "sweep") {
         const removed = stores[each.store]!.sweep(nowMs, each.entries);
         assert(removed <= each.entries);
-        // Which expired entry it meets is its own affair; the model keeps those that are left.
+        // The store may remove any expired entry; the model retains those that are left.
         const { entries } = model;
         const expired = entries.filter(({ store, expiresAtMs }) =>
           store === each.store && expiresAtMs !== 0 && expiresAtMs <= nowMs

@@ -1,6 +1,6 @@
-// A shard of a cache, and its counters, of which other brokers have copies, as requests use them
-// (spec/replication.md §8.3, §9.2). Rules: what is written is answered when it is kept on enough of
-// them, or not in time; what is read is told only once it is sure that nobody else led meanwhile.
+// A replicated cache shard and its counters, as requests use them (spec/replication.md §8.3, §9.2).
+// Rules: a write is answered when it is committed or has timed out; a read is answered only after
+// the leadership has been confirmed.
 
 import { StorageError } from "@felix/storage";
 import type { CacheCondition, CacheLog, CounterLog } from "@felix/storage";
@@ -49,7 +49,6 @@ async function read<Result>(quorum: Quorum, work: Promise<Result>): Promise<Resu
 
 /** The values of a shard; for its methods see `CacheLog`. */
 export class ReplicatedCache {
-  /** `log` is led here. */
   constructor(readonly log: CacheLog, readonly quorum: Quorum) {}
 
   /** Which leader generation wrote which records. */
@@ -87,7 +86,7 @@ export class ReplicatedCache {
     return write(this.quorum, () => this.log.deleteIf(key, version, nowMs), isApplied);
   }
 
-  /** Changes are told when they are kept. */
+  /** Watchers receive changes once they are committed. */
   watch(filter: KeyFilter, start: WatchStart, budgetBytes: number): WatchResult {
     return this.log.watch(filter, start, budgetBytes);
   }
@@ -97,12 +96,11 @@ export class ReplicatedCache {
   }
 }
 
-/** The values of a shard that is served, with copies or without. */
+/** The values of a served shard, replicated or not. */
 export type ServedCache = CacheLog | ReplicatedCache;
 
 /** Its counters; see `CounterLog`. */
 export class ReplicatedCounters {
-  /** `log` is led here. */
   constructor(readonly log: CounterLog, readonly quorum: Quorum) {}
 
   add(key: string, delta: bigint): Promise<bigint | null> {

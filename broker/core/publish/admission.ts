@@ -1,6 +1,6 @@
-// Whether there is room for one more publish: bytes of its connection, bytes of the process, a slot
-// of its tenant, in this order (spec/semantics.md §3, stages 6 and 7). Those that wait are let in
-// first come first served, and nobody overtakes a publish that waits for the same room.
+// Admission control: a publish needs bytes of its connection, bytes of the process and a slot of
+// its tenant, in this order (spec/semantics.md §3, stages 6 and 7). Waiting publishes are admitted
+// in FIFO order, and none overtakes another that waits for the same budget.
 
 import { invariant } from "../core_error.ts";
 import type { FairQueue } from "./fair_queue.ts";
@@ -8,7 +8,7 @@ import type { ConnectionBudget } from "./publish_job.ts";
 import { WAITING } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** Whether there is room, or which room is missing. */
+/** `room` if a publish is admitted, otherwise the budget that is exhausted. */
 export type Room = "room" | "connection_bytes" | "process_bytes" | "queue";
 
 /** The budgets of one pipeline and the publishes that wait for them. */
@@ -17,11 +17,11 @@ export class Admission {
   usedBytes = 0;
   /** Publishes waiting for room. */
   waiting = 0;
-  /** Room has been freed since waiting publishes were last looked at. */
+  /** Whether capacity has been freed since the waiting publishes were last checked. */
   freed = false;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #limitBytes: number;
-  /** In order of arrival; those no longer `WAITING` are skipped and dropped at the next look. */
+  /** In order of arrival. Those no longer `WAITING` are dropped by the next `admitWaiting`. */
   #waiters: QueuedPublish[] = [];
   #waitingForProcessBytes = 0;
 
@@ -49,7 +49,7 @@ export class Admission {
     return "room";
   }
 
-  /** Charges bytes that wait elsewhere than in the queue, if there is room and nobody waits. */
+  /** Charges bytes that are held outside the queue, if they fit and no publish is waiting. */
   charge(budget: ConnectionBudget, bytes: number): boolean {
     const connectionBytes = Math.min(bytes, budget.limitBytes);
     const processBytes = Math.min(bytes, this.#limitBytes);
@@ -74,7 +74,7 @@ export class Admission {
     invariant(budget.used >= 0 && this.usedBytes >= 0, "B9: a budget is given back once");
   }
 
-  /** Lets `publish` wait for the room that was missing. */
+  /** Makes `publish` wait for the exhausted budget. */
   wait(publish: QueuedPublish, missing: Room): void {
     publish.state = WAITING;
     this.#waiters.push(publish);
@@ -82,7 +82,7 @@ export class Admission {
     this.#note(publish, missing);
   }
 
-  /** Ends the wait of `publish` without letting it in; the room it stood in front of is free. */
+  /** Ends the wait of `publish` without admitting it, which may unblock those after it. */
   giveUp(publish: QueuedPublish): void {
     invariant(publish.state === WAITING, "B10: only what waits gives up");
     this.waiting--;
@@ -94,7 +94,7 @@ export class Admission {
     return this.#waiters.filter((each) => each.state === WAITING && each.job.budget === budget);
   }
 
-  /** Lets in those that have room now, oldest first; `admit` queues each. Answers how many. */
+  /** Admits the waiting publishes that fit now, oldest first, through `admit`. Returns how many. */
   letIn(admit: (publish: QueuedPublish) => void): number {
     if (!this.freed) return 0;
     this.freed = false;
@@ -122,7 +122,7 @@ export class Admission {
     return admitted;
   }
 
-  /** Remembers what a waiting publish waits for, so that nobody overtakes it there. */
+  /** Records which budget a publish waits for, so that later ones cannot overtake it. */
   #note(publish: QueuedPublish, missing: Room): void {
     if (missing === "connection_bytes") publish.job.budget.waiting++;
     else if (missing === "process_bytes") this.#waitingForProcessBytes++;

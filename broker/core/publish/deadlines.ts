@@ -1,10 +1,10 @@
-// The publishes that must be answered in time. The earliest deadline is kept as a lower bound, so
-// that a shell can arm one timer with it: a look before anything is due costs nothing but the look.
+// The deadlines of pending publishes. A lower bound of the earliest is maintained, so that the
+// caller needs one timer, and a check before that time costs nothing.
 
 import { DONE } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
-/** Deadlines that are past use are swept once they outnumber twice what is pending. */
+/** Entries of settled publishes are swept once the list has doubled, plus this many. */
 const SLACK = 64;
 
 /** Acked publishes that outlived the turn that brought them. */

@@ -14,7 +14,7 @@ export interface QueuedJob {
   readonly cost: number;
 }
 
-/** Where a lane stands. */
+/** The states of a lane. */
 const IDLE = 0; // no jobs
 const READY = 1; // has jobs and stands in its tenant's list
 const BUSY = 2; // somebody holds it
@@ -25,13 +25,13 @@ export class Lane<Job extends QueuedJob> {
   /** Made by `FairQueue.lane`. */
   constructor(readonly tenant: TenantQueue<Job>) {}
 
-  /** Its jobs; the queue's own. */
+  /** Its jobs; only `FairQueue` changes them. */
   readonly jobs: Ring<Job> = new Ring<Job>();
-  /** Its standing; the queue's own. */
+  /** Its state; only `FairQueue` changes it. */
   state: 0 | 1 | 2 | 3 = IDLE;
 }
 
-/** What the queue keeps per tenant; to others a handle. */
+/** The queue's state for one tenant; opaque to other code. */
 export class TenantQueue<Job extends QueuedJob> {
   /** Ready lanes, next one first. */
   readonly ready: Ring<Lane<Job>> = new Ring<Lane<Job>>();
@@ -41,7 +41,7 @@ export class TenantQueue<Job extends QueuedJob> {
   deficit = 0;
   /** It has had its quantum in this turn. */
   granted = false;
-  /** Jobs that wait for a slot outside the queue; the pipeline's own. */
+  /** Jobs that wait for a slot outside the queue; maintained by `Admission`. */
   waiting = 0;
 
   /** Made by `FairQueue.lane`. */
@@ -105,14 +105,14 @@ export class FairQueue<Job extends QueuedJob> {
     return null;
   }
 
-  /** Takes the first job of the lane that `next` answered; the lane is busy until `complete`. */
+  /** Takes the first job of the lane that `next` returned; the lane is busy until `complete`. */
   take(lane: Lane<Job>): Job {
     this.#leaveReady(lane);
     lane.state = BUSY;
     return this.#shift(lane);
   }
 
-  /** The job behind the one taken from a busy lane. */
+  /** The next job of a busy lane. */
   behind(lane: Lane<Job>): Job | undefined {
     return lane.jobs.front;
   }
@@ -131,14 +131,14 @@ export class FairQueue<Job extends QueuedJob> {
     else this.#endTurnIfIdle(lane.tenant);
   }
 
-  /** Sets aside the lane that `next` answered: its jobs cannot run before `unpark`. */
+  /** Parks the lane that `next` returned: its jobs cannot run before `unpark`. */
   park(lane: Lane<Job>): void {
     this.#leaveReady(lane);
     lane.state = PARKED;
     this.#endTurnIfIdle(lane.tenant);
   }
 
-  /** Lets a parked lane's jobs run again. Answers whether it was parked. */
+  /** Lets a parked lane's jobs run again. Returns whether it was parked. */
   unpark(lane: Lane<Job>): boolean {
     if (lane.state !== PARKED) return false;
     this.#ready(lane);
@@ -156,9 +156,9 @@ export class FairQueue<Job extends QueuedJob> {
   }
 
   /**
-   * Lists a lane at the back of its tenant's. A tenant that had no ready lane comes to the back of
-   * the rotation, but one whose turn was cut short only because its lane was held goes on with that
-   * turn: else a tenant with one lane would get one job a turn, however small.
+   * Appends a lane to its tenant's ready list. A tenant that had no ready lane joins the back of
+   * the rotation, unless its turn was interrupted only because its lane was busy. Otherwise a
+   * tenant with one lane would get one job per turn, however small.
    */
   #ready(lane: Lane<Job>): void {
     const { tenant } = lane;

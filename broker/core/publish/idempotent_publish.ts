@@ -1,7 +1,6 @@
-// A numbered batch of an idempotent producer meets its shard (spec/semantics.md §5.1): the table
-// decides, and what it lets in is appended in the same turn, so nothing comes between. Rules: a
-// duplicate is answered only when the original is kept (B13); the table learns of a batch from its
-// append and from nothing else, so a failed one changes nothing.
+// Checks and appends the batch of an idempotent producer, in one turn (spec/semantics.md §5.1).
+// Rules: a duplicate is answered only when the original is committed (B13); the producer table is
+// updated only by the append, so a failed append changes nothing.
 
 import type { BatchTag } from "@felix/storage";
 import { markedRecords } from "../stream/stored_records.ts";
@@ -12,7 +11,7 @@ import { blocksFrom, RECORD_PREFIX_BYTES, recordsAt, skipRecords } from "../stre
 import type { RecordBatch } from "../stream/record_batch.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
-/** Whose batch it is and which one. */
+/** The producer and sequence number of a batch. */
 export interface ProducerStamp {
   /** u64. */
   readonly producerId: bigint;
@@ -21,9 +20,9 @@ export interface ProducerStamp {
 }
 
 /**
- * Appends a batch of a record or more, unless the shard's table says otherwise. Only while
- * `mayAppend()`. `null`: the next append may be made; else when the promise resolves, which does
- * not reject.
+ * Appends a non-empty batch if the shard's producer table admits it. Requires `mayAppend()`.
+ * Returns `null` if the next append may follow at once, otherwise a promise for that, which never
+ * rejects.
  */
 export function publishOnce(
   shard: StreamShard,
@@ -89,7 +88,7 @@ function append(
   try {
     shard.append([rest]);
   } finally {
-    // Once sequences are taken the records exist, whatever failed behind that.
+    // Once offsets are taken the records exist, even if something failed afterwards.
     if (shard.tail !== offset) {
       const records = markedRecords(recordsAt(rest.body, 0, rest.count), part);
       records.forEach((record, at) => shard.producers.observe(offset + at, record));

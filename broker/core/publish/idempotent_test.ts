@@ -146,7 +146,7 @@ Deno.test("ID10: of a batch half in the log the missing part is appended", async
   assertEquals(await again.send(7, 2, "too far"), "sequence_gap 1");
 });
 
-Deno.test("ID10: what follows half a batch makes it one that is not held", async () => {
+Deno.test("ID10: a partial batch that other records follow no longer counts as stored", async () => {
   const first = await durable();
   const tag = { producerId: 7n, sequence: 0n, length: 2 };
   await first.log!.append([{ payload: new TextEncoder().encode("half"), tag }]);
@@ -184,7 +184,7 @@ Deno.test("a duplicate waits for the flush of the original", async () => {
   assertEquals(await Promise.all(outcomes), ["at 0", "at 0", "sequence_reused at 0"]);
 });
 
-Deno.test("a failed flush leaves the batch as appended: its duplicate is unsure too", async () => {
+Deno.test("after a failed fsync, the outcome of the batch's duplicate is unknown too", async () => {
   const { disk, queue, run, send } = await durable();
   assertEquals(await send(7, 0, "kept"), "at 0");
   disk.fail({ operation: "sync", code: "io" });

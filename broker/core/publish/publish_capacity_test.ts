@@ -1,4 +1,4 @@
-// Room for a publish: which is missing, who waits for it and how long (B9).
+// Admission of publishes: which budget is exhausted, which publishes wait, and how long (B9).
 
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -35,7 +35,7 @@ Deno.test("a burst larger than the queue is no backlog while its shard takes it"
   assertEquals(counters.ingressDropped + counters.queueFull + counters.connBytesFull, 0);
 });
 
-Deno.test("which room is missing is counted, and per tenant what became of the publish", () => {
+Deno.test("the exhausted budget is counted, and the outcome per tenant", () => {
   const settings = {
     queueDepth: 2,
     executors: 2,
@@ -86,7 +86,7 @@ Deno.test("a publish larger than a whole budget runs alone", () => {
   assertEquals([budget.used, pipeline.queuedBytes, pipeline.admission.waiting], [0, 0, 0]);
 });
 
-Deno.test("nobody overtakes a publish that waits for the same room", () => {
+Deno.test("no publish overtakes one that waits for the same budget", () => {
   const { pipeline, budget } = newPipeline({ connectionInflightBytes: 100 });
   const registry = new StreamRegistry();
   const [held, free] = [streamIn(registry, "held"), streamIn(registry, "free")];
@@ -107,7 +107,7 @@ Deno.test("nobody overtakes a publish that waits for the same room", () => {
   assertEquals(results([waits, behind]), ["overloaded", "overloaded"]);
 });
 
-Deno.test("nobody overtakes a large publish that waits for bytes of the process", () => {
+Deno.test("no publish overtakes a large one that waits for bytes of the process", () => {
   const { pipeline, budget } = newPipeline({ inflightBytes: 100 });
   const registry = new StreamRegistry();
   const [held, free] = ["held", "free"].map((name) => streamIn(registry, name).shards[0]!);
@@ -121,7 +121,7 @@ Deno.test("nobody overtakes a large publish that waits for bytes of the process"
   assertEquals([large.admissions, small.admissions, small.result], [1, 1, "written 0"]);
 });
 
-Deno.test("nobody overtakes a publish that waits for a slot of its tenant", () => {
+Deno.test("no publish overtakes one that waits for a slot of its tenant", () => {
   const { pipeline, budget } = newPipeline({ queueDepth: 1, executors: 2 });
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -133,7 +133,7 @@ Deno.test("nobody overtakes a publish that waits for a slot of its tenant", () =
   assertEquals(results([first!, waits!, late!]), ["written 1", "written 2", "written 3"]);
 });
 
-Deno.test("a publish that gives up lets those behind it in", () => {
+Deno.test("a publish that gives up unblocks later ones", () => {
   const { pipeline, budget } = newPipeline({ connectionInflightBytes: 100 });
   const registry = new StreamRegistry();
   const [held, free] = [

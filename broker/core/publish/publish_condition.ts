@@ -1,5 +1,5 @@
-// Batches that are appended only if something holds (spec/semantics.md §5). Rule: it is
-// judged in the turn of the append, so that nothing comes between.
+// Conditional appends (spec/semantics.md §5). Rule: the condition is checked in the turn of the
+// append, so that no other write comes between.
 
 import { decodeCommitEvent } from "@felix/storage";
 import { answerWhenCommitted } from "./sequence_check.ts";
@@ -13,20 +13,20 @@ import type { AppendDone } from "../stream/shard_log.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 
 /**
- * A write to a durable shard that begins at offset `expected`, or does not happen. The batch of a
- * commit or a trim is the one payload of such a record; `before` is `expected` at most.
+ * A write to a durable shard that must begin at offset `expected`. For a commit or a trim, the
+ * batch is that record's single payload. `before` is at most `expected`.
  */
 export type LogCondition =
   | { readonly kind: "batch"; readonly expected: number }
   | { readonly kind: "commit"; readonly expected: number | null }
   | { readonly kind: "trim"; readonly expected: number; readonly before: number };
 
-/** What has to hold: the next number of a producer, or the offset. */
+/** The condition of a publish: a producer's next sequence number, or an offset. */
 export type PublishCondition = ProducerStamp | LogCondition;
 
 /**
- * Appends a batch of a record or more if `condition` holds. Only while `mayAppend()`. `null`: the
- * next append may be made; else when the promise resolves, which does not reject.
+ * Appends a non-empty batch if `condition` holds. Requires `mayAppend()`. Returns `null` if the
+ * next append may follow at once, otherwise a promise for that, which never rejects.
  */
 export function publishUnder(
   shard: StreamShard,

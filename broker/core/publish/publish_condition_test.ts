@@ -9,7 +9,7 @@ import type { PublishOutcome } from "./publish_job.ts";
 const written = (offset: number): PublishOutcome => ({ kind: "written", offset, durable: true });
 const refused = (tail: number): PublishOutcome => ({ kind: "offset_refused", tail });
 
-Deno.test("a batch is written where it was to begin, or not at all", async () => {
+Deno.test("a batch is written at its expected offset, or not at all", async () => {
   const { shard, publish, publishAt } = await durableWorld();
   const subscriber = subscribed(shard);
   assertEquals(await publishAt(1, "early"), refused(0));
@@ -37,7 +37,7 @@ Deno.test("of many that expect the same offset one is written", async () => {
   }
 });
 
-Deno.test("a refusal waits until what it speaks of is kept", async () => {
+Deno.test("a refusal waits until the records that caused it are committed", async () => {
   const { disk, publish, publishAt } = await durableWorld();
   let release = () => {};
   disk.beforeSync = () => new Promise((resolve) => release = resolve);
@@ -51,7 +51,7 @@ Deno.test("a refusal waits until what it speaks of is kept", async () => {
   assertEquals([await first, await second], [written(0), refused(1)]);
 });
 
-Deno.test("the begin of a leadership takes an offset like any record", async () => {
+Deno.test("a generation start takes an offset like any record", async () => {
   const { log, shard, publish, publishAt } = await durableWorld();
   await publish("a");
   shard.log!.pause();

@@ -18,7 +18,7 @@ export interface QueueFullRow {
 export class PublishCounters {
   /** Unacked publishes shed. */
   ingressDropped = 0;
-  /** Acked publishes refused for want of room. */
+  /** Acked publishes that were refused for lack of capacity. */
   ingressRejected = 0;
   /** Publishes that had to wait for room. */
   ingressWaited = 0;
@@ -30,7 +30,7 @@ export class PublishCounters {
   connBytesFull = 0;
   /** Publishes that were waiting when their connection ended. */
   backpressureCancelled = 0;
-  /** Appends or callbacks that threw; the lane went on. */
+  /** Appends or callbacks that threw; the lane continued. */
   workerRestarts = 0;
   /** Appends by the number of publishes in them (index 1 to 64); named as its metric is. */
   readonly claimJobs: Float64Array = new Float64Array(MAX_APPEND_JOBS + 1);
@@ -43,7 +43,7 @@ export class PublishCounters {
     this.#maxTenants = maxTenants;
   }
 
-  /** Counts one publish that found no room and was not kept waiting. */
+  /** Counts one publish that was refused or shed for lack of capacity. */
   full(tenant: string, acked: boolean): void {
     const row = this.#row(tenant);
     if (acked) {

@@ -21,11 +21,11 @@ export type PublishOutcome =
   | { readonly kind: "refused"; readonly code: "not_found" }
   /** Nothing was appended: another broker serves the shard. */
   | { readonly kind: "refused"; readonly code: "not_served" }
-  /** Nothing was appended: too few copies of the shard answer. */
+  /** Nothing was appended: too few replicas respond, or the shard is moving. */
   | { readonly kind: "refused"; readonly code: "stalled" | "moving" }
   /** Nothing was appended: a producer's batch whose number does not fit. */
   | SequenceRefusal
-  /** Nothing was appended: the batch would not begin where it was to. */
+  /** Nothing was appended: the expected offset did not match, or the trim is not allowed. */
   | OffsetRefusal
   | TrimRefusal
   /** An unacked publish was dropped; nothing was appended. */
@@ -37,7 +37,7 @@ export type PublishOutcome =
   }
   /** The append failed; nothing was appended. */
   | { readonly kind: "failed"; readonly code: "internal"; readonly message: string }
-  /** The log refused it, and nothing was appended, or `unsure`: its flush failed. */
+  /** The log refused it and nothing was appended; or, with `unsure`, its fsync failed. */
   | {
     readonly kind: "failed";
     readonly code: "storage";
@@ -55,9 +55,9 @@ export interface PublishJob {
   readonly batch: RecordBatch;
   /** Budget of the connection that it came on. */
   readonly budget: ConnectionBudget;
-  /** What has to hold for the batch, which is not empty then; `null`: nothing. */
+  /** The condition of the batch, which must not be empty then; `null`: none. */
   readonly condition?: PublishCondition | null;
-  /** Somebody waits for the outcome. */
+  /** Whether the client waits for the outcome. */
   readonly acked: boolean;
   /** Whether it was acknowledged on enqueue, so that it can no longer be refused. */
   readonly settled?: boolean;
@@ -71,7 +71,7 @@ export interface PublishJob {
 export class ConnectionBudget {
   /** Bytes charged now. */
   used = 0;
-  /** Jobs of this connection that wait for its bytes; the pipeline's own. */
+  /** Jobs of this connection that wait for its bytes; maintained by `Admission`. */
   waiting = 0;
   /** The connection is gone. */
   closed = false;
@@ -88,7 +88,7 @@ export interface PipelineSettings {
   readonly queueDepth: number;
   /** Bytes queued or being processed in the whole process. */
   readonly inflightBytes: number;
-  /** The same of one connection. */
+  /** Bytes queued or being processed for one connection. */
   readonly connectionInflightBytes: number;
   /** Unacked publishes wait for room instead of being shed. */
   readonly ingressWait: boolean;

@@ -1,5 +1,5 @@
-// The outcomes of a publish that say the same every time, and what a publisher is told of a failed
-// log. They are shared and frozen: a refusal under load costs no memory.
+// The constant outcomes of a publish, and the outcome of a failed log. They are shared and frozen,
+// so that a refusal under load allocates nothing.
 
 import { CommitUnknownError } from "../committer.ts";
 import type { CommitFailure } from "../committer.ts";
@@ -17,7 +17,7 @@ export const OVERLOADED: PublishOutcome = Object.freeze({
 const NOT_FOUND: PublishOutcome = Object.freeze({ kind: "refused", code: "not_found" });
 /** Another broker serves the shard. */
 const NOT_SERVED: PublishOutcome = Object.freeze({ kind: "refused", code: "not_served" });
-/** Too few copies of the shard answer: it is not written at all. */
+/** Too few replicas of the shard respond; nothing was written. */
 const STALLED: PublishOutcome = Object.freeze({ kind: "refused", code: "stalled" });
 /** The shard is still moving to another broker: nothing was written. */
 export const MOVING: PublishOutcome = Object.freeze({ kind: "refused", code: "moving" });
@@ -43,19 +43,19 @@ const DISK_FULL: PublishOutcome = Object.freeze({
   reason: "disk_full",
 });
 
-/** What every publish to a shard gets now; `null`: it takes them. */
+/** The refusal that every publish to a shard gets now; `null`: it accepts them. */
 export function refusalBy({ stream, active, log }: StreamShard): PublishOutcome | null {
   if (!active) return stream.active ? NOT_SERVED : NOT_FOUND;
   if (!log?.isStalled) return null;
   return log.areReplicasFull ? DISK_FULL : STALLED;
 }
 
-/** What a publisher is told: the code. The message names files and is for the operator. */
+/** The outcome of a failed commit. It omits the error's message, which names files. */
 export function refused(failure: CommitFailure): PublishOutcome {
   if (failure instanceof CommitUnknownError) return { kind: "unknown", code: failure.code };
   const { code } = failure;
   if (code === "full") return DISK_FULL;
-  // A failed flush leaves it open whether the records are there; everything else wrote nothing.
+  // After a failed fsync the records may be stored; every other error wrote nothing.
   const unsure = code === "sync_failed";
   const message = unsure
     ? "the log failed; whether the records were stored is known after a restart"

@@ -1,7 +1,7 @@
-// The way of a publish: room, queue, lane, append, answer (spec/semantics.md §3). `submit` queues,
-// `pump` runs whatever can run, synchronously; a publish that stays behind waits for room or for
-// its shard, within bounds. Every job gets exactly one outcome (B10) and every byte is given back
-// (B9).
+// The publish pipeline: admission, queue, lane, append, outcome (spec/semantics.md §3). `submit`
+// queues, and `pump` synchronously runs whatever can run; other publishes wait, within bounds, for
+// capacity or for their shard. Every job gets exactly one outcome (B10), and every charged byte is
+// released (B9).
 
 import { Admission } from "./admission.ts";
 import type { Room } from "./admission.ts";
@@ -23,7 +23,7 @@ import { ShardLanes } from "./shard_lanes.ts";
 import type { StreamShard } from "../stream/stream_shard.ts";
 import { StorageError } from "@felix/storage";
 
-/** Bytes that an append takes behind its first publish. */
+/** Maximum bytes that an append takes after its first publish. */
 const MAX_APPEND_BYTES_BEHIND: number = 1024 * 1024;
 
 /** What `submit` did: `waiting` = read no more of that stream until `onAdmitted` or `settle`. */
@@ -33,15 +33,15 @@ export type Submitted = "queued" | "waiting" | "settled";
 export class PublishPipeline {
   /** Called, outside `pump`, when there is something to pump though nothing was submitted. */
   onRunnable: (() => void) | null = null;
-  /** Told why a log did not take an append or may have lost it, once per append. */
+  /** Called once per append that a log refused or may have lost. */
   onStorageFailure: ((shard: StreamShard, failure: StorageError) => void) | null = null;
-  /** Told what an append or a callback threw; without it `pump` throws the first such error. */
+  /** Receives what an append or a callback threw; without it `pump` throws the first such error. */
   onFault: ((error: unknown) => void) | null = null;
 
   readonly #settings: PipelineSettings;
   readonly #counters: PublishCounters;
   readonly #queue: FairQueue<QueuedPublish>;
-  /** What is charged; publishes on their way to another broker are, too. */
+  /** The byte budgets, which forwarded publishes are charged to as well. */
   readonly admission: Admission;
   readonly #deadlines = new Deadlines();
   readonly #lanes: ShardLanes<QueuedPublish>;
@@ -101,7 +101,9 @@ export class PublishPipeline {
     this.#raiseFault();
   }
 
-  /** Takes a publish in. `nowMs`: monotonic milliseconds. It runs at the next `pump` or before. */
+  /**
+   * Submits a publish, which runs by the next `pump` if it can. `nowMs`: monotonic milliseconds.
+   */
   submit(job: PublishJob, nowMs: number): Submitted {
     const { shard, budget } = job;
     this.#backpressure.nowMs = nowMs;
@@ -115,7 +117,7 @@ export class PublishPipeline {
     const publish = new QueuedPublish(job, this.#lanes.of(shard, job.tenant), deadlineMs);
     let room = this.admission.enter(publish);
     if (room !== "room" && !this.#pumping) {
-      // What is queued may only wait for the end of this turn: a burst in one read is no backlog.
+      // Run what is queued before refusing: a burst within one read is not a backlog.
       this.#run();
       room = this.admission.enter(publish);
     }
@@ -136,8 +138,8 @@ export class PublishPipeline {
   }
 
   /**
-   * Gives every publish that is still pending a body of its own, before the memory that it was read
-   * into is used again, and starts its deadline. To be called once per read, after `pump`.
+   * Copies the body of every pending publish out of the read buffer, and starts its deadline. Call
+   * it once per read, after `pump`.
    */
   ownPending(): void {
     const recent = this.#recent;
@@ -147,10 +149,10 @@ export class PublishPipeline {
       for (const publish of recent) {
         if (publish.state === DONE) continue;
         if (!publish.owned) publish.own();
-        // A publish that had to wait for room is watched since it began to.
+        // A publish that waited for admission has a deadline already.
         if (publish.job.acked && !publish.waited) this.#deadlines.add(publish);
       }
-      // Whoever pumps looks at the next deadline: without one more publish nobody might.
+      // The caller arms its timer when it pumps, and there may be no further publish.
       if (isFirst && this.#deadlines.nextMs() !== null) this.#askForPump();
     }
     this.#recent = [];
@@ -161,7 +163,7 @@ export class PublishPipeline {
     return this.#deadlines.nextMs();
   }
 
-  /** Answers acked publishes whose time is up: no room in time, or no outcome in time. */
+  /** Answers acked publishes that were not admitted, or got no outcome, before their deadline. */
   expire(nowMs: number): void {
     this.#deadlines.expire(nowMs, this.#expired);
     if (this.#backpressure.release(nowMs) || this.admission.freed) this.pump();
@@ -278,7 +280,7 @@ export class PublishPipeline {
   }
 
   /**
-   * A batch with a condition: the lane is held until that is judged and its offsets are taken.
+   * A conditional batch: the lane is held until the condition is checked and its offsets are taken.
    */
   #runUnder(lane: Lane<QueuedPublish>, shard: StreamShard, publish: QueuedPublish): void {
     const { tail } = shard;
@@ -310,7 +312,7 @@ export class PublishPipeline {
     });
   }
 
-  /** The outcome of publishes that the log refused, or that are not known to be kept. */
+  /** The outcome of publishes that the log refused, or whose commit is unknown. */
   #lost(shard: StreamShard, failure: CommitFailure): PublishOutcome {
     if (failure instanceof StorageError) this.onStorageFailure?.(shard, failure);
     return refused(failure);
@@ -335,7 +337,7 @@ export class PublishPipeline {
     }
   }
 
-  /** Takes the first publish of `lane` and those behind it that one append may hold. */
+  /** Takes the first publish of `lane`, and the following ones that fit into the same append. */
   #gather(lane: Lane<QueuedPublish>): void {
     const taken = this.#taken;
     const queue = this.#queue;
@@ -352,7 +354,7 @@ export class PublishPipeline {
     }
   }
 
-  /** Appends what was taken; answers what its publishes get instead of `written`, or `null`. */
+  /** Appends the taken publishes; returns their outcome if that failed, otherwise `null`. */
   #append(shard: StreamShard, first: number): PublishOutcome | null {
     const taken = this.#taken;
     if (taken[0]!.count === 0) return null;
@@ -368,7 +370,7 @@ export class PublishPipeline {
   /** The outcome of an append that threw; `tail` is where it began. */
   #threw(shard: StreamShard, tail: number, error: unknown): PublishOutcome {
     this.#failed(error);
-    // Once sequences are taken the records exist, whatever failed behind that.
+    // Once offsets are taken the records exist, even if something failed afterwards.
     return shard.tail !== tail ? UNKNOWN : APPEND_FAILED;
   }
 

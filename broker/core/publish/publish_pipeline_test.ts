@@ -34,7 +34,7 @@ Deno.test("an append takes at most 64 publishes", () => {
   assertEquals([pipeline.queuedJobs, pipeline.queuedBytes, budget.used], [0, 0, 0]);
 });
 
-Deno.test("an append takes at most 1 MiB behind its first publish", () => {
+Deno.test("an append takes at most 1 MiB after its first publish", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   // A record of four bytes less than half a MiB takes half a MiB with its length.
@@ -93,7 +93,7 @@ Deno.test("a held-up lane asks to be pumped once its shard has room, and holds u
   assertEquals(results(jobs), ["written 1", "written 0"]);
 });
 
-Deno.test("a body that stays behind is copied before its read buffer is used again", () => {
+Deno.test("a pending body is copied before its read buffer is reused", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   const blocker = blockShard(shard);
@@ -150,7 +150,7 @@ Deno.test("a shard that took over a removed one's handle has a lane of its own",
   assertEquals(job.result, "written 1");
 });
 
-Deno.test("an append that fails fails its own publishes only; the lane goes on", () => {
+Deno.test("a failed append fails only its own publishes, and the lane continues", () => {
   const { pipeline, counters, budget } = newPipeline();
   const shard = newShard();
   const faults: unknown[] = [];
@@ -168,7 +168,7 @@ Deno.test("an append that fails fails its own publishes only; the lane goes on",
   assertEquals([faults.length, counters.workerRestarts, budget.used], [1, 1, 0]);
 });
 
-Deno.test("records that were appended before something failed are not denied", () => {
+Deno.test("records that were appended before a failure are not reported as unwritten", () => {
   const { pipeline, budget } = newPipeline();
   const shard = newShard();
   pipeline.onFault = () => {};

@@ -1,6 +1,5 @@
-// One publish inside the pipeline: its job, its body (a view of a read buffer until it has to
-// outlive the read), what it is charged, and how far it has come. One object per publish, one shape
-// for all.
+// One publish inside the pipeline: its job, its body, its charge and its state. The body is a view
+// of a read buffer until it has to outlive the read.
 
 import { invariant } from "../core_error.ts";
 import type { Lane, QueuedJob } from "./fair_queue.ts";
@@ -8,18 +7,18 @@ import type { PublishCondition } from "./publish_condition.ts";
 import type { PublishJob, PublishOutcome } from "./publish_job.ts";
 import type { RecordBatch } from "../stream/record_batch.ts";
 
-/** How far a publish has come. */
+/** The states of a publish. */
 const ADMITTING = 0;
-/** It has no room yet. */
+/** It waits for admission. */
 export const WAITING = 1;
-/** It stands in its lane. */
+/** It is in its lane. */
 export const QUEUED = 2;
 /** It has left the pipeline. */
 export const DONE = 3;
 
 const NO_BYTES = new Uint8Array(0);
 
-/** About what a log takes for the publisher of a batch, whom it notes with every record. */
+/** Estimated bytes for the publisher's name, which a log stores with every record. */
 export function publisherBytes({ log }: PublishJob["shard"], batch: RecordBatch): number {
   return log === null ? 0 : batch.count * (batch.publisher?.length ?? 0);
 }
@@ -34,9 +33,8 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   readonly condition: PublishCondition | null;
   /** Its cost in the fair queue: payload bytes, but a record costs 1 or more. */
   readonly cost: number;
-  /** Its bytes, the lengths in front of records included: else empty records were free. */
+  /** Its bytes, including the length prefixes, so that empty records are not free. */
   readonly bytes: number;
-  /** How far it has come. */
   state: 0 | 1 | 2 | 3 = ADMITTING;
   /** The job has had its outcome. */
   settled = false;
@@ -68,7 +66,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     this.deadlineMs = deadlineMs;
   }
 
-  /** Whether it may be in one append with `first`, which is plain too. */
+  /** Whether it can share an append with `first`, which has no condition. */
   goesWith(first: QueuedPublish): boolean {
     return !this.isWithdrawn && this.count > 0 && this.condition === null &&
       this.publisher === first.publisher &&
@@ -81,13 +79,13 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     return log !== null && log.moveHoldMs !== null && !settled && this.body !== NO_BYTES;
   }
 
-  /** Copies the body, which so far is a view of somebody's read buffer. */
+  /** Copies the body out of the read buffer. */
   own(): void {
     this.owned = true;
     this.body = this.body.slice();
   }
 
-  /** Lets go of the body; its records have been copied, and who keeps them may watch the time. */
+  /** Releases the body once its records are staged. A replicated log has its own timeout. */
   letGo(): void {
     this.owned = true;
     this.body = NO_BYTES;
@@ -95,7 +93,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
     if (this.job.shard.log?.isTimed) this.deadlineMs = Infinity;
   }
 
-  /** Leaves the pipeline and lets go of the body. */
+  /** Leaves the pipeline and releases the body. */
   finish(): void {
     this.state = DONE;
     this.body = NO_BYTES;

@@ -1,5 +1,5 @@
-// What becomes of a batch that is appended only under a condition. Rule: an answer about records
-// that are there already waits until they are kept, like one about new records (B13).
+// The outcomes of a conditional batch. Rule: an outcome that depends on existing records is given
+// only once those are committed (B13).
 
 import type { CommitFailure } from "../committer.ts";
 import type { ShardLog } from "../stream/shard_log.ts";
@@ -12,14 +12,14 @@ export type SequenceRefusal =
     readonly reason: "sequence_gap";
     readonly expected: bigint;
   }
-  /** Its number was used for other payloads; `offset` is where those begin, and they are kept. */
+  /** Its sequence number was used for other payloads, which begin at `offset` and are committed. */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_reused";
     readonly offset: number;
     readonly durable: boolean;
   }
-  /** It is older than what is remembered, or nothing is remembered of its producer. */
+  /** Its sequence number is too old to be remembered, or its producer is unknown. */
   | {
     readonly kind: "sequence_refused";
     readonly reason: "sequence_expired" | "unknown_producer";
@@ -32,7 +32,7 @@ export interface OffsetRefusal {
   readonly tail: number;
 }
 
-/** A trim was not appended: it would hide nothing more, or would take the state of commits. */
+/** A trim was not appended: it would hide nothing more, or would remove the state of commits. */
 export interface TrimRefusal {
   readonly kind: "trim_refused";
   readonly reason: "hides_nothing" | "has_commits";
@@ -40,7 +40,7 @@ export interface TrimRefusal {
 
 /** What became of a batch. */
 export type BatchVerdict =
-  /** It is there, now or since before; `offset` = its first record. */
+  /** It was written, now or earlier; `offset` is that of its first record. */
   | { readonly kind: "written"; readonly offset: number; readonly durable: boolean }
   | SequenceRefusal
   | OffsetRefusal
@@ -50,8 +50,8 @@ export type BatchVerdict =
 export type BatchDone = (verdict: BatchVerdict | CommitFailure) => void;
 
 /**
- * Gives a verdict that rests on everything below `next`; on a stream in memory at once. A refusal
- * also waits for a leadership round, because a newer leader might accept the batch.
+ * Reports `verdict` once everything below `next` is committed; for an in-memory stream at once. A
+ * refusal also waits for a leadership round, because a newer leader might accept the batch.
  */
 export function answerWhenCommitted(
   log: ShardLog | null,

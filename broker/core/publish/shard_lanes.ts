@@ -1,5 +1,5 @@
-// Which lane the publishes of a shard stand in. Rule: lanes are found by the shard's handle, and a
-// handle that has come into other hands gets a new lane (B7, B8).
+// Maps shards to their lanes. Rule: lanes are found by the shard's handle, and a handle that is
+// reused gets a new lane (B7, B8).
 
 import { invariant } from "../core_error.ts";
 import type { FairQueue, Lane, QueuedJob } from "./fair_queue.ts";
@@ -12,7 +12,7 @@ export class ShardLanes<Job extends QueuedJob> {
   readonly #lanes: Lane<Job>[] = [];
   readonly #shards: StreamShard[] = [];
 
-  /** `onRunnable`: a lane that was set aside may run again. */
+  /** `onRunnable` is called when a parked lane may run again. */
   constructor(queue: FairQueue<Job>, onRunnable: () => void) {
     this.#queue = queue;
     this.#onRunnable = onRunnable;

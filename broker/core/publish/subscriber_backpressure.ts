@@ -1,7 +1,7 @@
-// Publishes that can wait do so while readers are behind (spec/semantics.md §4.2): under `block` a
-// long queue would make every record older, for all subscribers of the shard. Rule: only who loses
-// nothing by it waits, an acked publish no longer than half of the time that it has, and after one
-// that waited in vain none does until a reader goes on.
+// Delays publishes while a `block` subscriber lags (spec/semantics.md §4.2), since a long queue
+// would add latency for every subscriber of the shard. Rules: only publishes that would not be shed
+// wait, and acked ones for at most half of their timeout; after one has waited in vain, none waits
+// until a subscriber makes progress.
 
 import type { FairQueue, Lane } from "./fair_queue.ts";
 import type { PipelineSettings } from "./publish_job.ts";
@@ -9,21 +9,20 @@ import type { QueuedPublish } from "./queued_publish.ts";
 
 /** Lanes whose next publish waits for readers. */
 export class SubscriberBackpressure {
-  /** The time as the pipeline was told last. */
+  /** The pipeline's latest time. */
   nowMs = 0;
   readonly #queue: FairQueue<QueuedPublish>;
   readonly #ingressWait: boolean;
   readonly #minLeftMs: number;
   readonly #lanes = new Set<Lane<QueuedPublish>>();
 
-  /** Over the lanes of `queue`. */
   constructor(queue: FairQueue<QueuedPublish>, settings: PipelineSettings) {
     this.#queue = queue;
     this.#ingressWait = settings.ingressWait;
     this.#minLeftMs = settings.ackWaitMs / 2;
   }
 
-  /** Whether the first publish of a lane that could run waits all the same; the lane is parked. */
+  /** Whether the first publish of a runnable lane must wait. The caller then parks the lane. */
   holds(lane: Lane<QueuedPublish>): boolean {
     const first = lane.jobs.front!;
     if (!first.job.shard.heldUp || !this.#canWait(first)) return false;
@@ -31,7 +30,7 @@ export class SubscriberBackpressure {
     return true;
   }
 
-  /** Lets lanes run whose publish has waited for long enough; answers whether there are any. */
+  /** Unparks the lanes whose publish has waited long enough; returns whether there were any. */
   release(nowMs: number): boolean {
     this.nowMs = nowMs;
     let released = false;

@@ -1,5 +1,5 @@
-// Acks that are on the device later than their answer: what a power cut takes back, and what it
-// cannot, because an operator or a dead letter depends on it.
+// Acks with periodic fsync: which a power loss can undo, and which it cannot, because an operator's
+// command or a dead letter depends on them.
 
 import { assertEquals } from "@std/assert";
 import { GroupWorld, resultOf } from "./testing/group_fixture.ts";
@@ -18,7 +18,7 @@ async function work(world: GroupWorld, jobs: number): Promise<void> {
   for (let done = 0; done < jobs; done++) await world.group().ack(first + done);
 }
 
-test("acks are answered while the device is still busy", 4, async (world) => {
+test("acks are answered before their fsync", 4, async (world) => {
   world.disk.beforeSync = () => new Promise(() => {});
   await work(world, 4);
   assertEquals(world.journal.cursor("workers"), 4);
@@ -42,7 +42,7 @@ test(
   },
 );
 
-test("a dead letter takes the acks before it to the device", 4, async (world) => {
+test("a dead letter fsyncs the acks before it", 4, async (world) => {
   await work(world, 2);
   await world.poll(1);
   await world.group().deadLetter(2);
@@ -54,7 +54,7 @@ test("a dead letter takes the acks before it to the device", 4, async (world) =>
   assertEquals([world.group().deadLetters(), await world.poll(4)], [[2, 3], ""]);
 });
 
-test("what an operator orders is on the device when it is answered", 4, async (world) => {
+test("an operator's command is fsynced before it is answered", 4, async (world) => {
   await work(world, 4);
   await world.group().seek({ offset: 1 }, false);
   await world.crash();

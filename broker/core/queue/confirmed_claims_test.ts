@@ -1,5 +1,5 @@
-// Where others hold a shard's records as well, a poll hands out nothing before it is sure that no
-// other broker does so. Until then no claim lapses, and no delivery is counted.
+// On a replicated shard, a poll delivers nothing before the leadership is confirmed. Until then no
+// claim lapses, and no delivery is counted.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { CommitUnknownError } from "../committer.ts";
@@ -22,7 +22,7 @@ async function withCopies() {
   return { world, asked };
 }
 
-Deno.test("a record that was never handed out runs out of no attempts", async () => {
+Deno.test("a record that was never delivered uses no attempts", async () => {
   const { world, asked } = await withCopies();
   for (let attempt = 0; attempt < 3; attempt++) {
     const refused = assertRejects(() => world.poll(1, { visibilityMs: 100 }), CommitUnknownError);
@@ -39,7 +39,7 @@ Deno.test("a record that was never handed out runs out of no attempts", async ()
   await world.close();
 });
 
-Deno.test("a claim holds from when it is sure that it may be handed out", async () => {
+Deno.test("a claim's timeout starts when the leadership is confirmed", async () => {
   const { world, asked } = await withCopies();
   const first = world.poll(1, { visibilityMs: 100 });
   await settled();

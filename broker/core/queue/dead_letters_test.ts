@@ -20,7 +20,7 @@ function test(
   });
 }
 
-/** Hands `offsets`, which are next, out and sets them aside. */
+/** Delivers `offsets`, which are next, and makes them dead letters. */
 async function setAside(world: GroupWorld, ...offsets: number[]): Promise<void> {
   await world.poll(offsets.length);
   for (const offset of offsets) await world.group().deadLetter(offset);
@@ -40,7 +40,7 @@ test("QU26, QU28 a redriven record has all its attempts again", 3, async (world)
 });
 
 test(
-  "QU27, QU32 a redriven record that nobody finished is owed after a restart",
+  "QU27, QU32 an unfinished redriven record is owed after a restart",
   1,
   async (world) => {
     await setAside(world, 0);
@@ -55,7 +55,7 @@ test(
   { maxAttempts: 1 },
 );
 
-test("QU29, QU33, QU35 what cannot be redriven, discarded or set aside", 4, async (world) => {
+test("QU29, QU33, QU35 what cannot be redriven, discarded or dead-lettered", 4, async (world) => {
   const group = world.group();
   await setAside(world, 0);
   await world.poll(2);
@@ -74,7 +74,7 @@ test("QU29, QU33, QU35 what cannot be redriven, discarded or set aside", 4, asyn
   assertEquals(await resultOf(() => group.discard(2)), refused, "redriven");
 });
 
-test("QU30, QU34 the cursor waits for a record that was put back", 2, async (world) => {
+test("QU30, QU34 the cursor waits for a redriven record", 2, async (world) => {
   const group = world.group();
   await world.poll(2);
   await group.deadLetter(1);
@@ -181,7 +181,7 @@ test("QU56, QU59 where a seek goes, and where not", 3, async (world) => {
   assertEquals(await resultOf(() => group.seek({ offset: 4 }, false)), "invalid_request fatal");
 });
 
-test("QU58 an ack that was under way does not move a group that was moved", 4, async (world) => {
+test("QU58 an ack in flight does not undo a seek", 4, async (world) => {
   await world.poll(4);
   const acked = world.group().ack(0);
   const moved = world.group().seek({ offset: 2 }, false);
@@ -199,7 +199,7 @@ test("a seek that cannot be written leaves the group where the disk says", 4, as
   assertEquals(await world.poll(4), "1#1 2#1 3#1");
 });
 
-test("QU60, QU61 a group that was deleted begins anew", 2, async (world) => {
+test("QU60, QU61 a deleted group starts from the beginning", 2, async (world) => {
   await setAside(world, 0, 1);
   await world.group().redrive(1);
   assertEquals(await world.group().delete(), true);
@@ -235,7 +235,7 @@ test("a cursor and dead letters past a log that lost its end", 8, async (world) 
   assertEquals(world.group().deadLetters(), []);
 });
 
-test("QU63 groups that nobody uses are forgotten", 2, async (world) => {
+test("QU63 unused groups are evicted from memory", 2, async (world) => {
   await world.poll(1);
   await world.poll(1, { group: "long", visibilityMs: 3 * 3_600_000 });
   await world.time.pass(30_000);

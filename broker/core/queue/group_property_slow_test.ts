@@ -73,7 +73,7 @@ class Pair {
       case "crash":
         if (world.mayConvert) model.restart();
         else model.restartLegacy();
-        // Nobody waits for the write of a lapse.
+        // The write of a lapse is not awaited.
         await settled();
         this.#heldUntil.clear();
         return await world[step.kind]();

@@ -73,7 +73,7 @@ test("QU7, QU8 what was given back comes before what is new", 2, async (world) =
   assertEquals(await world.poll(3), "0#2 1#3 2#1");
 });
 
-test("QU9, QU10 the first word about a record counts", 2, async (world) => {
+test("QU9, QU10 the first settle of a record counts", 2, async (world) => {
   await world.poll(2);
   const group = world.group();
   assertEquals(await resultOf(() => group.ack(0)), "ok");
@@ -136,7 +136,7 @@ test("a repeated nack waits for the dead letter of the first", 1, async (world) 
   assertEquals(await Promise.all([nack(1), nack(1), nack(0)]), Array(3).fill("storage full"));
 }, { maxAttempts: 1 });
 
-test("QU15 what was returned for later takes nobody's place", 3, async (world) => {
+test("QU15 delayed records do not count against the in-flight limit", 3, async (world) => {
   for (const offset of [0, 1]) {
     assertEquals(await world.poll(1), `${offset}#1`);
     world.group().nack(offset, 1, 60_000);
@@ -175,7 +175,7 @@ test("QU20 a poll may ask for a longer claim", 1, async (world) => {
   assertEquals(await world.poll(1), "0#2");
 });
 
-test("QU21, QU22 a record that runs out of attempts is set aside", 1, async (world) => {
+test("QU21, QU22 a record that runs out of attempts becomes a dead letter", 1, async (world) => {
   for (let attempt = 1; attempt <= 3; attempt++) {
     assertEquals(await world.poll(1), `0#${attempt}`);
     assertEquals(world.group().deadLetters(), []);
@@ -205,7 +205,7 @@ test("QU24 a poison record does not hold up the others", 3, async (world) => {
   assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0], 2]);
 }, { maxAttempts: 1 });
 
-test("QU22 a last delivery that is returned is set aside, whatever the delay", 2, async (world) => {
+test("QU22 a nack of the last delivery makes a dead letter, whatever the delay", 2, async (world) => {
   await world.poll(2);
   for (const offset of [0, 1]) await world.group().nack(offset, 1, offset * 60_000);
   assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0, 1], 2]);

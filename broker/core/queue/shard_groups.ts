@@ -22,11 +22,11 @@ import { Watchers } from "./shared/watchers.ts";
 
 /** A group that was not asked for anything for this long is dropped. */
 const IDLE_MS = 10 * 60_000;
-/** Time between two looks for such groups. */
+/** Interval between sweeps for idle groups. */
 const SWEEP_MS = 60_000;
 /** Groups beyond which the idle ones that were used least recently go at once. */
 const MAX_GROUPS = 4096;
-/** Groups that are looked at each time to find those: the others are in use. */
+/** Groups that one eviction examines, at most. */
 const MAX_LOOKS = 16;
 /** Dead jobs of a group that expire in one second. */
 const MAX_EXPIRED = 1024;
@@ -208,7 +208,7 @@ export class ShardGroups {
     return origins;
   }
 
-  /** Answers every waiting poll with nothing. */
+  /** Ends every waiting poll with an empty result. */
   endWaits(): void {
     for (const group of this.#on.waiting) group.endWaits();
     this.#on.watchers.end();
@@ -296,7 +296,7 @@ function nullIfTrimmed(error: unknown): null {
   throw error;
 }
 
-/** A power loss can cost a log its tail while the groups' logs keep theirs. */
+/** Removes group state beyond the end of the stream, whose tail a power loss can cut off. */
 async function clamp(
   { tail, label }: SegmentLog,
   journal: GroupJournal,

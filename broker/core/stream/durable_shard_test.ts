@@ -125,7 +125,7 @@ Deno.test("history that nobody reads holds little memory, whatever its records a
   assert(bytes > 0 && bytes <= 2 * 1024 * 1024, `${bytes} bytes`);
 });
 
-Deno.test("ST7: what a full queue drops is a gap, and the subscription goes on", async () => {
+Deno.test("ST7: what a full queue drops is a gap, and the subscription continues", async () => {
   const { shard, publish } = await world();
   const subscriber = subscribed(shard, "latest", { capacityEnvelopes: 3 });
   for (const text of ["a", "b", "c", "d", "e"]) await publish(text);
@@ -195,7 +195,7 @@ Deno.test("ST31: a client that goes away between append and flush changes nothin
   assertEquals(await everything(subscribed(shard, "earliest")), ["0:on its way"]);
 });
 
-Deno.test("one that ends at its first drop gets nothing behind it [ST8, ST9]", async () => {
+Deno.test("a subscriber that ends at its first drop gets nothing after it [ST8, ST9]", async () => {
   const { shard, publish } = await world();
   const options = { capacityEnvelopes: 2, endsAtDrop: true };
   const subscriber = subscribed(shard, "latest", options);
@@ -206,7 +206,7 @@ Deno.test("one that ends at its first drop gets nothing behind it [ST8, ST9]", a
   assertEquals(await everything(subscribed(shard, { offset: 2 })), ["2:c", "3:d"]);
 });
 
-Deno.test("a full `block` subscriber holds back what is kept already", async () => {
+Deno.test("a full `block` subscriber holds back committed records", async () => {
   const { shard, publish } = await world();
   const options = { policy: "block", capacityEnvelopes: 1 } as const;
   const subscriber = subscribed(shard, "latest", options);
@@ -220,7 +220,7 @@ Deno.test("a full `block` subscriber holds back what is kept already", async () 
   assertEquals(await outcomes, [0, 1, 2, 3].map(written));
 });
 
-Deno.test("who wants nothing new is no live subscriber", async () => {
+Deno.test("a subscriber whose range has ended does not become live", async () => {
   const { shard, publish } = await world();
   for (const text of ["a", "b", "c"]) await publish(text);
   const past = subscribed(shard, "earliest", { end: 3 });
@@ -245,7 +245,7 @@ Deno.test("ST17: removed history is a typed error, never a silent skip", async (
   assertEquals(result, { kind: "too_old", requested: 0, available: log.base });
 });
 
-Deno.test("of what a cluster wrote readers see commits' events [ST18]", async () => {
+Deno.test("readers see only the events of a cluster's commit records [ST18]", async () => {
   const first = await world();
   const bytes = (text: string) => new TextEncoder().encode(text);
   await first.publish("before");

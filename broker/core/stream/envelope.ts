@@ -1,6 +1,6 @@
-// An envelope: the records of one append, in memory of its own with free room in front, shared by
-// the ring and by every subscriber's queue. It never changes once somebody else has it, and each of
-// its frames is encoded at most once, by whoever needs it first (spec/semantics.md §4.1).
+// An envelope: the records of one append, with headroom in front, shared by the ring and every
+// subscriber's queue. It is immutable once shared, and each of its frames is encoded at most once,
+// on first use (spec/semantics.md §4.1).
 
 import { BODY_HEADROOM_BYTES } from "@felix/storage";
 import { invariant } from "../core_error.ts";
@@ -18,8 +18,8 @@ export const HEADROOM_BYTES: number = BODY_HEADROOM_BYTES;
 export type FrameShape = "plain" | "offsets";
 
 /**
- * Encodes one frame of an envelope. It may write into the first `HEADROOM_BYTES` of `storage` and
- * answer a view of it, for one shape only; the body is never written to.
+ * Encodes one frame of an envelope. For one shape only, it may write the header into the first
+ * `HEADROOM_BYTES` of `storage` and return a view. It never writes to the body.
  */
 export type FrameEncoder = (envelope: Envelope, shape: FrameShape) => Uint8Array;
 
@@ -51,7 +51,7 @@ export interface Delivery {
 
 /** One append's records. */
 export class Envelope implements Delivery {
-  /** The frame of each shape, once somebody wanted it. */
+  /** The frame of each shape, once it has been encoded. */
   private plainFrame: Uint8Array | null = null;
   private offsetsFrame: Uint8Array | null = null;
   private extended: { readonly flags: number; readonly frame: Uint8Array } | null = null;
@@ -63,10 +63,10 @@ export class Envelope implements Delivery {
     readonly payloadBytes: number,
     readonly storage: Uint8Array,
     private readonly stats: EncodeStats,
-    /** When its records were appended to a log, microseconds since 1970; 0: nobody says. */
+    /** When its records were appended to a log, microseconds since 1970; 0: unknown. */
     public timestampMicros = 0,
     readonly blocks: Uint8Array | null = null,
-    /** Who published all its records; `null`: nobody says. */
+    /** Who published all its records; `null`: not recorded. */
     readonly publisher: string | null = null,
   ) {}
 
@@ -95,7 +95,10 @@ export class Envelope implements Delivery {
     return new Envelope(base, count, payloadBytes, storage, stats, micros, blocks, publisher);
   }
 
-  /** Its frame with keys and headers, shared by who wants the `flags` of the first; or `null`. */
+  /**
+   * Its frame with keys and headers, shared by callers with the first caller's `flags`; else
+   * `null`.
+   */
   extendedFrame(
     flags: number,
     encoder: (envelope: Envelope, flags: number) => Uint8Array,
@@ -108,7 +111,7 @@ export class Envelope implements Delivery {
     return this.extended.frame;
   }
 
-  /** Whether somebody wanted the frame of `shape` before. */
+  /** Whether the frame of `shape` has been encoded. */
   hasFrame(shape: FrameShape): boolean {
     return (shape === "plain" ? this.plainFrame : this.offsetsFrame) !== null;
   }

@@ -33,7 +33,7 @@ export interface RecordOrigin {
   readonly publisher: string | null;
 }
 
-/** What a stored record says of that. */
+/** The origin of a stored record. */
 export function originOf({ timestampMicros, extension }: LogRecord): RecordOrigin {
   return { timestampMicros, publisher: extension ? decodeExtension(extension).publisher : null };
 }

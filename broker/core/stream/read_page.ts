@@ -1,6 +1,5 @@
-// Pages of a durable shard for clients that ask for them one by one, and positions by time
-// (spec/semantics.md §4.8, §4.9). Rule: nothing is read that subscribers may not see yet, and a
-// read waits for nothing but the disk.
+// Paged reads of a durable shard, and the search for an offset by time (spec/semantics.md §4.8,
+// §4.9). Rules: only committed records are read; a read waits only for the disk.
 
 import { TrimmedError } from "@felix/storage";
 import { invariant } from "../core_error.ts";
@@ -15,11 +14,11 @@ export const MAX_PAGE_BYTES: number = 4 * 1024 * 1024;
 export interface PageRequest {
   /** Offset of the first record wanted. */
   readonly from: number;
-  /** First offset that is not; `Infinity`: all there is. */
+  /** The end offset, exclusive; `Infinity`: no limit. */
   readonly end: number;
-  /** Most records; `Infinity`: what the log gives at once. */
+  /** Maximum records; `Infinity`: the log's own limit. */
   readonly maxRecords: number;
-  /** Most payload bytes, up to `MAX_PAGE_BYTES`; one record comes in any case. */
+  /** Maximum payload bytes, up to `MAX_PAGE_BYTES`; a page has at least one record. */
   readonly maxBytes: number;
 }
 
@@ -38,7 +37,7 @@ export type PageResult =
     readonly next: number;
   }
   | {
-    /** The page would begin before the oldest record or behind the end. */
+    /** The page would begin before the oldest record or after the end. */
     readonly kind: "too_old" | "in_future";
     readonly requested: number;
     /** The oldest offset, or the end. */
@@ -66,7 +65,7 @@ async function read(
   invariant(log !== null, "B12: a durable stream has a log");
   const records: ReadRecord[] = [];
   let next = from;
-  // Offsets without an event are passed over: an empty page says that there is nothing more.
+  // Skip offsets without an event, because an empty page means that there is nothing more.
   while (next < until && records.length === 0) {
     const page = await log.readRecords(next, { until, maxRecords, maxBytes });
     if (page.next === next) break;
@@ -106,7 +105,7 @@ export async function offsetForTime(shard: StreamShard, micros: number): Promise
       const page = await read(shard, { from: low, end: tail, maxRecords: 1, maxBytes: 1 }, tail);
       return page.records[0]?.offset ?? null;
     } catch (error) {
-      // What retention removed meanwhile was the oldest there was.
+      // Retention removed the oldest records meanwhile, so search again.
       if (!(error instanceof TrimmedError)) throw error;
     }
   }

@@ -1,5 +1,5 @@
-// Pages and positions by time (spec/semantics.md §4.8, §4.9): bounds, what lies between events, and
-// that nothing is read that is not kept.
+// Pages and positions by time (spec/semantics.md §4.8, §4.9): their bounds, offsets without events,
+// and that only committed records are read.
 
 import { assertEquals } from "@std/assert";
 import { SimulatedDisk } from "@felix/storage";
@@ -76,7 +76,7 @@ Deno.test("what retention removed is too old", async () => {
   assertEquals(await offsetForTime(world.shard, 1), 5);
 });
 
-Deno.test("nothing is read before it is kept", async () => {
+Deno.test("nothing is read before it is committed", async () => {
   const world = await filled();
   let release = () => {};
   world.disk.beforeSync = () => new Promise((resolve) => release = resolve);

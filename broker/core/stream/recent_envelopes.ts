@@ -1,6 +1,5 @@
-// The newest envelopes of a shard, held in memory for those who begin a little back. Bounded in
-// records and in bytes; the newest envelope is held in any case, as long as it has a record in
-// the bound.
+// The newest envelopes of a shard, in memory for subscribers that start shortly before the tail.
+// Bounded in records and in bytes.
 
 import { EnvelopeTail, HEADROOM_BYTES } from "./envelope.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
@@ -9,9 +8,9 @@ import { Ring } from "../ring.ts";
 
 /** How much is held. */
 export interface RecentBounds {
-  /** Most recent records; 1 or more. */
+  /** Maximum records; 1 or more. */
   readonly ringRecords: number;
-  /** Most bytes of envelopes. */
+  /** Maximum bytes of envelopes. */
   readonly ringBytes: number;
 }
 
@@ -44,7 +43,7 @@ export class RecentEnvelopes {
     return first === undefined ? tail : Math.max(first.base, tail - this.#bounds.ringRecords);
   }
 
-  /** Takes in the newest envelope, behind which the shard ends at `tail`. */
+  /** Adds the newest envelope, after which the shard ends at `tail`. */
   keep(envelope: Envelope, tail: number): void {
     const { ringRecords, ringBytes } = this.#bounds;
     const ring = this.#ring;
@@ -68,7 +67,7 @@ export class RecentEnvelopes {
     }
     const envelope = this.#ring.at(low)!;
     const { base: first, count, storage, timestampMicros, publisher } = envelope;
-    // What is no record for readers is in the log alone.
+    // Generation starts and trims are only in the log.
     if (offset >= first + count) return null;
     const payloads = recordsAt(storage, HEADROOM_BYTES, count);
     const blocks = envelope.blocks && recordsAt(envelope.blocks, 0, count);
@@ -86,7 +85,7 @@ export class RecentEnvelopes {
     }
   }
 
-  /** Lets go of everything. */
+  /** Drops everything. */
   clear(): void {
     this.#ring.clear();
     this.bytes = 0;

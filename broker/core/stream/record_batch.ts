@@ -23,7 +23,7 @@ export interface RecordBatch {
   readonly publisher?: string | null;
 }
 
-/** Bytes of a body and its blocks, also after the memory that the body lies in has gone. */
+/** Bytes of a body and its blocks; works also after the body has been released. */
 export function bodyBytes(batch: Pick<RecordBatch, "count" | "payloadBytes" | "blocks">): number {
   return batch.payloadBytes + RECORD_PREFIX_BYTES * batch.count + (batch.blocks?.length ?? 0);
 }

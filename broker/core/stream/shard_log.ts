@@ -1,6 +1,6 @@
-// The log under a durable shard: appends on their way to the device, in order, and history read
-// back. Rules: an append is handed on only when the log's promise for it is kept and every append
-// before it has been handed on (B12); an append that the log refused or may have lost never is.
+// The log of a durable shard: pending appends, in order, and reads of history. Rules: an append is
+// published to readers only when it is committed and all earlier ones are published (B12); an
+// append that the log refused or may have lost never is.
 
 import { CommitState, RecordKind, StorageError, TrimmedError } from "@felix/storage";
 import type {
@@ -39,7 +39,9 @@ export type AppendDone = (failure: CommitFailure | null) => void;
 
 interface Append {
   readonly content: Envelope | Trim;
-  /** `null`: it has been called, and readers still get the append if it is kept after all. */
+  /**
+   * `null`: it has been called with a timeout; readers still get the append if it commits later.
+   */
   done: AppendDone | null;
   kept: boolean;
 }
@@ -48,17 +50,17 @@ interface Append {
 export interface HistoryPage {
   /** In order; a break in offsets lies between two, never inside one. */
   readonly envelopes: readonly Envelope[];
-  /** Offset to go on from. */
+  /** The offset to continue from. */
   readonly next: number;
 }
 
 /** What a shard's log calls. */
 export interface ShardLogOwner {
-  /** Whether an append may be handed on now. */
+  /** Whether an append may be published now. */
   mayPublish(): boolean;
   /** Makes an append visible to readers. */
   publish(envelope: Envelope): void;
-  /** Readers go on at `next`, behind a record that is not for them. */
+  /** Advances readers to `next`, past a record that holds no event. */
   pass(next: number): void;
   /** Appending has become possible again. */
   onCapacity(): void;
@@ -72,18 +74,18 @@ export class ShardLog {
   #committer: Committer | QuorumCommitter;
   readonly #owner: ShardLogOwner;
   readonly #encodeStats: EncodeStats;
-  /** Staged and not handed on, oldest first. */
+  /** Staged appends that are not published yet, oldest first. */
   readonly #appends = new Ring<Append>();
   /** Calls of `pause` that still await their `proceed`. */
   #pauses = 0;
-  /** An append is written once there is a new segment. */
+  /** Whether an append is waiting for a new segment. */
   #isRolling = false;
   #trim: Trim | null;
   #state: CommitState | null = null;
 
   /**
-   * `log` is open; nobody else appends records for readers to it, and others only while it is
-   * paused. `committer` says when they are kept.
+   * `log` is open. Other code may append to it only records without events, and only during a
+   * `pause`.
    */
   constructor(
     log: SegmentLog,
@@ -99,13 +101,13 @@ export class ShardLog {
     this.setCommitter(committer);
   }
 
-  /** From now on `committer` says when records are kept. */
+  /** Replaces the committer, as when the shard gains replicas. */
   setCommitter(committer: Committer | QuorumCommitter): void {
     this.#committer = committer;
     if (isShared(committer)) committer.onStalled = () => this.#owner.onCapacity();
   }
 
-  /** Whether this is the log under it. */
+  /** Whether this wraps `log`. */
   isOn(log: SegmentLog): boolean {
     return this.#log === log;
   }
@@ -115,7 +117,7 @@ export class ShardLog {
     return this.#log.areReplicasFull;
   }
 
-  /** Whether an append would wait for copies that do not answer: none is to be staged. */
+  /** Whether the followers have stopped responding, so that nothing should be staged. */
   get isStalled(): boolean {
     return isShared(this.#committer) && this.#committer.isStalled;
   }
@@ -125,7 +127,7 @@ export class ShardLog {
     return isShared(this.#committer) && this.#committer.isQuorum;
   }
 
-  /** Whether every append that was staged has its outcome in time. */
+  /** Whether the committer applies its own timeout to every staged append. */
   get isTimed(): boolean {
     return isShared(this.#committer);
   }
@@ -136,8 +138,9 @@ export class ShardLog {
   }
 
   /**
-   * Resolves when no other broker led the shard at the time of the call; `null`: none can.
-   * @throws {CommitUnknownError} one may have
+   * Resolves once no other broker can have led the shard at the time of the call; `null`: the shard
+   * is not replicated.
+   * @throws {CommitUnknownError} another may have
    */
   confirm(work?: Promise<unknown>): Promise<void> | null {
     return isShared(this.#committer) ? this.#committer.confirm(work) : null;
@@ -153,7 +156,10 @@ export class ShardLog {
     return this.#log.bytesFrom(this.base);
   }
 
-  /** What a reader who asks for less than that is told by the trim that hid it, if anything. */
+  /**
+   * The headers of the trim that set `base`, for a reader that asks for less; `null`: there is
+   * none.
+   */
   get trimHeaders(): Uint8Array | null {
     const trim = this.#trim;
     return trim !== null && trim.before >= this.#log.base ? trim.headers : null;
@@ -164,7 +170,7 @@ export class ShardLog {
     return this.#log.generations;
   }
 
-  /** The newest trim and commit that are staged, kept or not. */
+  /** The newest staged trim and commit records, committed or not. */
   get landmarks(): SegmentLog["landmarks"] {
     return this.#log.landmarks;
   }
@@ -179,7 +185,7 @@ export class ShardLog {
     return this.#log.isOverfull;
   }
 
-  /** Why the log takes nothing any more; `null`: it does. */
+  /** Why the log refuses appends; `null`: it is healthy. */
   get failure(): Error | null {
     return this.#log.failure;
   }
@@ -195,8 +201,8 @@ export class ShardLog {
   }
 
   /**
-   * Where readers who have seen everything below `tail` go on: the end of the log when all of it is
-   * kept and nothing behind `tail` is for them.
+   * The end for readers that have seen everything below `tail`: the end of the log if all of it is
+   * committed and no events follow `tail`, otherwise `tail`.
    */
   endBehind(tail: number): number {
     const isSettled = this.#appends.length === 0 && !this.#isRolling &&
@@ -216,21 +222,21 @@ export class ShardLog {
     return this.#pauses === 0 && !this.#isRolling && this.#appends.length < MAX_FLUSHING;
   }
 
-  /** Nothing is staged until `proceed`: a record that is not for readers comes in between. */
+  /** Stops staging until `proceed`, so that a record without an event can be appended. */
   pause(): void {
     this.#pauses++;
   }
 
-  /** Appending goes on behind what was put in between. */
+  /** Ends a `pause`. */
   proceed(): void {
     this.#pauses--;
     this.#owner.onCapacity();
   }
 
   /**
-   * Writes an append, whose base is `tail`. `done` is called once: when it has been handed on, or
-   * with why it was not. `null`: the next append may be staged; else when the promise resolves,
-   * which does not reject.
+   * Writes an append whose base is `tail`. `done` is called once, when it is published or has
+   * failed. Returns `null` if the next append may be staged at once, otherwise a promise for that,
+   * which never rejects.
    */
   stage(
     envelope: Envelope,
@@ -241,7 +247,7 @@ export class ShardLog {
     return this.#write(() => this.#stage(envelope, form), envelope, done);
   }
 
-  /** The same for the payload of a trim record, which takes effect when it is handed on. */
+  /** Like `stage`, for the payload of a trim record, which takes effect when it is published. */
   stageTrim(payload: Uint8Array, done: AppendDone): Promise<void> | null {
     const records = [{ payload, kind: RecordKind.trim }];
     return this.#write(() => this.#log.stage(records, this.tail), null, done);
@@ -272,13 +278,13 @@ export class ShardLog {
     }
   }
 
-  /** Calls `done` once the log's promise for everything below `next` is kept, or cannot be. */
+  /** Calls `done` once everything below `next` is committed, or that has failed. */
   whenCommitted(next: number, done: AppendDone): void {
     if (next <= this.#committer.durable) return done(null);
     this.#committer.commit({ next }).then(() => done(null), (error) => done(commitFailure(error)));
   }
 
-  /** Hands on what waits for nothing but its readers' room. */
+  /** Publishes the committed appends, as far as subscribers have capacity. */
   resume(): void {
     const appends = this.#appends;
     const full = !this.hasCapacity;
@@ -353,13 +359,13 @@ export class ShardLog {
     );
   }
 
-  /** Whether any of these is kept cannot be known here any more. */
+  /** Fails the pending appends, whose outcome this broker can no longer learn. */
   #lost(failure: CommitFailure): void {
     const unsure: Append[] = [];
     for (let append = this.#appends.shift(); append !== undefined; append = this.#appends.shift()) {
       unsure.push(append);
     }
-    // What was kept before the failure is handed on all the same, in its order.
+    // Appends that were committed before the failure are still published, in order.
     while (unsure.length > 0 && unsure[0]!.kept) this.#appends.push(unsure.shift()!);
     for (const append of unsure) {
       // Its own commit may still time out.

@@ -1,5 +1,5 @@
-// What the log holds of an append that is more than its payloads: marks by which it knows the
-// batches of idempotent producers, the changes of a commit, keys, headers and the publisher.
+// Builds the stored records of an append, with what it has besides payloads: the marks of an
+// idempotent batch, the changes of a commit, keys, headers and the publisher.
 
 import { encodeExtensions, RecordKind } from "@felix/storage";
 import type { BatchTag, NewRecord } from "@felix/storage";

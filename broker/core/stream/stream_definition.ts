@@ -1,17 +1,19 @@
-// What a stream is, for everything below the registry that knows all of them.
+// The definition of a stream, apart from the registry so that shards can import it.
 
-/** What a stream is declared to be (spec/semantics.md §1). */
+/** The definition of a stream (spec/semantics.md §1). */
 export interface StreamDefinition {
   readonly tenant: string;
   readonly namespace: string;
   readonly stream: string;
-  /** Width, 1 to 1024. */
+  /** Shard count, 1 to 1024. */
   readonly shards: number;
   /** How a key picks its shard. */
   readonly routing: "modulo" | "jump_hash";
-  /** Kept on disk; needs durable storage. */
+  /** Whether it is stored on disk; needs durable storage. */
   readonly durable: boolean;
-  /** Tells it from others that had its name before; absent: a catalog file lists it. */
+  /**
+   * Distinguishes it from earlier streams of the same name; absent if it comes from a catalog file.
+   */
   readonly incarnation?: number;
 }
 

@@ -1,6 +1,6 @@
 // The streams of one broker and their shards. A definition never changes while its stream exists:
-// registering it again answers the same stream, registering another one under its name is refused.
-// Shards carry small dense handles; a handle is used again only with a new generation.
+// registering it again returns the same stream, and a different one under its name is refused.
+// Shards have small, dense handles; a handle is reused only with a new generation.
 
 import type { SegmentLog } from "@felix/storage";
 import { CoreError, invariant } from "../core_error.ts";
@@ -25,9 +25,9 @@ export class Stream implements RegisteredStream {
 
 /** Bounds and counters of a registry; every member has a default. */
 export interface StreamRegistryOptions {
-  /** Most recent records that a shard keeps in memory (1024). */
+  /** Maximum recent records that a shard holds in memory (1024). */
   readonly ringRecords?: number;
-  /** Most bytes that a shard keeps in memory (8 MiB). */
+  /** Maximum bytes that a shard holds in memory (8 MiB). */
   readonly ringBytes?: number;
   /** Counts encoded frames. */
   readonly encodeStats?: EncodeStats;
@@ -54,11 +54,10 @@ export class StreamRegistry {
   }
 
   /**
-   * Registers a stream, or answers the one that already has this very definition. `logs`: the open
-   * logs of a durable stream's shards, by index. `serves`: which shards are served here.
-   *
-   * @throws {CoreError} `invalid_definition`, `durable_not_available`, or `definition_changed` when
-   * a stream of this name has another width, routing or durability.
+   * Registers a stream, or returns the existing one with the same definition. `logs`: the open logs
+   * of a durable stream's shards, by index. `serves`: which shards are served here.
+   * @throws {CoreError} `invalid_definition`, `durable_not_available`, or `definition_changed` if a
+   * stream of this name has another shard count, routing or durability
    */
   register(
     definition: StreamDefinition,
@@ -89,8 +88,8 @@ export class StreamRegistry {
   }
 
   /**
-   * Removes a stream and answers it; `undefined` if there is none. Its queued publishes are
-   * refused, its subscribers keep what they have queued until they are unsubscribed.
+   * Removes a stream and returns it; `undefined` if there is none. Its queued publishes are
+   * refused. Its subscribers keep their queues until they are unsubscribed.
    */
   remove(tenant: string, namespace: string, stream: string): Stream | undefined {
     const key = scopeKey(tenant, namespace, stream);
@@ -112,9 +111,9 @@ export class StreamRegistry {
   }
 
   /**
-   * This broker serves a shard from now on, which it did not before: it begins with what its log
-   * holds, and empty in memory. `committer` says when records are kept, where the log is not the
-   * only copy. Answers the shard in its place.
+   * Starts serving a shard that was served elsewhere, and returns the object that replaces `left`.
+   * It begins with its log's records, or empty if it is in memory. Pass a `committer` if it is
+   * replicated.
    */
   take(left: StreamShard, log: SegmentLog | null, committer: Committer | null = log): StreamShard {
     const { index, handle, stream: { definition: { tenant, namespace, stream: name } } } = left;

@@ -21,7 +21,7 @@ function refusal(registry: StreamRegistry, change: Partial<StreamDefinition>): s
   return assertThrows(() => registry.register(wanted), CoreError).code;
 }
 
-Deno.test("the same definition answers the same stream, names are kept apart", () => {
+Deno.test("the same definition returns the same stream, and names do not collide", () => {
   const registry = new StreamRegistry();
   const stream = registry.register(definition);
   assertStrictEquals(registry.register({ ...definition }), stream);
@@ -33,7 +33,7 @@ Deno.test("the same definition answers the same stream, names are kept apart", (
   assertEquals(registry.list(), [stream, other]);
 });
 
-Deno.test("another width, routing or durability is refused, and so is a broken definition", () => {
+Deno.test("another shard count, routing or durability is refused, and so is an invalid definition", () => {
   const registry = new StreamRegistry();
   registry.register(definition);
   assertEquals(refusal(registry, { shards: 3 }), "definition_changed");
@@ -77,7 +77,7 @@ Deno.test("removal tells its listeners once and leaves subscribers what they hav
   assertEquals(shard.ringBytes, 0);
 });
 
-Deno.test("a shard leaves, refuses what comes late, and begins anew when it is back", () => {
+Deno.test("a shard that was left refuses late publishes, and is reset when it returns", () => {
   const registry = new StreamRegistry();
   const stream = streamIn(registry, "events", { shards: 2 });
   const [left, stays] = stream.shards as [StreamShard, StreamShard];

@@ -1,7 +1,6 @@
-// One shard of a stream: the most recent records in a ring, who subscribes, and on a durable stream
-// the log under it. Offsets are taken in append order; ring and subscribers get one envelope for
-// each append in that order, in memory at once and on a durable stream when the log's promise is
-// kept (spec/semantics.md §3.4, §4.1).
+// One shard of a stream: a ring of recent records, its subscribers and, if it is durable, its log.
+// The ring and the subscribers get one envelope per append, in offset order: at once in memory, and
+// after the commit on a durable stream (spec/semantics.md §3.4, §4.1).
 
 import { invariant } from "../core_error.ts";
 import { envelopeOf } from "./envelope.ts";
@@ -30,11 +29,11 @@ export type SubscribeResult =
     readonly subscriber: Subscriber;
     /** Sequence of the first record it gets. */
     readonly start: number;
-    /** Behind the newest event at registration: records from here on are live. */
+    /** The offset after the newest event at registration: records from here on are live. */
     readonly live: number;
   }
   | {
-    /** The start lies before the ring (`too_old`) or behind the tail (`in_future`). */
+    /** The start is before the oldest record (`too_old`) or after the tail (`in_future`). */
     readonly kind: "too_old" | "in_future";
     readonly requested: number;
     /** The oldest sequence held, or the tail. */
@@ -43,9 +42,9 @@ export type SubscribeResult =
 
 /** What the shards of one broker share. */
 export interface ShardOptions {
-  /** Most recent records that a shard keeps; 1 or more. */
+  /** Maximum recent records that a shard holds; 1 or more. */
   readonly ringRecords: number;
-  /** Most bytes of envelopes that a shard keeps. */
+  /** Maximum bytes of envelopes that a shard holds. */
   readonly ringBytes: number;
   /** Counts encoded frames. */
   readonly encodeStats: EncodeStats;
@@ -59,15 +58,15 @@ export class StreamShard implements SubscribedShard {
   tail = 0;
   /** The log under it; `null` on an in-memory stream. */
   readonly log: ShardLog | null;
-  /** Called when appending has become possible again; the publish pipeline's. */
+  /** Called when appending has become possible again. Set by the publish pipeline. */
   onCapacity: (() => void) | null = null;
   /** Called before `onCapacity`, so that publishes do not make timers late. */
   onJobCapacity: (() => void) | null = null;
-  /** Called when readers see more; the consumer groups'. */
+  /** Called when new records become visible. Set by the consumer groups. */
   onPublished: (() => void) | null = null;
   /** Called once, in order of addition, when the shard is not served here any more. */
   readonly onGone: Set<() => void> = new Set();
-  /** `false` while another broker serves it; the registry's to set. */
+  /** `false` while another broker serves it. Set by the registry. */
   served = true;
 
   readonly #options: ShardOptions;
@@ -81,7 +80,7 @@ export class StreamShard implements SubscribedShard {
   #full = 0;
   /** `block` subscribers that are behind, full ones included. */
   #behind = 0;
-  /** None of them has read anything while a publish waited for as long as it could. */
+  /** Whether a publish has waited in vain for those subscribers, and none has read since. */
   #stalled = false;
   #fanningOut = false;
   #leftWhileFanningOut = false;
@@ -96,7 +95,7 @@ export class StreamShard implements SubscribedShard {
     readonly generation: number,
     options: ShardOptions,
     log: SegmentLog | null = null,
-    /** Says when records are kept; the log itself where it is the only copy. */
+    /** The log itself, unless the shard is replicated. */
     committer: Committer | null = log,
   ) {
     this.#options = options;
@@ -130,7 +129,7 @@ export class StreamShard implements SubscribedShard {
     return this.#recent.oldest(this.tail);
   }
 
-  /** `tail`, or behind it the end of the log when nothing that readers will see lies between. */
+  /** `tail`, or the end of the log if no event lies between them. */
   get end(): number {
     return this.log?.endBehind(this.tail) ?? this.tail;
   }
@@ -160,7 +159,7 @@ export class StreamShard implements SubscribedShard {
     return this.served && this.stream.active;
   }
 
-  /** Whether a `block` subscriber is behind: publishes that can wait do until it has read on. */
+  /** Whether a `block` subscriber lags, so that publishes which can wait should do so. */
   get heldUp(): boolean {
     return this.#behind > 0 && !this.#stalled;
   }
@@ -185,7 +184,7 @@ export class StreamShard implements SubscribedShard {
     return envelope;
   }
 
-  /** The same on a durable stream, whose log keeps the append first: see `ShardLog.stage`. */
+  /** Like `append`, for a durable stream, which commits the append first: see `ShardLog.stage`. */
   stage(
     batches: readonly RecordBatch[],
     done: AppendDone,
@@ -203,7 +202,7 @@ export class StreamShard implements SubscribedShard {
 
   /** Lets readers see an append: the ring and every subscriber get it in one turn. */
   #publish(envelope: Envelope): void {
-    // Between two appends there may be records that are for no reader.
+    // Offsets without an event may lie between two appends.
     invariant(envelope.base >= this.tail, "B1: appends become visible in append order");
     this.tail = this.#eventsEnd = envelope.base + envelope.count;
     this.#recent.keep(envelope, this.tail);
@@ -211,7 +210,7 @@ export class StreamShard implements SubscribedShard {
     if (this.onPublished !== null) this.onPublished();
   }
 
-  /** A trim is kept: readers begin at its floor, so they must not end before it. */
+  /** Advances the tail past a committed trim, whose floor must not lie beyond the tail. */
   #pass(next: number): void {
     this.tail = next;
     this.onPublished?.();
@@ -270,7 +269,7 @@ export class StreamShard implements SubscribedShard {
     this.#subscribers.push(subscriber);
   }
 
-  /** Ends a subscription: what it has queued is discarded. Once is enough, twice does no harm. */
+  /** Ends a subscription and discards its queue. Idempotent. */
   unsubscribe(subscriber: Subscriber): void {
     if (!subscriber.open) return;
     subscriber.close();
@@ -278,7 +277,9 @@ export class StreamShard implements SubscribedShard {
     else this.#forget(subscriber);
   }
 
-  /** It is gone from here: lets go of the ring and lets parked publishes go on to their refusal. */
+  /**
+   * Stops serving the shard: frees the ring, and wakes parked publishes so that they are refused.
+   */
   drop(): void {
     this.#recent.clear();
     if (this.onCapacity !== null) this.onCapacity();
@@ -303,19 +304,17 @@ export class StreamShard implements SubscribedShard {
     this.#behind++;
   }
 
-  /** One that is behind reads; for `Subscriber`. */
+  /** A lagging subscriber has made progress; for `Subscriber`. */
   subscriberReads(): void {
     this.#stalled = false;
   }
 
-  /**
-   * Nobody waits for its readers before one that is behind reads on; for `SubscriberBackpressure`.
-   */
+  /** Suspends backpressure until a lagging subscriber makes progress. */
   giveUpOnReaders(): void {
     this.#stalled = true;
   }
 
-  /** One that was behind has caught up or closed; for `Subscriber`. */
+  /** A lagging subscriber has caught up or closed; for `Subscriber`. */
   subscriberCaughtUp(): void {
     this.#behind--;
     invariant(this.#behind >= 0, "B6: a subscriber holds its shard up once");

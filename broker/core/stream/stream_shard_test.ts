@@ -44,7 +44,7 @@ Deno.test("the ring keeps at most its bytes, and nothing of a batch that is larg
   assertEquals(subscriber.queuedBytes, 2004);
 });
 
-Deno.test("subscribe: too old before the ring, in the future behind the tail", () => {
+Deno.test("subscribe: too old before the ring, in the future after the tail", () => {
   const shard = newShard({ ringRecords: 4 });
   for (let at = 0; at < 10; at++) shard.append([batchOf(`${at}`)]);
   const options = { policy: "drop_new" as const, capacityEnvelopes: 1 };

@@ -1,6 +1,6 @@
-// The queue of one subscription: envelopes, bounded in number and in bytes. What it was offered is
-// always what was taken, is queued, was dropped or was discarded at its close (B4), in records.
-// A backlog stands in front of the live envelopes and is outside the bounds: it is never dropped.
+// The queue of one subscription, bounded in envelopes and in bytes. Every offered record is taken,
+// queued, dropped, or discarded at the close (B4). A backlog of history precedes the live
+// envelopes; it is outside the bounds, and never dropped.
 
 import { invariant } from "../core_error.ts";
 import type { Delivery, Envelope } from "./envelope.ts";
@@ -11,10 +11,10 @@ import type { RegisteredStream } from "./stream_definition.ts";
 /** What happens to an envelope that meets a full queue (spec/semantics.md §4.2). */
 export type QueuePolicy = "drop_new" | "drop_old" | "block";
 
-/** Bytes that one subscriber's queue may hold unless told otherwise. */
+/** Default byte budget of a subscriber's queue. */
 export const DEFAULT_SUBSCRIBER_BYTES: number = 16 * 1024 * 1024;
 
-/** Bytes of live records with which a `block` subscriber is behind: publishes that can wait do. */
+/** Bytes of live records from which a `block` subscriber counts as lagging. */
 const BEHIND_BYTES = 512 * 1024;
 
 /**
@@ -24,8 +24,10 @@ const BEHIND_BYTES = 512 * 1024;
 const HISTORY_AHEAD_BYTES = 512 * 1024;
 const HISTORY_AHEAD_RECORDS = 8192;
 
-/** How often one that has not read its backlog yet gets back from the log what its queue cannot
- * hold (spec/semantics.md §4.5 step 7). */
+/**
+ * How often a subscriber that overflows while reading its backlog is put back into history instead
+ * of dropping records (spec/semantics.md §4.5 step 7).
+ */
 const MAX_RETURNS = 8;
 
 /** Bounds and policy of one subscription's queue. */
@@ -35,8 +37,8 @@ export interface SubscriberOptions {
   /** Live envelopes it may hold; 1 or more. */
   readonly capacityEnvelopes: number;
   /**
-   * Bytes of live records it may hold, the lengths in front of them included: else empty ones were
-   * free. One envelope fits an empty queue in any case.
+   * Bytes of live records it may hold, including length prefixes, so that empty records are not
+   * free. An empty queue accepts an envelope of any size.
    */
   readonly budgetBytes?: number;
   /** After the first drop it takes nothing more: the subscription ends there and is resumed. */
@@ -108,9 +110,9 @@ export class Subscriber {
   historyFrom: number | null = null;
   /** It has been given everything below its end, and nothing more comes. */
   isComplete = false;
-  /** Its end has been decided: what is queued is still taken, nothing joins it. */
+  /** Whether it is ending: queued records can still be taken, but none are added. */
   isSealed = false;
-  /** Place in the shard's list of subscribers; the shard's own. */
+  /** Its index in the shard's list of subscribers. Set by the shard. */
   slot = -1;
 
   /** What a full queue does. */
@@ -129,9 +131,9 @@ export class Subscriber {
   /** How many of the queued deliveries are backlog, and their bytes: outside the bounds. */
   #backlogEnvelopes = 0;
   #backlogBytes = 0;
-  /** The shard has been told that this queue holds it up. */
+  /** Whether the shard counts this queue as full. */
   #blocking = false;
-  /** The shard has been told that this queue is long. */
+  /** Whether the shard counts this queue as lagging. */
   #behind = false;
   #returns = 0;
 
@@ -227,7 +229,7 @@ export class Subscriber {
     return taken;
   }
 
-  /** Ends the subscription: what is queued is discarded, a blocked shard goes on. For the shard. */
+  /** Ends the subscription: discards its queue and unblocks the shard. For the shard. */
   close(): void {
     if (!this.open) return;
     this.open = false;
@@ -292,7 +294,7 @@ export class Subscriber {
     if (this.policy === "drop_old") this.#counters.dropOldEmulated += envelope.count;
   }
 
-  /** Tells the shard when a `block` queue becomes long, and when it is full. */
+  /** Notifies the shard when a `block` queue starts to lag, and when it is full. */
   #holdUp(): void {
     const isFull = !this.#hasCapacity();
     if (!this.#behind && (isFull || this.#isLong)) {
@@ -304,7 +306,7 @@ export class Subscriber {
     this.shard.subscriberFull();
   }
 
-  /** Tells it when that is over; what it then has to offer may hold it up again. */
+  /** Notifies the shard when that has ended. The shard may then refill the queue at once. */
   #letGo(): void {
     if (!this.#hasCapacity()) return;
     if (!this.#isLong) {

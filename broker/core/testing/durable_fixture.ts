@@ -18,7 +18,7 @@ export interface DurableWorld {
   readonly pipeline: PublishPipeline;
   /** Publishes one batch; the outcome comes when it does. */
   publish(...texts: string[]): Promise<PublishOutcome>;
-  /** The same, at this offset or not at all. */
+  /** Publishes one batch at this offset, or not at all. */
   publishAt(expected: number, ...texts: string[]): Promise<PublishOutcome>;
   /** The publishing client goes away. */
   disconnect(): void;

@@ -31,7 +31,10 @@ export class ClaimBatches {
     if (!isStored) this.#dirty.add(first);
   }
 
-  /** What to write, or with `null` to delete. `stands`: only its batch describes that job. */
+  /**
+   * The batches to write, or with `null` to delete. `stands`: whether no other entry overrides a
+   * job.
+   */
   takeChanges(stands: (offset: number) => boolean): [first: number, batch: ClaimBatch | null][] {
     for (const [first, open] of this.#open) {
       if (advance(open, stands)) continue;
@@ -49,7 +52,7 @@ export class ClaimBatches {
   }
 }
 
-/** Moves to the first job that stands; returns whether there is one. */
+/** Advances to the first job that is not overridden; returns whether there is one. */
 function advance(open: OpenBatch, stands: (offset: number) => boolean): boolean {
   for (const [from, to] of open.batch.runs) {
     for (open.next = Math.max(open.next, from); open.next < to; open.next++) {

@@ -1,6 +1,6 @@
-// One consumer group on one shard: what its clients may ask for (spec/semantics.md §8). It joins
-// the tracker, which knows who holds what, to the journal, which is what a restart finds. Rule: an
-// answer comes after what it says is kept.
+// The operations of one consumer group on one shard (spec/semantics.md §8). It connects the
+// tracker, which holds the claims in memory, to the journal, which survives a restart. Rule: a
+// request is answered only after its effect is committed.
 
 import { TrimmedError } from "@felix/storage";
 import { EventKind } from "../journal/history_format.ts";
@@ -27,11 +27,11 @@ import { type DeadLetter, readDeadLetters } from "./read_dead_letters.ts";
 import { scanLanes } from "./scan_lanes.ts";
 import { WaitingPolls } from "./waiting_polls.ts";
 
-/** Most records of one answer (spec/semantics.md §8.12). */
+/** Maximum records in one response (spec/semantics.md §8.12). */
 const MAX_RECORDS = 1000;
-/** By then a worker has started a job that it held in reserve, or has stopped holding it. */
+/** Within this time a worker starts a prefetched job, or gives it up. */
 const RESERVE_MS = 250;
-/** By then it has also said which, with its first extension or by returning the job. */
+/** Within this time it also reports which, by its first extension or by returning the job. */
 const REPORTED_MS = 750;
 const REDRIVEN = { state: "redriven", finishes: false, attempts: 0, reason: "" } as const;
 
@@ -45,7 +45,7 @@ export class Group {
   #state: GroupProgress | null = null;
   #scanning: Promise<void> | null = null;
   #operations = 0;
-  /** Where the log began when dead letters were last held against it. */
+  /** The log's base when dead letters were last trimmed. */
   #trimmedTo = 0;
   readonly #workers = new KnownWorkers();
   #lastToken: number;
@@ -57,7 +57,7 @@ export class Group {
   constructor(name: string, on: GroupShard) {
     this.#name = name;
     this.#on = on;
-    // Another leader, or this group's next life in memory, starts elsewhere.
+    // Seeded by the time, so that another leader or a reloaded group does not repeat tokens.
     this.#lastToken = Math.imul(on.environment.wallMs() % 2 ** 32, 0x9e3779b1) >>> 0;
     const policy = this.policy = new GroupPolicy(name, on);
     this.#waiting = new WaitingPolls(on.environment, {
@@ -68,7 +68,7 @@ export class Group {
     });
   }
 
-  /** Records that are claimed, delayed or being set aside. */
+  /** Records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#state?.tracker.inFlight ?? 0;
   }
@@ -79,7 +79,7 @@ export class Group {
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
-  /** A name for the claims of one poll of a worker; never 0. */
+  /** A token that identifies the claims of one poll of a worker; never 0. */
   nextToken(): number {
     return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
   }
@@ -170,7 +170,7 @@ export class Group {
     return leftMs > 0 ? new Promise((resolve) => after(leftMs, resolve)) : Promise.resolve();
   }
 
-  /** Applies changed settings; resolves when standing claims are as durable as they ask. */
+  /** Applies changed settings; resolves when existing claims are as durable as those require. */
   reconfigured(): Promise<void> {
     const state = this.#current();
     if (this.policy.isDurable) {
@@ -240,8 +240,9 @@ export class Group {
   }
 
   /**
-   * Lets a claim hold `extendMs` from now; answers what was granted. `hasStarted`: the handler of a
-   * worker's claim is running. Await `claimCommitted` before answering. @throws {GroupRefused}
+   * Extends a claim to `extendMs` from now; returns the granted time. `hasStarted`: the handler of
+   * a worker's claim is running. Await `claimCommitted` before responding.
+   * @throws {GroupRefused}
    */
   extend(offset: number, attempts: number, extendMs: number, token = 0, hasStarted = true): number {
     if (extendMs === 0) throw invalid("extend_ms must be 1 or more");
@@ -264,7 +265,7 @@ export class Group {
     return this.#isJournaled(state, offset) ? state.commit() : null;
   }
 
-  /** Sets a record aside. @throws {GroupRefused} @throws {StorageError} */
+  /** Makes a record a dead letter. @throws {GroupRefused} @throws {StorageError} */
   async deadLetter(
     offset: number,
     reason = "set aside by a consumer",
@@ -281,13 +282,13 @@ export class Group {
     await this.#operate(() => this.#setAside(state, [offset], reason));
   }
 
-  /** Offsets of what was set aside and not put back, ascending. */
+  /** The offsets of the dead letters, ascending. */
   deadLetters(): number[] {
     const dead = [...this.#letters].filter(([, { state }]) => state === "dead");
     return dead.map(([offset]) => offset).sort((one, other) => one - other);
   }
 
-  /** A page of them from offset `from` on, with their records. @throws {StorageError} */
+  /** A page of dead letters from offset `from` on, with their records. @throws {StorageError} */
   readDeadLetters(from: number): Promise<DeadLetter[]> {
     return readDeadLetters(this.#on, this.#name, this.deadLetters().filter((at) => at >= from));
   }
@@ -301,7 +302,7 @@ export class Group {
     else await this.#operate(() => this.#discard(offset));
   }
 
-  /** Puts a dead letter back, with all its attempts. @throws {GroupRefused} */
+  /** Requeues a dead letter, with its attempts reset. @throws {GroupRefused} */
   async redrive(offset: number): Promise<void> {
     this.#checkDead(offset);
     const isFinished = (): boolean => !this.#isOpen(this.#current().tracker, offset);
@@ -342,7 +343,7 @@ export class Group {
     return { offset, moved: true };
   }
 
-  /** Where it stands. Changes nothing. */
+  /** The group's position and counts. */
   describe(): GroupView {
     const { journal, shard, environment } = this.#on;
     const { tracker } = this.#state ?? new GroupProgress(this.#name, this.#on);
@@ -362,7 +363,7 @@ export class Group {
     };
   }
 
-  /** Removes everything that is known of it; answers whether there was anything. */
+  /** Deletes all state of the group; returns whether it had any. */
   async delete(): Promise<boolean> {
     const used = this.#state?.tracker.used ?? false;
     const { journal } = this.#on;
@@ -380,12 +381,12 @@ export class Group {
     this.#waiting.changed();
   }
 
-  /** Answers every waiting poll with nothing. */
+  /** Ends every waiting poll with an empty result. */
   endWaits(): void {
     this.#waiting.end();
   }
 
-  /** Waits for nothing any more. */
+  /** Ends waiting polls and timers. */
   close(): void {
     this.#waiting.close();
   }
@@ -506,7 +507,7 @@ export class Group {
     try {
       return await this.#operate(write);
     } catch (error) {
-      // The next operation begins where the disk says.
+      // The next operation reloads the state from the journal.
       this.#replace(null);
       throw error;
     }
@@ -518,7 +519,10 @@ export class Group {
     this.#waiting.changed();
   }
 
-  /** Whether a record is still to be finished. @throws {GroupRefused} it is none to be settled */
+  /**
+   * Whether a record is unfinished.
+   * @throws {GroupRefused} it does not exist or was not delivered
+   */
   #isOpen(tracker: GroupTracker, offset: number): boolean {
     const { tail } = this.#on.log;
     const place = tracker.whereIs(offset, tail);
@@ -543,7 +547,7 @@ export class Group {
     }
   }
 
-  /** One look: claims what there is and reads it. */
+  /** Claims the available records and reads them, without waiting for more. */
   async #claim(request: PollRequest): Promise<readonly GroupRecord[]> {
     const { shard, log, environment: { counters, nowMs } } = this.#on;
     const { policy } = this;
@@ -595,7 +599,7 @@ export class Group {
           return records;
         }
         const stored = this.#storeClaims(state, records, visibilityMs, worker);
-        // Another broker may have begun to hand out the same.
+        // A newer leader may be delivering the same records.
         if (isShared) await shard.log!.confirm(stored);
         // The settings may have changed meanwhile.
         await (stored ?? this.#storeClaims(state, records, visibilityMs, worker));
@@ -609,7 +613,7 @@ export class Group {
         return [];
       } catch (error) {
         this.#takeBack(state, claimed.claims);
-        // Retention was faster: what it removed is settled before the next look.
+        // Retention removed a claimed record; the next iteration trims first.
         if (!(error instanceof TrimmedError) || log.failure !== null) throw error;
         this.#trimmedTo = 0;
       } finally {
@@ -661,14 +665,14 @@ export class Group {
     });
   }
 
-  /** Lets go of what lapsed; what lapsed for the last time becomes a dead letter. */
+  /** Expires lapsed claims. A record whose last delivery has lapsed becomes a dead letter. */
   #expire(nowMs: number): void {
     const state = this.#state;
     state?.tracker.expire(nowMs);
     void state?.commit();
     const spent = state?.tracker.takeSpent() ?? [];
     if (spent.length === 0) return;
-    // What cannot be written is owed again: the poll that comes to it tries once more and tells.
+    // If the write fails, the records are owed again; the next poll retries and reports the error.
     this.#operate(() => this.#setAside(state!, spent)).catch(() => this.#waiting.changed());
   }
 
@@ -702,7 +706,7 @@ export class Group {
     await this.#on.journal.sync();
   }
 
-  /** Settles what retention removed from the log, and takes it off the dead letters. */
+  /** Finishes the records that retention has removed, and deletes their dead letters. */
   async #trim(state: GroupProgress): Promise<void> {
     const { tracker } = state;
     const { shard: { base }, journal: { jobs: { moved } }, environment: { counters } } = this.#on;

@@ -34,7 +34,7 @@ export class GroupPolicy {
     return hasDurableClaims(this.settings);
   }
 
-  /** Whether a prefetched job would hold up a more deserving one. */
+  /** Whether prefetching could delay a job that has priority, or exceed a limit. */
   get isLimited(): boolean {
     return this.#isRanked || hasLimits(this.settings);
   }

@@ -17,7 +17,7 @@ import { OffsetSet } from "../journal/offset_set.ts";
 const COMMITTED = Promise.resolve();
 const encoder = new TextEncoder();
 
-/** Why the attempt of a worker failed that stopped responding. */
+/** The error of an attempt whose worker stopped responding. */
 export const WORKER_LOST = "the claim expired: its worker crashed, hung or lost its connection";
 
 /** The progress of one group within one epoch. */
@@ -28,7 +28,10 @@ export class GroupProgress implements TrackerObserver {
   readonly owner: string;
   readonly #name: string;
   readonly #on: GroupShard;
-  /** Unlike the tracker's set it keeps redriven offsets, so a rewritten page never says less. */
+  /**
+   * Unlike the tracker's set it retains redriven offsets, so a rewritten page never loses an
+   * offset.
+   */
   readonly #finished: OffsetSet;
   /** Offsets that have a retry in the journal, or on its way there. */
   readonly #retried = new Map<number, Retry>();

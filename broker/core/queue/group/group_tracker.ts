@@ -1,7 +1,7 @@
-// What a consumer group has done with the records of one shard (spec/semantics.md §8.1): who holds
-// which, which are owed again, how far everything is finished. Pure: time comes in as an argument.
-// Rules: a record has one holder until its time is up; the cursor never passes a record that is not
-// finished; what is handed out and never settled is owed again.
+// Tracks one consumer group on one shard (spec/semantics.md §8.1): which records are claimed, which
+// are owed a redelivery, and the cursor. Pure: time is an argument. Rules: a record has one holder
+// until its claim lapses; the cursor never passes an unfinished record; a delivered record that is
+// never settled is owed again.
 
 import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
@@ -14,14 +14,14 @@ interface Held {
   readonly attempts: number;
   /**
    * `claimed`: a holder works on it; `delayed`: returned for later; `lost`: waits in `LostJobs`;
-   * `buried`: being set aside.
+   * `buried`: its dead letter is being written.
    */
   readonly state: "claimed" | "delayed" | "lost" | "buried";
   readonly sinceMs: number;
   /** When it is owed again. */
   untilMs: number;
   readonly holder: Holder | null;
-  /** Connection that took it back by name and gets it next; -1: none. */
+  /** The connection that reclaimed it by member name, and gets it next; -1: none. */
   reservedFor: number;
   /** Names a worker's claim, also after it was lost; 0: the holder is no worker. */
   readonly token: number;
@@ -41,10 +41,10 @@ export const ANY_TOKEN = -1;
 
 /** Members whose last reclaim is remembered. */
 const MAX_RECLAIMS = 1024;
-/** Records in flight for which a millisecond passes between two looks at all of them. */
+/** Scans for lapsed claims are 1 ms apart for every so many records in flight. */
 const HELD_PER_MS = 1000;
 
-/** Records returned for later, which are held in memory, beyond which no new ones go out. */
+/** With this many delayed records in memory, no new records are delivered. */
 export const MAX_DELAYED = 100_000;
 
 /** Receives the changes of a tracker that have to survive it. */
@@ -96,14 +96,14 @@ export class GroupTracker {
   readonly #reclaims = new Map<string, number>();
   /** Records in `#held` that are reserved. */
   #reserved = 0;
-  /** Records in `#held` that were returned for later: nobody has them, so they take no place. */
+  /** Delayed records in `#held`, which do not count against the in-flight limit. */
   #delayed = 0;
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
-  /** What is still open below was spared by `trim`. */
+  /** Open records below this offset were spared by `trim`. */
   #trimmedTo = 0;
   /** The lanes know the owed records below, which no scan of the log will find. */
   #placedBelow = 0;
-  /** Records in `#held` whose last delivery lapsed: to be set aside. */
+  /** Records in `#held` whose last delivery lapsed, and which await their dead letter. */
   #spent: number[] = [];
   /** Nothing in `#held` is owed again before. */
   #nextLapseMs = Infinity;
@@ -111,8 +111,8 @@ export class GroupTracker {
   #nextSpentMs = Infinity;
 
   /**
-   * `inheritedBelow`: settles of records below are taken although this tracker did not hand them
-   * out; `owed`: finished records that an operator put back.
+   * `inheritedBelow`: settles of lower offsets are accepted, since a predecessor may have delivered
+   * them. `owed`: finished records that an operator redrove.
    */
   constructor(options: {
     readonly committed: number;
@@ -139,7 +139,7 @@ export class GroupTracker {
     return this.#finished.size;
   }
 
-  /** Records that are claimed, delayed or being set aside. */
+  /** Records that are claimed, delayed or being dead-lettered. */
   get inFlight(): number {
     return this.#held.size - this.#lost.size;
   }
@@ -149,7 +149,7 @@ export class GroupTracker {
     return this.#owed.size + this.#lost.size;
   }
 
-  /** Most deliveries of a record that is not finished. */
+  /** The highest delivery count of an unfinished record. */
   get highestAttempts(): number {
     let highest = 0;
     for (const { attempts } of this.#held.values()) highest = Math.max(highest, attempts);
@@ -157,7 +157,7 @@ export class GroupTracker {
     return highest;
   }
 
-  /** When the oldest claim that stands was made; `null`: there is none. */
+  /** When the oldest current claim was made; `null`: there is none. */
   get oldestClaimMs(): number | null {
     let oldest: number | null = null;
     for (const { state, sinceMs } of this.#held.values()) {
@@ -196,7 +196,7 @@ export class GroupTracker {
     return this.#delayed;
   }
 
-  /** The caller fills them before `claim`; `null`: there are none. */
+  /** The priority lanes, which the caller fills before `claim`; `null`: there are none. */
   get lanes(): Lanes | null {
     return this.#lanes;
   }
@@ -285,7 +285,7 @@ export class GroupTracker {
     this.#maxAttempts = Math.max(this.#maxAttempts, maxAttempts);
   }
 
-  /** Lets go of everything whose time is up. */
+  /** Expires lapsed claims and back-offs. */
   expire(nowMs: number): void {
     this.#lost.advance(nowMs);
     if (nowMs < this.#nextLapseMs) return;
@@ -311,12 +311,14 @@ export class GroupTracker {
       else this.#owe(offset, used);
       if (state === "claimed") this.#observer?.returned(offset, used, 0);
     }
-    // A look at very many is not taken for each of them.
+    // With many records in flight, one scan handles several lapses.
     this.#nextLapseMs = Math.max(next, nowMs + Math.floor(this.#held.size / HELD_PER_MS));
     this.#nextSpentMs = Math.max(nextSpent, this.#nextLapseMs);
   }
 
-  /** What ran out of attempts since the last call: to be set aside, then finished. */
+  /**
+   * The records that ran out of attempts since the last call. Dead-letter them, then finish them.
+   */
   takeSpent(): number[] {
     if (this.#spent.length === 0) return [];
     const spent = this.#spent;
@@ -359,7 +361,7 @@ export class GroupTracker {
       this.#observer?.returned(offset, attempts, 0);
       give(offset, attempts);
     }
-    // What is being set aside takes nobody's place.
+    // Records that are being dead-lettered do not count against the limit.
     const hasCapacity = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
     while (hasCapacity()) {
       const lost = this.#lost.next;
@@ -433,7 +435,7 @@ export class GroupTracker {
     return true;
   }
 
-  /** Where an offset stands that a client names; `tail`: end of the log. */
+  /** The state of an offset that a client names; `tail`: the end of the log. */
   whereIs(offset: number, tail: number): "finished" | "open" | "not_handed_out" | "outside" {
     if (offset >= tail) return "outside";
     if (this.#held.has(offset) || this.#owed.has(offset)) return "open";
@@ -452,7 +454,7 @@ export class GroupTracker {
     return this.#trimmedTo < base && Math.min(this.committed, this.#owed.first ?? base) < base;
   }
 
-  /** A record is done with, whoever holds it. */
+  /** Finishes a record, regardless of its holder. */
   finish(offset: number): void {
     this.#drop(offset);
     this.#lanes?.finished(offset);
@@ -465,7 +467,7 @@ export class GroupTracker {
     this.#observer?.finished(offset, offset >= this.committed);
   }
 
-  /** A record turned out to be none: it is finished, and the next one says so. */
+  /** Finishes an offset that holds no event, and counts it in the next one's `skippedBefore`. */
   skip(offset: number): void {
     const before = this.#skippedBefore.get(offset) ?? 0;
     this.finish(offset);
@@ -473,8 +475,8 @@ export class GroupTracker {
   }
 
   /**
-   * Everything below `base` was removed from the log, but `spared` can still be read. Answers how
-   * much of the rest was not finished.
+   * Finishes everything below `base`, except `spared`, which can still be read. Returns how many of
+   * the removed records were unfinished.
    */
   trim(base: number, spared: Iterable<number> = []): number {
     const removed = new OffsetSet();
@@ -514,8 +516,9 @@ export class GroupTracker {
   }
 
   /**
-   * Gives a record back, at once or after `delayMs`. With `attempts` only that delivery, while it
-   * stands: else it is `stale`. `spent`: it was the last one, and the record is to be set aside.
+   * Releases a record, at once or after `delayMs`. With `attempts`, only if that delivery is
+   * current; otherwise `stale`. `spent`: it was the last delivery, and the record needs a dead
+   * letter.
    */
   release(
     offset: number,
@@ -551,7 +554,7 @@ export class GroupTracker {
     });
   }
 
-  /** Lets a delivery that stands stand until `extendMs` from now; `false` when it does not. */
+  /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
   extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
     const held = this.#held.get(offset);
     if (!stands(held, attempts, token, nowMs)) return false;
@@ -564,14 +567,14 @@ export class GroupTracker {
     return this.#held.get(offset)?.attempts ?? this.#attempts.get(offset) ?? 0;
   }
 
-  /** Keeps an open record from everybody while it is being set aside. */
+  /** Withholds an open record while its dead letter is written. */
   bury(offset: number, wasLost = false): void {
     const attempts = this.attemptsOf(offset);
     this.#drop(offset);
     this.#hold(offset, { ...unheld("buried", attempts), wasLost });
   }
 
-  /** Records could not be set aside: they are owed again, as they were. */
+  /** Makes records owed again after their dead letters could not be written. */
   unbury(offsets: readonly number[]): void {
     for (const offset of offsets) {
       const held = this.#held.get(offset);
@@ -579,7 +582,7 @@ export class GroupTracker {
     }
   }
 
-  /** Puts a finished record back, with all its attempts; the cursor never moves back. */
+  /** Requeues a finished record with its attempts reset. The cursor does not move back. */
   redrive(offset: number): void {
     this.#finished.delete(offset);
     this.#owe(offset, 0);
@@ -639,7 +642,9 @@ export class GroupTracker {
     this.#highWater = Math.max(this.#highWater, end);
   }
 
-  /** Once per connection, and only for one newer than all that did it before. */
+  /**
+   * Reserves a member's older claims for `connection`: once, and only for its newest connection.
+   */
   #reserve(member: string, connection: number): void {
     const last = this.#reclaims.get(member) ?? -1;
     if (connection <= last) return;

@@ -1,11 +1,11 @@
-// A group that puts every record off stays within bounds, and goes on when their time has come.
+// A group that delays every record stays within its bounds, and resumes when they are due.
 
 import { assertEquals } from "@std/assert";
 import { GroupTracker, MAX_DELAYED } from "./group_tracker.ts";
 
 const DELAY_MS = 1000;
 
-Deno.test("who returned very many for later gets no new ones before their time", () => {
+Deno.test("a group with too many delayed records gets no new ones until those are due", () => {
   const tail = MAX_DELAYED + 10;
   const settings = { maxAttempts: 5, maxInFlight: MAX_DELAYED };
   const tracker = new GroupTracker({ committed: 0, inheritedBelow: 0, owed: [], ...settings });

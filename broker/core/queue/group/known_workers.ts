@@ -1,5 +1,5 @@
-// The workers that have polled a group, so that they are told when it is deleted: the group would
-// start again at the oldest record, and they would handle everything twice. Pure.
+// The workers that have polled a group, so that their next poll fails once it is deleted. Otherwise
+// the group would restart at the oldest record, and they would handle everything twice. Pure.
 
 /** Beyond these, the workers that polled first are forgotten. */
 const MAX_WORKERS = 16_384;

@@ -8,7 +8,7 @@ import type { ClaimedRecord } from "../shared/read_claims.ts";
 /** Most records of one answer; each may lie in another part of the log. */
 const MAX_RECORDS = 256;
 
-/** A record that was set aside. */
+/** A dead letter with its record. */
 export type DeadLetter = ClaimedRecord & DeadLetterCause;
 
 /** The first of `offsets`, ascending, that the log still holds. @throws {StorageError} */

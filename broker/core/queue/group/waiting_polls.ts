@@ -1,6 +1,5 @@
-// The polls of one group that found nothing and wait. Rules: waiting costs nothing until there is
-// something to get, and then one of them looks, the one that waits longest; if it leaves anything,
-// the next one does.
+// The long polls of one group. Rules: waiting costs nothing until there is work; then only the
+// oldest poll is woken, and it wakes the next if it leaves any.
 
 import type { GroupEnvironment } from "../shared/group_environment.ts";
 
@@ -11,11 +10,11 @@ const MAX_TIMER_MS = 86_400_000;
 export interface Awaited {
   /** Whether a poll might get something now. */
   hasWork(): boolean;
-  /** Time before which nothing is owed again by itself. */
+  /** No claim or back-off lapses before this time. */
   nextLapseMs(): number;
-  /** Time before which nothing has to be let go of although nobody waits. */
+  /** No last delivery lapses before this time. Such a lapse is handled even if no poll waits. */
   nextSpentMs(): number;
-  /** Lets go of what is owed again at `nowMs`. */
+  /** Expires what has lapsed by `nowMs`. */
   expire(nowMs: number): void;
 }
 
@@ -75,7 +74,7 @@ export class WaitingPolls {
     for (const wake of this.#wakes) wake(false);
   }
 
-  /** The same, and nothing is let go of any more. */
+  /** Ends every wait, and stops the timer permanently. */
   close(): void {
     this.#closed = true;
     this.#disarm();
@@ -87,7 +86,9 @@ export class WaitingPolls {
     this.#lapse = null;
   }
 
-  /** One timer: for the next record that is owed again while somebody waits, else that is spent. */
+  /**
+   * Arms one timer: for the next lapse while a poll waits, otherwise for the next last delivery.
+   */
   #armLapse(): void {
     const isAwaited = this.#wakes.size > 0;
     const atMs = isAwaited ? this.#awaited.nextLapseMs() : this.#awaited.nextSpentMs();

@@ -1,8 +1,8 @@
-// Who asks a consumer group for records, and which ones it gets to hold for a while.
+// The types of a claim: a record that a consumer holds for a limited time.
 
-/** Who polls. */
+/** The consumer that polls. */
 export interface Holder {
-  /** Grows from each connection of the broker to the next. */
+  /** The connection's number, which increases with each connection of the broker. */
   readonly connection: number;
   /** Identity of a named member; `null`: no name was given. */
   readonly member: string | null;
@@ -15,12 +15,12 @@ export interface Claim {
   readonly attempts: number;
 }
 
-/** What is asked for. */
+/** A request for claims. */
 export interface ClaimRequest {
   readonly nowMs: number;
   /** End of what may be handed out. */
   readonly tail: number;
-  /** Most records. */
+  /** Maximum records. */
   readonly max: number;
   readonly visibilityMs: number;
   readonly holder: Holder;
@@ -36,8 +36,8 @@ export interface ClaimRequest {
 export interface Claimed {
   /** In the order of their offsets. */
   readonly claims: readonly Claim[];
-  /** Records that ran out of attempts: to be set aside, then finished. Nobody else gets them. */
+  /** Records that ran out of attempts. They are withheld until the caller dead-letters them. */
   readonly exhausted: readonly number[];
-  /** Records were there, and too many are in flight. */
+  /** More records were available, but the in-flight limit was reached. */
   readonly capped: boolean;
 }

@@ -7,11 +7,11 @@ import type { JobEnvironment } from "./job_environment.ts";
 export interface GroupSettings {
   /** Milliseconds that a claim holds unless the poll says otherwise. */
   readonly visibilityMs: number;
-  /** Most milliseconds that a claim can hold, and that a return can be delayed. */
+  /** Maximum milliseconds of a claim, and of the delay of a nack. */
   readonly maxVisibilityMs: number;
-  /** Most milliseconds that a poll waits. */
+  /** Maximum milliseconds that a poll waits. */
   readonly maxWaitMs: number;
-  /** Deliveries after which a record is set aside; 1 or more. */
+  /** Deliveries after which a record becomes a dead letter; 1 or more. */
   readonly maxAttempts: number;
   /** Records of one group on one shard that may be in flight; 1 or more. */
   readonly maxInFlight: number;
@@ -25,7 +25,7 @@ export interface GroupCounters {
   claims: number;
   /** Of those, records that had been handed out before. */
   redeliveries: number;
-  /** Records set aside. */
+  /** Records that became dead letters. */
   deadLetters: number;
   /** Records that retention removed before a group was done with them. */
   trimmed: number;
@@ -42,9 +42,9 @@ export interface GroupEnvironment {
   readonly wallMs: () => number;
   /** Whether timers may fire and results may expire; absent: always. */
   readonly isClockTrusted?: () => boolean;
-  /** Calls `run` after `delayMs`; answers how to prevent that. */
+  /** Calls `run` after `delayMs`; returns a function that cancels it. */
   readonly after: (delayMs: number, run: () => void) => () => void;
-  /** Told what was found wrong and put right. */
+  /** Logs an inconsistency that was repaired. */
   readonly warn: (what: string) => void;
 }
 

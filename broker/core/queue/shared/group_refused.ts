@@ -21,7 +21,7 @@ export function invalid(message: string): GroupRefused {
   return new GroupRefused("invalid_request", "fatal", message);
 }
 
-/** The delivery that the request names does not stand any more. */
+/** The delivery that the request names is no longer current. */
 export function stale(offset: number, attempts: number): GroupRefused {
   const message = `the claim on offset ${offset} (delivery ${attempts}) is no longer valid`;
   return new GroupRefused("stale_claim", "fatal", message);

@@ -1,4 +1,4 @@
-// What a consumer group is asked for and answers, and what the groups of one shard share.
+// The requests and results of a consumer group, and what the groups of one shard share.
 
 import type { SegmentLog } from "@felix/storage";
 import type { JobHistory } from "../journal/job_history.ts";
@@ -12,7 +12,7 @@ import type { Watchers } from "./watchers.ts";
 
 /** What a consumer asks for. */
 export interface PollRequest {
-  /** Most records. */
+  /** Maximum records. */
   readonly maxRecords: number;
   /** Milliseconds to wait while there is none; the broker's bound applies. */
   readonly waitMs: number;
@@ -25,9 +25,9 @@ export interface PollRequest {
   readonly maxAttempts?: number | undefined;
   /** Set if the consumer reports when its handlers start. */
   readonly worker?: WorkerPoll | undefined;
-  /** Fires when the consumer waits no longer, at the latest with `gone`. */
+  /** Fires when the poll should stop waiting, at the latest with `gone`. */
   readonly hurry: AbortSignal;
-  /** Fires when nobody is there any more to get the records. */
+  /** Fires when the consumer has disconnected. */
   readonly gone: AbortSignal;
 }
 
@@ -71,7 +71,7 @@ export interface GroupRecord extends ClaimedRecord {
   readonly wasLost: boolean;
 }
 
-/** Where a group stands. */
+/** A group's position and counts. */
 export interface GroupView {
   /** Everything below is finished; `null`: nothing is, and it was never moved. */
   readonly committed: number | null;
@@ -82,9 +82,9 @@ export interface GroupView {
   readonly inFlight: number;
   readonly owed: number;
   readonly deadLetters: number;
-  /** Milliseconds since the oldest claim that stands; 0: there is none. */
+  /** Age of the oldest current claim in milliseconds; 0: there is none. */
   readonly oldestClaimMs: number;
-  /** Most deliveries of a record that is not finished. */
+  /** The highest delivery count of an unfinished record. */
   readonly highestAttempts: number;
   /** Polls that wait for records. */
   readonly waiting: number;
@@ -121,11 +121,11 @@ export interface JobStatus {
 /** Where to move a group. */
 export type GroupStart = "earliest" | "latest" | { readonly offset: number };
 
-/** What is told when records were appended. */
+/** A group, as the shard notifies it. */
 export interface Appendable {
   /** Records were appended. */
   appended(): void;
-  /** Answers every waiting poll with nothing. */
+  /** Ends every waiting poll with an empty result. */
   endWaits(): void;
 }
 
@@ -138,7 +138,7 @@ export interface GroupShard {
   readonly journal: GroupJournal;
   readonly history: JobHistory;
   readonly environment: GroupEnvironment;
-  /** Groups with a poll that waits: an append is told to these. */
+  /** The groups with a waiting poll, which are notified of appends. */
   readonly waiting: Set<Appendable>;
   readonly watchers: Watchers;
   /** Resolves when all of `log` is fsynced and on a majority. @throws {StorageError} */

@@ -1,4 +1,4 @@
-// The records behind claims, as many as fit one answer (spec/semantics.md §8.2, step 7).
+// Reads the records of claims, as many as fit one response (spec/semantics.md §8.2, step 7).
 
 import type { Claim } from "./claim.ts";
 import { blockAt, type RecordPages } from "./record_pages.ts";
@@ -6,7 +6,7 @@ import { blockAt, type RecordPages } from "./record_pages.ts";
 /** Payload bytes after which an answer ends; one record may be larger (spec/semantics.md §8.12). */
 const MAX_PAYLOAD_BYTES = 4 * 1024 * 1024;
 
-/** A claim with what it is about. */
+/** A claim with its record. */
 export interface ClaimedRecord extends Claim {
   /** Not to be changed. */
   readonly payload: Uint8Array;
@@ -14,7 +14,7 @@ export interface ClaimedRecord extends Claim {
   readonly block: Uint8Array;
 }
 
-/** What was behind claims. */
+/** The result of `readClaims`. */
 export interface ReadClaims {
   readonly records: readonly ClaimedRecord[];
   /** Offsets that hold nothing for a group: generation starts. */
@@ -23,7 +23,7 @@ export interface ReadClaims {
   readonly left: readonly Claim[];
 }
 
-/** Reads what `claims`, ascending, are about. @throws {StorageError} */
+/** Reads the records of `claims`, which are ascending. @throws {StorageError} */
 export async function readClaims(
   pages: RecordPages,
   claims: readonly Claim[],

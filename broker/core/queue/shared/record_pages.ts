@@ -14,11 +14,11 @@ import type { GroupJournal } from "../journal/group_journal.ts";
 
 /** Payload bytes that one read brings, or one record. */
 const PAGE_BYTES = 64 * 1024;
-/** Pages that are kept, for groups that stand at different places. */
+/** Pages that are cached, for groups at different positions. */
 const MAX_PAGES = 4;
-/** A read that runs is waited for by who wants a record this near behind its first. */
+/** A request for a record within this distance of a running read waits for that read. */
 const NEAR_RECORDS = 1024;
-/** A larger page is not kept. */
+/** A larger page is not cached. */
 const MAX_CACHED_BYTES = 512 * 1024;
 
 /** Consecutive records: of one append, or as the log has them. */

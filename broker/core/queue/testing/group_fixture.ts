@@ -65,7 +65,7 @@ export class SimulatedTime {
   }
 }
 
-/** Lets everything that can go on without time passing go on. */
+/** Runs everything that needs no time to pass. */
 export async function settled(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await null;
 }
@@ -189,7 +189,7 @@ export class GroupWorld {
     await this.#open();
   }
 
-  /** Ends without a last word, as a process that is killed: what was written is there. */
+  /** Stops like a killed process: what was written stays, without a clean close. */
   async kill(): Promise<void> {
     this.groups.close();
     this.disk = this.disk.afterCrash({ names: "kept", data: "kept" });

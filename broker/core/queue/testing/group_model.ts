@@ -1,5 +1,5 @@
-// What a consumer group does, said in the plainest way: one entry for every record and a look at
-// all of them for every question. Used by tests only, to hold the real one against.
+// A naive model of a consumer group, for tests to compare the real one with: one entry per record,
+// and a full scan for every query.
 
 /** What a record of the model is doing. */
 interface Entry {
