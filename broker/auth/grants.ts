@@ -1,5 +1,5 @@
-// What a verified token allows, as an interface: the only thing that the server knows of tokens.
-// One rule: a refusal carries a reason out of a fixed list and never a part of the token.
+// The server's whole view of a token: the `Grants` interface. An `AuthRefused` carries a reason
+// from a fixed list, and never any part of the token.
 
 /** Why a token was refused. A log field and a metric label; clients learn only `revoked`. */
 export type AuthRefusal =
@@ -38,7 +38,7 @@ export const AUTH_REFUSALS: readonly AuthRefusal[] = [
   "wrong_issuer",
 ];
 
-/** A token that does not let its bearer in. */
+/** A token was rejected. */
 export class AuthRefused extends Error {
   override readonly name = "AuthRefused";
   /** Stable code of this class. */
@@ -50,10 +50,10 @@ export class AuthRefused extends Error {
   }
 }
 
-/** Clock difference that is forgiven, in seconds. */
+/** Tolerated clock skew, in seconds. */
 export const LEEWAY_SECONDS = 60;
 
-/** Whether the time of a token is over. */
+/** Whether a token has expired, allowing for clock skew. */
 export function hasExpired(
   { expiresAtSeconds }: Pick<Grants, "expiresAtSeconds">,
   nowSeconds: number,
@@ -76,27 +76,26 @@ export interface Grants {
   /** Whether every tenant's logs may be backed up and restored; absent: they may not. */
   readonly managesCluster?: boolean;
   /**
-   * Whether `action` over `object` is allowed, as
-   * `allows("stream.publish", "stream:t1/ns/events")`.
-   * Answers are remembered per object in a small bounded table.
+   * Whether `action` is allowed on `object`, as in `allows("stream.publish",
+   * "stream:t1/ns/events")`. Results are cached in a small bounded table.
    */
   allows(action: string, object: string): boolean;
   /**
-   * Whether `action` on a consumer group is allowed; `stream` as `t1/ns/jobs`. A grant on the
-   * stream suffices unless some grant names groups of it: then those are all that there are
-   * (spec/auth.md §9.2).
+   * Whether `action` is allowed on a consumer group of `stream` (`t1/ns/jobs`). A grant on the
+   * stream covers all its groups, unless another grant names some of them: then only those are
+   * allowed (spec/auth.md §9.2).
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
   /** Whether `group.read` itself is granted on a group, by the rule of `allowsGroup`. */
   readsGroup?(stream: string, group: string): boolean;
   /**
-   * The keys of a cache, named as `t1/ns/sessions`, that grants of `action` name: each a key, or a
-   * prefix with `*` behind it. Absent: grants are over whole caches.
+   * The keys of `cache` (`t1/ns/sessions`) on which `action` is granted. Each is a key, or a prefix
+   * followed by `*`. Absent: grants cover whole caches.
    */
   keysOf?(action: "cache.read" | "cache.write", cache: string): readonly string[];
   /**
-   * Whether anything is allowed on a stream, named as `t1/ns/jobs`, on a group of it, or on a
-   * cache: who may do nothing there does not learn that it exists (spec/auth.md §9.2).
+   * Whether any action is allowed on a stream (`t1/ns/jobs`), one of its groups, or a cache.
+   * Without one, the client must not learn that it exists (spec/auth.md §9.2).
    */
   sees(kind: "stream" | "cache", name: string): boolean;
 }

@@ -4,7 +4,7 @@
 import { isRecord } from "@felix/service";
 import { importJWK } from "jose";
 
-/** Names of the one algorithm: in general use, and the later one of RFC 9864. */
+/** The accepted names of the algorithm: the common one, and that of RFC 9864. */
 export const ALGORITHMS: readonly unknown[] = ["EdDSA", "Ed25519"];
 
 export interface VerificationKey {
@@ -13,17 +13,17 @@ export interface VerificationKey {
   readonly key: CryptoKey;
 }
 
-/** A tenant's keys; a set whose keys changed is another object. */
+/** A tenant's keys. When the keys change, the object is replaced. */
 export interface KeySet {
   /** Keys in the document's order. */
   readonly keys: readonly VerificationKey[];
-  /** Keys that were skipped. */
+  /** How many keys were skipped. */
   readonly malformed: number;
   /** Equal for equal documents. */
   readonly fingerprint: string;
 }
 
-/** A document that is no JWKS. */
+/** The document is not a JWKS. */
 export class KeySetError extends Error {
   override readonly name = "KeySetError";
   /** Stable code of this class. */

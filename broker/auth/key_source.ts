@@ -1,6 +1,5 @@
-// Where the verifier gets a tenant's keys from. Two implementations: a file for all tenants and a
-// URL per tenant. One rule for both: a set stays the same object until its keys change, so whoever
-// remembers something that depends on keys compares objects.
+// Sources of a tenant's keys: one file for all tenants, or a URL per tenant. Both return the same
+// `KeySet` object until its keys change, so caches can compare sets by identity.
 
 import { reasonOf } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -9,30 +8,30 @@ import { KeySetError, parseKeySet } from "./key_set.ts";
 import type { KeySet } from "./key_set.ts";
 import type { AuthMetrics } from "../metrics/counters.ts";
 
-/** Two clocks: one that people set and one that only runs forward. */
+/** The wall clock and a monotonic clock. */
 export interface AuthClock {
   /** Milliseconds since the epoch. */
   wallMs(): number;
-  /** Milliseconds since some moment. */
+  /** Milliseconds since an arbitrary origin. */
   monotonicMs(): number;
 }
 
 /** A source of keys. */
 export interface KeySource {
-  /** The keys in force if they are at hand; `null`: call `load`. */
+  /** The current keys if they are cached; `null`: call `load`. */
   current(tenant: string): KeySet | null;
   /** @throws {AuthRefused} `keys_unavailable`, `no_usable_keys`, `unknown_tenant` */
   load(tenant: string): Promise<KeySet>;
   /**
-   * Asks for newer keys after a token named a key that is not in `known`. Resolves with `known`
-   * itself when there are none, or when it was asked too recently.
+   * Fetches newer keys after a token named one that is not in `known`. Resolves with `known` itself
+   * if nothing changed or the last fetch was too recent.
    */
   refresh(tenant: string, known: KeySet): Promise<KeySet>;
 }
 
-/** How a key file is looked at. */
+/** File access, injected for tests. */
 export interface KeyFile {
-  /** Something that changes when the file does; `null`: there is no file. */
+  /** A value that changes when the file does; `null` if the file is missing. */
   version(path: string): string | null;
   /** The file's text. */
   read(path: string): string;
@@ -57,7 +56,7 @@ export class FileKeySource implements KeySource {
     const now = clock.monotonicMs();
     if (now - this.#checkedMs < CHECK_FILE_MS) return this.#keys;
     this.#checkedMs = now;
-    // A file that is gone or half replaced leaves the keys in force until it is back.
+    // While the file is missing or half written, the previous keys stay in use.
     const version = file.version(path);
     return version === null || version === this.#version ? this.#keys : null;
   }
@@ -96,7 +95,7 @@ export class FileKeySource implements KeySource {
   }
 }
 
-/** Needs of a `FileKeySource`. */
+/** Options of `FileKeySource`. */
 export interface FileKeySourceOptions {
   readonly path: string;
   readonly file: KeyFile;

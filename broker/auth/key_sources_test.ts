@@ -1,5 +1,5 @@
-// Where keys come from when servers fail, answer nonsense or are asked by thousands.
-// Time and key servers are in the hands of the test.
+// Key sources under failing servers, invalid responses and thousands of callers, with a fake clock
+// and key server.
 
 import { assertEquals, assertInstanceOf } from "@std/assert";
 import { AuthRefused } from "./grants.ts";
@@ -81,7 +81,7 @@ Deno.test("at most eight fetches at once, and every waiter gets its turn", async
   assertEquals(lab.server.mostOpen, 8);
 });
 
-Deno.test("keys past their hour serve on during an outage, and end with it", async () => {
+Deno.test("expired keys stay in use during an outage, and are replaced after it", async () => {
   const lab = createLab();
   const first = await labToken(key, LONG);
   const second = await labToken(key, { ...LONG, jti: "2" });
@@ -104,7 +104,7 @@ Deno.test("keys past their hour serve on during an outage, and end with it", asy
   assertEquals(lab.metrics.staleKeySets > 0, true);
 });
 
-Deno.test("stale keys have an end", async () => {
+Deno.test("stale keys are used only up to the configured age", async () => {
   const lab = createLab();
   const token = await labToken(key, LONG);
   lab.server.serve(labKeySet(key));
@@ -119,7 +119,7 @@ Deno.test("stale keys have an end", async () => {
   assertEquals(lab.server.asked.length, asked, "and the failure is remembered");
 });
 
-Deno.test("without stale keys an outage shows after the hour", async () => {
+Deno.test("with stale keys disabled, an outage refuses tokens after one hour", async () => {
   const lab = createLab({
     source: { kind: "controlplane", url: "http://cp", staleMaxSeconds: 0 },
   });
@@ -131,7 +131,7 @@ Deno.test("without stale keys an outage shows after the hour", async () => {
   assertEquals(await outcome(lab, token), "keys_unavailable");
 });
 
-Deno.test("a server that says there is no such tenant ends its keys", async () => {
+Deno.test("a 404 from the key server removes the tenant's cached keys", async () => {
   const lab = createLab();
   const token = await labToken(key, LONG);
   lab.server.serve(labKeySet(key));
@@ -208,7 +208,7 @@ Deno.test("a key file is read again when it changes, at most once a second", asy
   assertEquals(lab.metrics.keySetLoads, 2);
 });
 
-Deno.test("a key file that breaks or goes leaves its keys in force", async () => {
+Deno.test("the previous keys stay in use when the key file is broken or missing", async () => {
   const lab = createLab({ source: { kind: "file", path: "/keys.json" } });
   const token = await labToken(key, LONG);
   lab.file.text = labKeySet(key);

@@ -1,15 +1,15 @@
-// How rights name a stream or cache: `tenant/namespace/name`. Names of a catalog file may hold `/`
-// themselves. Rule: one that does never reads like another place: within a tenant or namespace it
-// is `%2F`, and within a stream too where a group follows.
+// The path of a stream or cache in a permission: `tenant/namespace/name`. Names from a catalog file
+// may contain `/`. To keep paths unambiguous it is escaped as `%2F` in tenants and namespaces, and
+// in a stream name that is followed by a group.
 
 const escaped = (text: string): string => text.includes("/") ? text.replaceAll("/", "%2F") : text;
 
-/** The path of a stream or cache in a right's object, behind its kind. */
+/** The path that follows the kind in a permission's object. */
 export function objectPath(tenant: string, namespace: string, name: string): string {
   return `${escaped(tenant)}/${escaped(namespace)}/${name}`;
 }
 
-/** What the objects of a stream's groups begin with; `path` is the stream's. */
+/** The common prefix of the objects of all groups of the stream at `path`. */
 export function groupsOf(path: string): string {
   const namespace = path.indexOf("/") + 1;
   const name = path.indexOf("/", namespace) + 1;

@@ -1,6 +1,6 @@
-// What a token's permissions allow (spec/auth.md §9.2): a permission is `action:object`, and `*` in
-// its object stands for any run of bytes, `/` included. A permission with an action that this
-// broker does not know grants nothing and takes nothing from the others (spec/auth.md §4.2).
+// Evaluates a token's permissions (spec/auth.md §9.2). A permission is `action:object`, and `*` in
+// the object matches any bytes, including `/`. A permission with an unknown action is ignored
+// (spec/auth.md §4.2).
 
 import {
   ALL_BROKER_ACTIONS,
@@ -27,7 +27,7 @@ export interface GrantClaims {
   readonly credentialIds?: readonly string[];
 }
 
-/** Grants, and how many permissions meant nothing to this broker. */
+/** Grants, and the number of permissions that were ignored. */
 export interface ParsedGrants {
   readonly grants: Grants;
   readonly unknown: number;
@@ -135,7 +135,7 @@ export class TokenGrants implements Grants {
 
 /** The objects that the grants of one action name. */
 class ObjectPatterns {
-  /** Keys and prefixes by their cache. They are never matched by a star of another place. */
+  /** Granted keys and prefixes by cache. The cache name is compared exactly, without wildcards. */
   readonly keys = new Map<string, string[]>();
   readonly #exact = new Set<string>();
   /** Literal pieces between the stars, two or more. */

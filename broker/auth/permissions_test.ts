@@ -1,4 +1,4 @@
-// What permissions allow, compared with the plainest matcher there is.
+// Permission matching, compared with a naive reference matcher.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -11,7 +11,7 @@ function grants(...permissions: string[]): Grants {
   return grantsFrom(claims).grants;
 }
 
-/** The plainest matcher there is, to compare with. */
+/** A naive matcher, as the reference. */
 function reference(pattern: string, text: string): boolean {
   if (pattern === "") return text === "";
   if (pattern[0] !== "*") {
@@ -55,7 +55,7 @@ Deno.test("subscribe includes consuming, manage includes managing, and no more",
   assertEquals(group.allows("stream.manage", "stream:t1/a/s"), false);
 });
 
-Deno.test("a permission that means nothing is counted and takes nothing away", () => {
+Deno.test("an unknown permission is counted and does not affect the others", () => {
   const { grants, unknown } = grantsFrom({
     tenant: "t1",
     subject: "p",
@@ -68,7 +68,7 @@ Deno.test("a permission that means nothing is counted and takes nothing away", (
   assertEquals(grants.allows("", "o"), false);
 });
 
-Deno.test("remembered answers are the same answers, past the bound too", () => {
+Deno.test("cached results equal computed ones, also beyond the cache's limit", () => {
   const one = grants("stream.publish:stream:t1/n/s1*");
   for (let round = 0; round < 2; round++) {
     for (let index = 0; index < 600; index++) {
@@ -84,7 +84,7 @@ Deno.test("remembered answers are the same answers, past the bound too", () => {
   ]);
 });
 
-Deno.test("the matcher agrees with the plainest one", () => {
+Deno.test("the matcher agrees with the reference matcher", () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "/"), maxLength: 8 });
   const pattern = fc.string({ unit: fc.constantFrom("a", "b", "/", "*"), maxLength: 7 });
   fc.assert(
@@ -100,7 +100,7 @@ Deno.test("the matcher agrees with the plainest one", () => {
   );
 });
 
-Deno.test("a name with a slash is never another place", () => {
+Deno.test("a name with a slash never matches another stream's permission", () => {
   const may = (permission: string, ...path: [string, string, string]) =>
     grants(permission).allows("stream.publish", `stream:${objectPath(...path)}`);
   assertEquals(may("stream.publish:stream:t1/a/b/c", "t1", "a", "b/c"), true);

@@ -1,6 +1,5 @@
-// One Felix token: its form, its signature and its claims (spec/auth.md §2). Checks run in an order
-// that spends nothing on a token that cannot be valid: size, form and algorithm come before keys.
-// No message holds a part of the token.
+// Checks a token's structure, signature and claims (spec/auth.md §2). Cheap checks come first:
+// size, structure and algorithm before any key is used. Error messages never quote the token.
 
 import { isSeconds, MAX_TOKEN_LENGTH, readTokenPart, splitToken } from "@felix/service";
 import { compactVerify } from "jose";
@@ -11,13 +10,13 @@ import type { KeySet, VerificationKey } from "./key_set.ts";
 const ISSUER = "felix-auth";
 const AUDIENCE = "felix-broker";
 
-/** What the header says. */
+/** The fields used from a token's header. */
 export interface TokenHeader {
   /** Key id; `null`: none. */
   readonly kid: string | null;
 }
 
-/** Claims of a token that holds. */
+/** The claims of a valid token. */
 export interface TokenClaims {
   readonly tenant: string;
   readonly subject: string;
@@ -32,7 +31,7 @@ export function readHeader(token: string): TokenHeader {
     throw new AuthRefused("token_too_large", "the token is larger than 64 KiB");
   }
   const { header, signature } = splitToken(token, malformed);
-  // The signature of a token without algorithm is empty: say what is wrong with it, not that.
+  // An `alg: none` token also has an empty signature; report the algorithm as the cause.
   const { alg, kid } = header;
   if (!ALGORITHMS.includes(alg)) {
     throw new AuthRefused("bad_algorithm", "the algorithm is neither EdDSA nor Ed25519");
@@ -65,7 +64,7 @@ export async function verifySignature(
   return null;
 }
 
-/** @throws {AuthRefused} the claim that does not hold */
+/** @throws {AuthRefused} for the first invalid claim */
 export function checkClaims(
   payload: Record<string, unknown>,
   tenant: string,

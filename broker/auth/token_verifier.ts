@@ -1,5 +1,5 @@
-// Turns a tenant and a token into grants (spec/auth.md §2, §9.2). It ties the parts together:
-// tenant id, verdicts, keys, signature, claims. It rejects with `AuthRefused` and nothing else.
+// Turns a tenant and a token into grants (spec/auth.md §2, §9.2): checks the tenant id, the verdict
+// cache, the signature and the claims. It only ever rejects with `AuthRefused`.
 
 import type { Logger } from "@felix/service";
 import type { AuthMetrics } from "../metrics/counters.ts";
@@ -22,7 +22,7 @@ export type KeySourceConfig =
   /** Base URL of a control plane. */
   | { readonly kind: "controlplane"; readonly url: string; readonly staleMaxSeconds: number };
 
-/** Needs of a token verifier. */
+/** Options of `createTokenVerifier`. */
 export interface TokenVerifierOptions {
   readonly source: KeySourceConfig;
   readonly clock: AuthClock;
@@ -30,7 +30,7 @@ export interface TokenVerifierOptions {
   readonly fetch: typeof fetch;
   readonly log: Logger;
   readonly metrics: AuthMetrics;
-  /** Whether a tenant exists, where that is known: keys of no other tenant are fetched. */
+  /** If given, keys are fetched only for tenants that exist. */
   readonly tenantExists?: (tenant: string) => boolean;
   /** A signal that aborts a fetch; default `AbortSignal.timeout`. */
   readonly timeout?: (ms: number) => AbortSignal;
@@ -89,7 +89,7 @@ class FelixTokenVerifier implements TokenVerifier {
       return known;
     }
     const header = readHeader(token);
-    // Streams that bring the same token at once share one verification.
+    // Concurrent verifications of the same token share one signature check.
     const key = `${tenant}\n${token}`;
     const running = this.#verifying.get(key);
     if (running !== undefined) return await running;

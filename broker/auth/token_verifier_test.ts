@@ -1,5 +1,5 @@
-// Tokens of every wrong shape against the verifier, and what the right ones cost.
-// Time and keys are in the hands of the test.
+// The verifier against every kind of invalid token, and the cost of valid ones, with a fake clock
+// and key server.
 
 import { assertEquals, assertInstanceOf, assertStrictEquals } from "@std/assert";
 import { SignJWT } from "jose";
@@ -34,7 +34,7 @@ const encode = (value: unknown): string =>
 const key = await labKey("k1");
 const other = await labKey("k2");
 
-Deno.test("a good token is let in with its permissions", async () => {
+Deno.test("a valid token is accepted with its permissions", async () => {
   const { verifier, server } = createLab();
   server.serve(labKeySet(key));
   const grants = await verifier.verify("t1", await labToken(key));
@@ -46,7 +46,7 @@ Deno.test("a good token is let in with its permissions", async () => {
   assertEquals(server.asked, ["http://cp/v1/tenants/t1/.well-known/jwks.json"]);
 });
 
-Deno.test("the algorithm may go by its later name", async () => {
+Deno.test("the algorithm name Ed25519 is accepted", async () => {
   const { verifier, server } = createLab();
   server.serve(labKeySet({ ...key.jwk, alg: "Ed25519" }));
   const grants = await verifier.verify("t1", await labToken(key, {}, { alg: "Ed25519" }));
@@ -170,7 +170,7 @@ Deno.test("an algorithm is refused before any key is fetched", async () => {
   assertEquals(server.asked, []);
 });
 
-Deno.test("an unknown or missing kid with a known key is let in; every key is tried", async () => {
+Deno.test("with an unknown or missing kid, every key is tried", async () => {
   const { verifier, server } = createLab();
   server.serve(labKeySet(other, key));
   await verifier.verify("t1", await labToken({ ...key, kid: "nobody" }));
@@ -243,7 +243,7 @@ Deno.test("forty streams cost one signature check", async () => {
   assertEquals(metrics.verdictsRemembered, 20);
 });
 
-Deno.test("a verdict ends with its token", async () => {
+Deno.test("a cached verdict expires with its token", async () => {
   const { verifier, server, clock } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key);
@@ -254,7 +254,7 @@ Deno.test("a verdict ends with its token", async () => {
   assertEquals(await refusal(verifier.verify("t1", token)), "expired");
 });
 
-Deno.test("a verdict ends with the keys that it was made with", async () => {
+Deno.test("a cached verdict is dropped when the keys change", async () => {
   const { verifier, server, clock } = createLab();
   server.serve(labKeySet(key));
   const token = await labToken(key, { exp: NOW + 100_000 });

@@ -1,6 +1,6 @@
-// Keys per tenant fetched over HTTP and kept for an hour (spec/auth.md §9.2). Callers of a tenant
-// share a fetch, at most eight run at once, a failure is remembered for five seconds, and keys past
-// their hour serve on while no newer ones can be fetched. Every table here has a bound.
+// Fetches each tenant's keys over HTTP and caches them for an hour (spec/auth.md §9.2). Concurrent
+// callers share a fetch, at most eight fetches run at once, and a failure is cached for five
+// seconds. Expired keys stay in use while no newer ones can be fetched. All tables are bounded.
 
 import { boundedText, reasonOf } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -22,11 +22,11 @@ const MAX_TENANTS = 4096;
 const MAX_BODY_BYTES = 1024 * 1024;
 const LOG_EVERY_MS = 10_000;
 
-/** Needs of a `UrlKeySource`. */
+/** Options of `UrlKeySource`. */
 export interface UrlKeySourceOptions {
   /** The JWKS address of a tenant. */
   urlOf(tenant: string): string;
-  /** Seconds that keys serve on past their hour. */
+  /** How long expired keys may stay in use, in seconds. */
   readonly staleMaxSeconds: number;
   readonly fetch: typeof fetch;
   readonly clock: AuthClock;
@@ -67,7 +67,8 @@ export class UrlKeySource implements KeySource {
     if (cached === undefined) return null;
     const now = this.#options.clock.monotonicMs();
     if (now - cached.fetchedMs < LIFE_MS) return cached.keys;
-    // Past their hour: the first caller waits for new ones, later ones only if that worked.
+    // The keys have expired. The first caller waits for a fetch; if that failed, later ones use the
+    // stale keys and retry in the background.
     if (!this.#mayServeStale(cached, now) || cached.attemptedMs === cached.fetchedMs) return null;
     this.#options.metrics.staleKeySets++;
     if (now - cached.attemptedMs >= RETRY_STALE_MS) this.#fetchShared(tenant).catch(() => {});
@@ -85,7 +86,7 @@ export class UrlKeySource implements KeySource {
     try {
       return await this.#fetchShared(tenant);
     } catch (error) {
-      // The fetch itself drops keys that the answer took out of force.
+      // The fetch has already removed the keys if the server said that they are gone.
       const kept = this.#cached.get(tenant);
       if (kept === undefined) throw error;
       const later = this.#options.clock.monotonicMs();
@@ -124,7 +125,7 @@ export class UrlKeySource implements KeySource {
     try {
       const keys = await this.#request(tenant);
       const now = clock.monotonicMs();
-      // The same document keeps its object: what was verified with it stays verified.
+      // Reuse the object for an unchanged document, so cached verdicts stay valid.
       const kept = cached?.keys.fingerprint === keys.fingerprint ? cached.keys : keys;
       if (kept === keys) metrics.malformedKeys += keys.malformed;
       metrics.keySetLoads++;
@@ -167,7 +168,7 @@ export class UrlKeySource implements KeySource {
       });
     const now = clock.monotonicMs();
     metrics.keySetFailures++;
-    // The server answered, and there is no key to trust any more.
+    // The server responded that the tenant has no usable key.
     if (refused.reason !== "keys_unavailable") this.#cached.delete(tenant);
     remember(this.#failures, tenant, { atMs: now, reason: refused.reason });
     const fields = { tenant, reason: refused.reason, error: reasonOf(refused.cause ?? refused) };
@@ -191,7 +192,7 @@ export class UrlKeySource implements KeySource {
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
 
-  /** Hands the place to the one that waits longest. */
+  /** Passes the fetch slot to the oldest waiter. */
   #leave(): void {
     const next = this.#waiting.shift();
     if (next === undefined) this.#fetches--;
@@ -199,7 +200,7 @@ export class UrlKeySource implements KeySource {
   }
 }
 
-/** Puts an entry last and lets the first ones go while there are too many. */
+/** Inserts an entry as the newest, and evicts the oldest beyond the limit. */
 function remember<V>(table: Map<string, V>, key: string, value: V): void {
   table.delete(key);
   table.set(key, value);

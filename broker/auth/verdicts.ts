@@ -1,6 +1,6 @@
-// Verdicts about tokens, so that the forty streams of one client cost one signature check
-// (spec/wire.md §1.8). A verdict holds until its token expires or the keys it was made with change.
-// Bounded in entries and in bytes of tokens; the one used longest ago goes first.
+// An LRU cache of verified tokens, so that the forty streams of one client cost one signature check
+// (spec/wire.md §1.8). A verdict is valid until its token expires or the tenant's keys change.
+// Bounded in entries and in token bytes.
 
 import { hasExpired } from "./grants.ts";
 import type { Grants } from "./grants.ts";
@@ -12,19 +12,17 @@ interface Verdict {
   readonly size: number;
 }
 
-/** Remembered verdicts. */
 export class Verdicts {
   readonly #entries = new Map<string, Verdict>();
   #size = 0;
 
   constructor(readonly maxEntries: number, readonly maxSize: number) {}
 
-  /** Verdicts held now. */
   get count(): number {
     return this.#entries.size;
   }
 
-  /** The grants of `token`, if they still hold with `keySet` at `nowSeconds`. */
+  /** The cached grants of `token`, unless it has expired or was verified with other keys. */
   find(tenant: string, token: string, keySet: KeySet, nowSeconds: number): Grants | null {
     const key = keyOf(tenant, token);
     const verdict = this.#entries.get(key);

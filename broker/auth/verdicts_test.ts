@@ -1,4 +1,4 @@
-// Remembered verdicts: their bounds and when they end.
+// The verdict cache: its limits and invalidation.
 
 import { assertEquals } from "@std/assert";
 import type { Grants } from "./grants.ts";
@@ -15,7 +15,7 @@ const GRANTS: Grants = {
   sees: () => false,
 };
 
-Deno.test("the verdict used longest ago goes first", () => {
+Deno.test("the least recently used verdict is evicted first", () => {
   const verdicts = new Verdicts(2, 1000);
   verdicts.add("t", "a", KEYS, GRANTS);
   verdicts.add("t", "b", KEYS, GRANTS);
@@ -36,7 +36,7 @@ Deno.test("large tokens are bounded in bytes as well", () => {
   assertEquals(verdicts.count, 0, "one that never fits is not kept");
 });
 
-Deno.test("an ended verdict and one of other keys are dropped", () => {
+Deno.test("expired verdicts and those of replaced keys are dropped", () => {
   const verdicts = new Verdicts(100, 1000);
   verdicts.add("t", "a", KEYS, GRANTS);
   assertEquals(verdicts.find("t", "a", KEYS, 160), GRANTS);

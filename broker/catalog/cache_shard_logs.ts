@@ -1,18 +1,17 @@
-// The logs of one shard of a cache, its values and its counters: served where this broker leads,
-// and read where another one does, so that it can go on at once. Rule: what is done to a shard is
-// done one thing after the other.
+// The value log and the counter log of one cache shard. The leader serves them; a follower keeps
+// their indexes current, so that it can take over at once. Operations on a shard run one at a time.
 
 import { CacheLog, CounterLog } from "@felix/storage";
 import type { CacheEnvironment, LogStore, SegmentLog, ShardKey } from "@felix/storage";
 import { ReplicatedCache, ReplicatedCounters } from "../core/mod.ts";
 import type { CacheOnLogs, LedCache, ServedCache, ServedCounters } from "../core/mod.ts";
 
-/** What caches on logs are kept by. */
+/** Dependencies of durable caches. */
 export interface DurableCachesOptions {
   readonly store: LogStore;
-  /** What the logs share. */
+  /** Memory and compaction budgets shared by all cache logs. */
   readonly logs: CacheEnvironment;
-  /** Whether somebody else opens and closes the logs of a shard. */
+  /** Whether replication, rather than the catalog, opens and closes a shard's logs. */
   readonly isCopied: (shard: ShardKey) => boolean;
 }
 
@@ -69,7 +68,7 @@ export class CacheShardLogs implements CacheOnLogs {
   follow(cache: SegmentLog, counters: SegmentLog): void {
     if (this.served !== null) return;
     const [values, sums] = [this.#valuesOn(cache), this.#sumsOn(counters)];
-    // What cannot be read is told when this broker is to lead.
+    // A read error is reported later, if this broker becomes the leader.
     values.projection.catchUp(cache.generations.commit).catch(() => {});
     sums.projection.catchUp(counters.generations.commit).catch(() => {});
   }
@@ -120,7 +119,7 @@ export class CacheShardLogs implements CacheOnLogs {
     this.#values = null;
     this.#sums = null;
     this.#counters = null;
-    // Whoever asked for something before is answered.
+    // Answer the writes that were already accepted.
     if (isServed) await Promise.all([values, sums].map((log) => log?.projection.writes.settled()));
     await values?.close();
     await opening?.catch(() => {});

@@ -1,6 +1,6 @@
-// The streams and caches that this broker knows, as a catalog file or the control plane lists them.
-// The list is the authority: applying it adds what is new and removes what is gone. What may not
-// change in place (width, routing, durability) is refused by name and stays as it was.
+// The streams and caches of this broker, as listed by a catalog file or the control plane. Applying
+// a list adds what is new and removes what is no longer listed. A change of shard count, routing or
+// durability is refused, and the old definition stays.
 
 import type {
   CacheEnvironment,
@@ -27,7 +27,7 @@ import type { CatalogFile, ListedStream } from "./catalog_file.ts";
 import { nextTick } from "./cron.ts";
 import { DurableCaches } from "./durable_caches.ts";
 import { DurableGroups } from "./durable_groups.ts";
-import { beside, cacheName, register, streamName, unlessDamaged } from "./list_change.ts";
+import { cacheName, register, streamName, unlessDamaged, unlisted } from "./list_change.ts";
 import type { Change, RefusedChange } from "./list_change.ts";
 import { ShardBackups } from "./shard_backups.ts";
 import { identityOf, LOGS_ON_DISK, shardKeysOf, streamShardKey } from "./shard_keys.ts";
@@ -38,7 +38,7 @@ export interface Catalog {
   readonly tenants: ReadonlySet<string>;
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
-  /** Consumer groups of durable streams; `null`: nothing is kept, so there are none. */
+  /** Consumer groups of durable streams; `null` without storage. */
   readonly groups: DurableGroups | null;
   /** Backup and restore of its shards; `null` or absent: nothing is stored. */
   readonly backups?: ShardBackups | null;
@@ -49,20 +49,20 @@ export interface CatalogChange {
   /** Names as `stream t1/default/events`. */
   readonly added: readonly string[];
   readonly removed: readonly string[];
-  /** Definitions that were refused, each with why. */
+  /** Refused definitions, each with the reason. */
   readonly refused: readonly { readonly name: string; readonly error: string }[];
 }
 
-/** Needs of a `ListedCatalog`. */
+/** Options of `ListedCatalog`. */
 export interface CatalogOptions {
   readonly streams: StreamRegistryOptions;
   /** Memory of all caches together, in bytes. */
   readonly cacheMemoryBytes: number;
-  /** Where durable streams and caches are kept; `null` or absent: durable streams are refused. */
+  /** Storage for durable streams and caches. Without it, durable streams are refused. */
   readonly store?: LogStore | null;
-  /** What caches on logs share; a store needs it. */
+  /** Shared by durable caches; required with `store`. */
   readonly cacheEnvironment?: CacheEnvironment;
-  /** What consumer groups share; a store needs it. */
+  /** Shared by consumer groups; required with `store`. */
   readonly groupEnvironment?: Omit<GroupEnvironment, "wallMs" | "jobs">;
   /** Memory for delayed jobs, job ids and schedules, in bytes; default 512 MiB. */
   readonly jobMemoryBytes?: number;
@@ -70,11 +70,11 @@ export interface CatalogOptions {
   readonly mayConvertJournals?: () => boolean;
   /** Whether journals may get the format that has a record of every job; default: they may. */
   readonly mayRecordJobs?: () => boolean;
-  /** What is kept of a durable stream's shard where the stream itself does not say. */
+  /** Default retention for each shard of a durable stream. */
   readonly retention?: RetentionPolicy;
   /** Whether this broker serves a shard; absent: it serves them all. */
   readonly serves?: (shard: CatalogShard) => boolean;
-  /** Whether somebody else opens and closes the logs of a shard; absent: nobody does. */
+  /** Whether replication opens and closes a shard's logs; default: it does not. */
   readonly isCopied?: (shard: CatalogShard) => boolean;
 }
 
@@ -83,7 +83,7 @@ export interface CatalogShard extends ShardKey {
   readonly kind: "stream" | "cache";
 }
 
-/** A catalog that follows a list. */
+/** A catalog that is updated by applying lists. */
 export class ListedCatalog implements Catalog {
   readonly streams: StreamRegistry;
   readonly caches: CacheRegistry;
@@ -92,13 +92,16 @@ export class ListedCatalog implements Catalog {
   readonly #tenants = new Set<string>();
   readonly #store: LogStore | null;
   readonly #retention: RetentionPolicy;
-  /** What each stream keeps, by its identity: also shards that come here later. */
-  readonly #kept = new Map<string, RetentionPolicy>();
+  /** Retention by stream identity, which also applies to shards that move here later. */
+  readonly #retentionByStream = new Map<string, RetentionPolicy>();
   readonly #durableCaches: DurableCaches | null;
   readonly #serves: (shard: CatalogShard) => boolean;
   readonly #isCopied: (shard: CatalogShard) => boolean;
 
-  /** An empty catalog. @throws {TypeError} a store without what its caches and groups share */
+  /**
+   * An empty catalog.
+   * @throws {TypeError} `store` is given without the cache and group environments
+   */
   constructor(options: CatalogOptions) {
     this.streams = new StreamRegistry(options.streams);
     this.caches = new CacheRegistry({ budgetBytes: options.cacheMemoryBytes });
@@ -136,12 +139,11 @@ export class ListedCatalog implements Catalog {
   }
 
   /**
-   * Makes the catalog what `file` lists. A durable stream or cache that is removed keeps what it
-   * holds on disk, and has it again when it is listed again, unless the list says that it was
-   * deleted. What a stream keeps may change: open logs go by it at their next look.
+   * Updates the catalog to match `file`. A durable stream or cache that is no longer listed keeps
+   * its files, and gets its data back if it is listed again, unless `file` lists it as deleted. A
+   * changed retention applies from the next retention pass.
    *
-   * Without a store all is done at once, and what is answered says what changed already; with one
-   * it does so once it is awaited.
+   * Without a store this is synchronous and the result can be read at once; with one, await it.
    */
   apply(file: CatalogFile): CatalogChange & Promise<CatalogChange> {
     const change = {
@@ -180,8 +182,8 @@ export class ListedCatalog implements Catalog {
   }
 
   /**
-   * Serves a shard from now on, or leaves it to another broker, as `serves` says. Not while a list
-   * is applied. @throws {StorageError} its log cannot be opened: the shard stays elsewhere
+   * Starts or stops serving a shard, according to `serves`. Must not run during `apply`.
+   * @throws {StorageError} its log cannot be opened, so the shard is not served
    */
   async place(moved: CatalogShard): Promise<void> {
     const { kind, tenant, namespace, name, shard: index } = moved;
@@ -201,8 +203,8 @@ export class ListedCatalog implements Catalog {
     const { definition } = shard.stream;
     const key = streamShardKey(definition, index);
     if (isServed) {
-      const kept = this.#kept.get(identityOf(definition));
-      const log = definition.durable ? await this.#openLog(key, kept) : null;
+      const retentionByStream = this.#retentionByStream.get(identityOf(definition));
+      const log = definition.durable ? await this.#openLog(key, retentionByStream) : null;
       const taken = this.streams.take(shard, log);
       this.groups?.serve(taken);
       return;
@@ -211,7 +213,7 @@ export class ListedCatalog implements Catalog {
     if (!this.#isCopied(moved)) await this.#store?.closeLog("streams", key);
   }
 
-  /** Serves a shard of which others have copies as well: `committer` says when records are kept. */
+  /** Serves a replicated shard; `committer` decides when records are committed. */
   lead(copied: ShardKey, log: SegmentLog, committer: Committer, journal?: JournalLeader): void {
     let shard = this.#find(copied);
     if (shard === undefined) return;
@@ -223,7 +225,7 @@ export class ListedCatalog implements Catalog {
     this.groups?.serve(shard, journal);
   }
 
-  /** The same of a cache, once all is read: then it is led still, or left again. */
+  /** Serves a replicated cache shard after reading its logs, if this broker still leads it then. */
   async leadCache(copied: ShardKey, led: LedCache): Promise<void> {
     const cache = this.#findCache(copied);
     const logs = cache?.logs?.[copied.shard];
@@ -237,7 +239,9 @@ export class ListedCatalog implements Catalog {
     this.#findCache(copied)?.logs?.[copied.shard]?.follow(values, counters);
   }
 
-  /** Serves a shard no more: whoever writes or reads is told in this turn. Its log stays open. */
+  /**
+   * Stops serving a shard and notifies its readers and writers synchronously. The log stays open.
+   */
   async leave(left: CatalogShard): Promise<void> {
     if (left.kind === "cache") {
       const cache = this.#findCache(left);
@@ -254,7 +258,7 @@ export class ListedCatalog implements Catalog {
     await logs?.[shard]?.leave(true);
   }
 
-  /** Nothing is appended to a log of a shard that is served until the answer is called. */
+  /** Blocks appends to one log of a served shard until the returned function is called. */
   pause(
     paused: ShardKey,
     log: "stream" | "cache" | "counters" | JournalLogName = "stream",
@@ -286,10 +290,10 @@ export class ListedCatalog implements Catalog {
     };
   }
 
-  /** What a stream keeps, the broker's own limits included. */
+  /** A stream's effective retention, including the broker's defaults. */
   retentionOf({ tenant, namespace, name }: Omit<ShardKey, "shard">): RetentionPolicy {
     const stream = this.streams.find(tenant, namespace, name);
-    return (stream && this.#kept.get(identityOf(stream.definition))) ?? {};
+    return (stream && this.#retentionByStream.get(identityOf(stream.definition))) ?? {};
   }
 
   /** Whether a shard is served here now. */
@@ -306,21 +310,21 @@ export class ListedCatalog implements Catalog {
     return this.streams.find(tenant, namespace, name)?.shards[shard];
   }
 
-  /** Ends what runs in the background on the logs, before the store is closed. */
+  /** Stops background work on the logs. Call it before closing the store. */
   async close(): Promise<void> {
     await this.#durableCaches?.stop();
     await this.groups?.stop();
   }
 
-  /** Forgets streams that are not listed any more, and answers them. */
+  /** Unregisters the streams that are no longer listed, and returns them. */
   #dropStreams({ streams, replaces, deleted }: CatalogFile, removed: string[]): Stream[] {
     const replaced = replaces?.streams.flatMap(({ tenant, namespace, stream }) =>
       this.streams.find(tenant, namespace, stream) ?? []
     );
-    const dropped = beside(replaced ?? this.streams.list(), streams, deleted);
+    const dropped = unlisted(replaced ?? this.streams.list(), streams, deleted);
     for (const { definition } of dropped) {
       this.streams.remove(definition.tenant, definition.namespace, definition.stream);
-      this.#kept.delete(identityOf(definition));
+      this.#retentionByStream.delete(identityOf(definition));
       removed.push(streamName(definition));
     }
     return dropped;
@@ -331,7 +335,7 @@ export class ListedCatalog implements Catalog {
     for (const key of shardKeysOf(definition)) await this.#store?.closeLog("streams", key);
   }
 
-  /** Removes what is on disk of a stream or cache that is not registered any more. */
+  /** Deletes the files of an unregistered stream or cache. */
   async #removeFiles(
     definition: StreamDefinition | CacheDefinition,
     change: Change,
@@ -349,12 +353,12 @@ export class ListedCatalog implements Catalog {
     }
   }
 
-  /** Forgets caches that are not listed any more, and answers them. */
+  /** Unregisters the caches that are no longer listed, and returns them. */
   #dropCaches({ caches, replaces, deleted }: CatalogFile, removed: string[]): Cache[] {
     const replaced = replaces?.caches.flatMap(({ tenant, namespace, cache }) =>
       this.caches.find(tenant, namespace, cache) ?? []
     );
-    const dropped = beside(replaced ?? this.caches.list(), caches, deleted);
+    const dropped = unlisted(replaced ?? this.caches.list(), caches, deleted);
     for (const { definition } of dropped) {
       this.caches.remove(definition.tenant, definition.namespace, definition.cache);
       removed.push(cacheName(definition));
@@ -370,7 +374,7 @@ export class ListedCatalog implements Catalog {
       const logs = known ? [] : await this.#openLogs(keys, change);
       if (this.#registerStream(listed, logs, change)) {
         const policy = { ...this.#retention, ...listed.retention };
-        this.#kept.set(identityOf(listed), policy);
+        this.#retentionByStream.set(identityOf(listed), policy);
         for (const key of keys) this.#store?.setRetention("streams", key, policy);
       } else if (!known) await this.#closeLogs(keys);
     } catch (error) {
@@ -395,7 +399,10 @@ export class ListedCatalog implements Catalog {
     return register(streamName(definition), known, change, add);
   }
 
-  /** Opens the logs of the shards that are served here, all of them or none but those damaged. */
+  /**
+   * Opens the logs of the shards served here, skipping damaged ones. Any other error closes them
+   * all.
+   */
   async #openLogs(keys: readonly ShardKey[], change: Change): Promise<(SegmentLog | null)[]> {
     if (this.#store === null) return [];
     const logs: (SegmentLog | null)[] = [];
@@ -424,7 +431,7 @@ export class ListedCatalog implements Catalog {
     return log;
   }
 
-  /** Closes logs of a stream that is refused; that one does not close well is no other reason. */
+  /** Closes the logs of a refused stream. Errors are ignored, so they cannot hide the first one. */
   async #closeLogs(keys: readonly ShardKey[]): Promise<void> {
     await Promise.allSettled(keys.map((key) => this.#store?.closeLog("streams", key)));
   }

@@ -1,11 +1,11 @@
-// The list that a catalog follows, whether a file or the control plane gave it.
+// The list of streams and caches that a catalog applies, from a file or the control plane.
 
 import type { RetentionPolicy } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
 
 /** A stream as a catalog file lists it. */
 export interface ListedStream extends StreamDefinition {
-  /** What is kept of a durable stream's shard; a bound that is absent is the broker's own. */
+  /** Retention per shard of a durable stream; the broker's default fills in absent limits. */
   readonly retention?: RetentionPolicy;
 }
 
@@ -14,11 +14,11 @@ export interface CatalogFile {
   readonly tenants: readonly string[];
   readonly streams: readonly ListedStream[];
   readonly caches: readonly CacheDefinition[];
-  /** The streams and caches take the place of these alone; absent: of all that there are. */
+  /** For a partial update, the entries that this list replaces; absent: it replaces all. */
   readonly replaces?: Pick<CatalogFile, "streams" | "caches">;
-  /** Deleted since the list before, for good: what is on disk of them goes too. */
+  /** Deleted since the previous list. Their files are removed too. */
   readonly deleted?: readonly (StreamDefinition | CacheDefinition)[];
-  /** The file says nothing at all, not even that there is nothing. */
+  /** The file is blank, as opposed to listing nothing. */
   readonly isBlank?: true;
 }
 
@@ -29,7 +29,9 @@ export class CatalogError extends Error {
   readonly code = "bad_catalog";
 }
 
-/** From the names that files and the control plane have for it (spec/controlplane.md §3). */
+/**
+ * Converts from the field names of catalog files and the control plane (spec/controlplane.md §3).
+ */
 export function retentionPolicy(
   { max_age_seconds, max_size_bytes }: Record<"max_age_seconds" | "max_size_bytes", number | null>,
 ): RetentionPolicy {

@@ -199,7 +199,7 @@ Deno.test("ST36: a stream's retention changes in place and overrides the broker'
   await store.close();
 });
 
-Deno.test("a bound that a stream does not set is the broker's", async () => {
+Deno.test("a retention limit that a stream does not set defaults to the broker's", async () => {
   const store = await storeOn(new SimulatedDisk(), () => 0);
   const catalog = freshCatalog(store, { maxBytes: 250 });
   await catalog.apply(parseCatalog(DURABLE("retention: { max_age_seconds: 9 }")));
@@ -210,7 +210,7 @@ Deno.test("a bound that a stream does not set is the broker's", async () => {
   await store.close();
 });
 
-Deno.test("a log has its bounds from its first record on, also one that comes later", async () => {
+Deno.test("retention applies from a log's first record, also for a shard placed later", async () => {
   const here = new Set([0]);
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 0, owner: "test" });
@@ -230,7 +230,7 @@ Deno.test("a log has its bounds from its first record on, also one that comes la
   await store.close();
 });
 
-Deno.test("of a stream with a damaged shard the others are served", async () => {
+Deno.test("one damaged shard does not stop a stream's other shards", async () => {
   const disk = new SimulatedDisk();
   const first = await storeOn(disk, () => 0);
   await freshCatalog(first).apply(parseCatalog(DURABLE("shards: 3")));
@@ -280,7 +280,7 @@ tenants: [{ id: t1, namespaces: [{ name: ns,
   await store.close();
 });
 
-Deno.test("a store without what its caches and groups share is refused", async () => {
+Deno.test("a store without cache and group environments is refused", async () => {
   const store = await storeOn(new SimulatedDisk(), () => 0);
   const open = () => new ListedCatalog({ streams: {}, cacheMemoryBytes: 1024, store });
   assertThrows(open, TypeError, "cacheEnvironment");

@@ -1,4 +1,4 @@
-// What is deleted for good: its files go, and what has its name next is empty in every reading.
+// Deleting a stream or cache removes its files, and one recreated under its name starts empty.
 
 import { assertEquals } from "@std/assert";
 import { LogStore, SimulatedDisk } from "@felix/storage";

@@ -1,5 +1,5 @@
-// The caches of one broker that are kept on logs. All share one memory for values and one allowance
-// for compaction.
+// The durable caches of one broker. They share one memory budget for values and one compaction
+// budget.
 
 import type { CacheDefinition, CacheOnLogs } from "../core/mod.ts";
 import { CacheShardLogs } from "./cache_shard_logs.ts";
@@ -11,7 +11,6 @@ import { shardKeysOf } from "./shard_keys.ts";
 /** The shards of a cache, by index. */
 export type OpenCache = readonly CacheOnLogs[];
 
-/** All of them. */
 export class DurableCaches {
   readonly #options: DurableCachesOptions;
   readonly #open = new Set<OpenCache>();
@@ -21,8 +20,9 @@ export class DurableCaches {
   }
 
   /**
-   * Opens the shards of a cache that `serves` names, and builds their index. Those that are damaged
-   * are not served, and `change` says so. @throws {StorageError} and leaves nothing open
+   * Opens the shards selected by `serves` and builds their indexes. Damaged shards are not served,
+   * and are reported in `change`.
+   * @throws {StorageError} after closing what it opened
    */
   async open(
     definition: CacheDefinition,
@@ -43,7 +43,7 @@ export class DurableCaches {
     return cache;
   }
 
-  /** Closes a cache; what it holds stays on disk. */
+  /** Closes a cache without deleting its files. */
   async close(cache: OpenCache): Promise<void> {
     if (!this.#open.delete(cache)) return;
     for (const shard of cache) await shard.leave(true);

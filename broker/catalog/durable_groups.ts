@@ -22,13 +22,13 @@ import { guardJobs } from "./job_retention.ts";
 import { streamShardKey } from "./shard_keys.ts";
 import { unlimitedQueueCheck } from "./unlimited_queues.ts";
 
-/** What groups are kept by. */
+/** Dependencies of `DurableGroups`. */
 export interface DurableGroupsOptions {
   readonly store: LogStore;
   /** For the journals. */
   readonly logs: CacheEnvironment;
   readonly groups: GroupEnvironment;
-  /** Whether somebody else closes the logs of a shard. */
+  /** Whether replication, rather than this class, closes a shard's logs. */
   readonly isCopied: (shard: ShardKey) => boolean;
   /** Whether journals may be converted to the unified format. */
   readonly mayConvert: () => boolean;
@@ -58,7 +58,7 @@ const KIND_OF = { group_cursors: "groups", group_dead_letters: "dead-letters" } 
 export class DurableGroups {
   readonly #options: DurableGroupsOptions;
   readonly #shards = new Map<StreamShard, ShardGroups | Promise<ShardGroups>>();
-  /** What is being closed: its logs may be another life's of the same shard soon. */
+  /** Journals being closed, with their shard's label. Reopening the shard has to wait for them. */
   readonly #closing = new Map<Promise<void>, string>();
   readonly #holds = new Map<StreamShard, Hold>();
   readonly #replicated = new WeakMap<StreamShard, Replicated>();
@@ -123,7 +123,7 @@ export class DurableGroups {
     return opening;
   }
 
-  /** The same, or `null` when the shard never had a group: nothing is made on disk for it. */
+  /** Like `of`, but returns `null` instead of creating a journal. */
   existing(shard: StreamShard): ShardGroups | Promise<ShardGroups> | null {
     const known = this.#shards.has(shard) || this.#options.store.has("groups", keyOf(shard));
     return known ? this.of(shard) : null;
@@ -150,7 +150,9 @@ export class DurableGroups {
     return resolve;
   }
 
-  /** A shard is handed over: its next leader would not know what its groups did from now on. */
+  /**
+   * Holds group requests during a handover, because the next leader would not see their effects.
+   */
   hold(shard: StreamShard, maxMs: number): void {
     this.release(shard);
     const { promise: waited, resolve } = Promise.withResolvers<void>();
@@ -162,18 +164,18 @@ export class DurableGroups {
     this.#holds.set(shard, { waited, end });
   }
 
-  /** Resolves when that is over or has lasted too long to wait; `null`: the shard is not held. */
+  /** Resolves when the hold ends or times out; `null` if the shard is not held. */
   holdOf(shard: StreamShard): Promise<void> | null {
     return this.#holds.get(shard)?.waited ?? null;
   }
 
-  /** The shard stays after all, or is gone. */
+  /** Ends a hold: the handover completed or was cancelled. */
   release(shard: StreamShard): void {
     this.#holds.get(shard)?.end();
     this.#holds.delete(shard);
   }
 
-  /** Answers every poll that waits with nothing, now and from now on. */
+  /** Completes all current and future long polls with no records. */
   drain(): void {
     this.#draining = true;
     for (const groups of this.#shards.values()) {
@@ -181,7 +183,7 @@ export class DurableGroups {
     }
   }
 
-  /** Closes the groups of a shard and their logs; what they hold stays on disk. */
+  /** Closes a shard's groups and journal without deleting its files. */
   async close(shard: StreamShard): Promise<void> {
     this.release(shard);
     const opening = this.#shards.get(shard);
@@ -193,7 +195,7 @@ export class DurableGroups {
   }
 
   async #close(shard: StreamShard, opening: ShardGroups | Promise<ShardGroups>): Promise<void> {
-    // The logs may be a follower's from the next turn on.
+    // Stop writing synchronously: the logs may belong to a follower from the next turn on.
     if (opening instanceof ShardGroups) opening.jobs.close();
     try {
       await (await opening).close();
@@ -203,7 +205,7 @@ export class DurableGroups {
     await this.#closeLogs(keyOf(shard));
   }
 
-  /** Closes all of them. */
+  /** Closes the groups of every shard. */
   async stop(): Promise<void> {
     for (const shard of [...this.#shards.keys(), ...this.#holds.keys()]) await this.close(shard);
   }

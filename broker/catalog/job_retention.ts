@@ -1,5 +1,5 @@
-// Tells retention what the jobs of a stream allow and ask for (spec/jobs.md §4). Leaders and
-// followers decide alike, from the checkpoint in their own journal.
+// Connects retention to a stream's jobs: which records it may delete, and how soon (spec/jobs.md
+// §4). Leaders and followers decide in the same way, from the checkpoint in their own journal.
 
 import { StorageError } from "@felix/storage";
 import type { LogStore, SegmentLog, ShardKey } from "@felix/storage";
@@ -9,7 +9,7 @@ import type { GroupEnvironment, ShardGroups } from "../core/mod.ts";
 /** How long a pass waits for jobs to be copied; one shard without a quorum must not stop it. */
 const MOVE_WAIT_MS = 5000;
 
-/** What retention asks of the broker. */
+/** Dependencies of `guardJobs`. */
 export interface JobRetentionOptions {
   readonly store: LogStore;
   readonly after: GroupEnvironment["after"];
@@ -53,7 +53,7 @@ export function guardJobs({ store, after, isReplicated, groupsOf }: JobRetention
     const floor = journal && await floorIn(journal);
     // A follower may have received the jobs and not yet their journal.
     if (floor === null) return hasHeaders && isReplicated(key) ? firstJobIn(log, until) : until;
-    // The floor may rest on copies and acks that a power loss would still take.
+    // The floor may depend on job copies and acks that are not fsynced yet.
     await journal!.flush();
     return floor;
   };

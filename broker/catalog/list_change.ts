@@ -1,4 +1,4 @@
-// What applying a list does to a catalog, and what it says of it.
+// Helpers that apply a list to a catalog and record the outcome.
 
 import { StorageError } from "@felix/storage";
 import { CoreError } from "../core/mod.ts";
@@ -13,25 +13,25 @@ export interface RefusedChange {
   readonly isTransient?: boolean;
 }
 
-/** What has been done so far of a list. */
+/** The outcome so far of applying a list. */
 export interface Change {
   readonly added: string[];
   readonly removed: string[];
   readonly refused: RefusedChange[];
 }
 
-/** Those of `known` that are not listed, or were deleted and are listed anew. */
-export function beside<T extends { readonly definition: StreamDefinition | CacheDefinition }>(
+/** The entries of `known` that are not listed, or that were deleted and recreated. */
+export function unlisted<T extends { readonly definition: StreamDefinition | CacheDefinition }>(
   known: Iterable<T>,
   listed: readonly (StreamDefinition | CacheDefinition)[],
   deleted: readonly (StreamDefinition | CacheDefinition)[] = [],
 ): T[] {
-  const kept = new Set(listed.map(identityOf));
-  for (const definition of deleted) kept.delete(identityOf(definition));
-  return [...known].filter(({ definition }) => !kept.has(identityOf(definition)));
+  const remaining = new Set(listed.map(identityOf));
+  for (const definition of deleted) remaining.delete(identityOf(definition));
+  return [...known].filter(({ definition }) => !remaining.has(identityOf(definition)));
 }
 
-/** Whether `add` took what it was given; what it refused is noted. */
+/** Runs `add` and returns whether it succeeded. A refusal is recorded in `change`. */
 export function register(
   name: string,
   known: boolean,
@@ -49,7 +49,9 @@ export function register(
   }
 }
 
-/** What `opening` gives, or `null` for a damaged log: then its shard alone is not served. */
+/**
+ * The result of `opening`, or `null` if the log is damaged; only that shard is then unavailable.
+ */
 export async function unlessDamaged<Opened>(
   opening: Promise<Opened>,
   name: string,
@@ -69,7 +71,7 @@ export function streamName(definition: StreamDefinition): string {
   return `stream ${definition.tenant}/${definition.namespace}/${definition.stream}`;
 }
 
-/** The same of a cache. */
+/** What a cache is called in messages. */
 export function cacheName(definition: CacheDefinition): string {
   return `cache ${definition.tenant}/${definition.namespace}/${definition.cache}`;
 }

@@ -77,7 +77,7 @@ function readYaml(text: string): unknown {
 }
 
 function refusalOf({ issues }: z.ZodError): CatalogError {
-  // A key that is misspelt says more than the one that is missing for it.
+  // Report a misspelt key rather than the missing key that it causes.
   const unknown = issues.find((issue) => issue.code === "unrecognized_keys");
   const { path, message } = unknown ?? issues[0]!;
   const steps = unknown === undefined ? path : [...path, unknown.keys[0]];
@@ -93,7 +93,7 @@ function mapOf<Shape extends z.ZodRawShape>(shape: Shape) {
   });
 }
 
-/** No two of its entries have the same `key`. */
+/** A list whose entries have distinct values of `key`. */
 function listOf<Entry>(entry: z.ZodType<Entry>, key: keyof Entry) {
   return z.array(entry, "must be a list").superRefine((entries, context) => {
     const seen = new Set<unknown>();

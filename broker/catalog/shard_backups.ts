@@ -41,7 +41,7 @@ export class ShardBackups {
     return this.#store.reserve.spareBytes();
   }
 
-  /** What a stream keeps, the broker's own limits included. */
+  /** A stream's effective retention, including the broker's defaults. */
   retentionOf(shard: Omit<ShardKey, "shard">): RetentionPolicy {
     return this.#catalog.retentionOf(shard);
   }
@@ -99,8 +99,8 @@ export class ShardBackups {
   }
 
   /**
-   * Gives a shard these complete logs. One that is served must be empty, or the result is `false`;
-   * one that is not loses what an earlier attempt installed.
+   * Installs complete logs for a shard. Returns `false` if the shard is served and not empty. For a
+   * shard that is not served, this replaces what an earlier attempt installed.
    */
   async install(shard: CatalogShard, logs: ReadonlyMap<LogKind, IncomingLog>): Promise<boolean> {
     const wasServed = this.#catalog.isServed(shard);

@@ -1,5 +1,5 @@
-// Under which keys the logs of a stream or cache are kept, and what tells one from another. Rule:
-// a name alone is never enough: it may have belonged to somebody else.
+// Storage keys and identities of streams and caches. Both include the incarnation, because a name
+// can be reused after a deletion.
 
 import type { LogKind, ShardKey } from "@felix/storage";
 import type { CacheDefinition, StreamDefinition } from "../core/mod.ts";
@@ -29,7 +29,7 @@ export function shardKeysOf(definition: StreamDefinition | CacheDefinition): Sha
   );
 }
 
-/** The same text for the same stream, or the same cache, and for no other. */
+/** A string that uniquely identifies one incarnation of a stream or cache. */
 export function identityOf(definition: StreamDefinition | CacheDefinition): string {
   const { tenant, namespace, incarnation = 0 } = definition;
   const name = "stream" in definition ? ["stream", definition.stream] : ["cache", definition.cache];

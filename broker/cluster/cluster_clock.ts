@@ -61,8 +61,8 @@ export class ClusterClock implements BrokerClock {
     if (Math.abs(wallMs - this.#checkedMs) <= TOLERANCE_MS) return wallMs;
     const offsetMs = this.check();
     // In doubt either clock may be at fault, and the earlier time does no harm.
-    const isKept = this.state === "right" || (this.state === "doubted" && offsetMs < 0);
-    return isKept ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
+    const usesWallClock = this.state === "right" || (this.state === "doubted" && offsetMs < 0);
+    return usesWallClock ? this.#wallMs() : Math.floor(this.#baseMs + this.#monotonicMs());
   };
 
   /** False while the clock is wrong, and until the first comparison. */

@@ -78,7 +78,7 @@ export class Membership {
   #suspects: readonly string[] = [];
   /** A registration replaces them; a heartbeat only adds (spec/controlplane.md §7.6). */
   #features: ReadonlySet<string> = new Set();
-  #hurry = new AbortController();
+  #beatNow = new AbortController();
 
   constructor(options: MembershipOptions) {
     this.#options = options;
@@ -97,12 +97,12 @@ export class Membership {
   suspect(nodes: readonly string[]): void {
     const isChanged = new Set(nodes).symmetricDifference(new Set(this.#suspects)).size > 0;
     this.#suspects = nodes;
-    if (isChanged) this.hurry();
+    if (isChanged) this.beatNow();
   }
 
   /** Sends the next heartbeat now. */
-  hurry(): void {
-    this.#hurry.abort();
+  beatNow(): void {
+    this.#beatNow.abort();
   }
 
   /**
@@ -180,10 +180,10 @@ export class Membership {
     const { registration: { node_id }, controlPlane, counters, log, now } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node_id)}/heartbeat`;
     for (let failures = 0; !signal.aborted;) {
-      const hurry = failures === 0 ? [this.#hurry.signal] : [];
-      await this.#options.sleep(this.#delayMs(failures), AbortSignal.any([signal, ...hurry]));
+      const beatNow = failures === 0 ? [this.#beatNow.signal] : [];
+      await this.#options.sleep(this.#delayMs(failures), AbortSignal.any([signal, ...beatNow]));
       if (signal.aborted) break;
-      this.#hurry = new AbortController();
+      this.#beatNow = new AbortController();
       const sent = now();
       const timeoutMs = heartbeatTimeoutMs(this.#terms.expiry_timeout_ms);
       try {

@@ -14,7 +14,7 @@ const MAX_SHARDS = 256;
 /** An unchanged report is repeated after this, well before the control plane considers it stale. */
 const REPEAT_MS = 10_000;
 /** Pause between two requests, so that a burst of changes is sent together. */
-const REST_MS = 100;
+const PAUSE_MS = 100;
 const TIMEOUT_MS = 5000;
 
 /** The source of reports. */
@@ -85,7 +85,7 @@ export class ReplicaReporter {
         await this.reportAll(signal);
         tick = nowMs() + tickMs;
       }
-      await sleep(REST_MS, signal);
+      await sleep(PAUSE_MS, signal);
     }
   }
 
@@ -95,7 +95,7 @@ export class ReplicaReporter {
    */
   async reportUrgent(signal: AbortSignal): Promise<void> {
     const changed = byName(this.#options.reported.takeReports());
-    await this.#tell(
+    await this.#send(
       [...changed.values()].filter((status) =>
         this.#sent.get(shardText(status))?.urgent !== urgentOf(status)
       ),
@@ -116,10 +116,10 @@ export class ReplicaReporter {
       if (status.leader_offset === undefined) return true;
       return sent?.text !== JSON.stringify(status) || nowMs() - sent.atMs >= REPEAT_MS;
     });
-    await this.#tell(due.map(([, status]) => status), signal);
+    await this.#send(due.map(([, status]) => status), signal);
   }
 
-  async #tell(statuses: readonly ShardStatus[], signal: AbortSignal): Promise<void> {
+  async #send(statuses: readonly ShardStatus[], signal: AbortSignal): Promise<void> {
     const { node, controlPlane, log, nowMs } = this.#options;
     const path = `/v1/nodes/${encodeURIComponent(node)}/replica-status`;
     for (let at = 0; at < statuses.length && !signal.aborted; at += MAX_SHARDS) {

@@ -127,7 +127,7 @@ export function keyFetch(
 ): Fetch {
   if (keySource.kind !== "controlplane") return fetch;
   const urls = controlplaneUrl!.split(",");
-  return keyFailover({ urls, fetch, memory: null, keepMs: 0, wallMs: () => Date.now() });
+  return keyFailover({ urls, fetch, memory: null, maxAgeMs: 0, wallMs: () => Date.now() });
 }
 
 /** A broker that serves, and what can change meanwhile. */

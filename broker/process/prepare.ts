@@ -8,7 +8,7 @@ import { parseKeySet } from "../auth/key_set.ts";
 import type { KeySourceConfig } from "../auth/token_verifier.ts";
 import type { BrokerSettings } from "../config/settings.ts";
 import { parseCredentialSecret } from "../cluster/control_plane/exchanged_credential.ts";
-import { factsOf } from "../cluster/control_plane/node_credential.ts";
+import { claimsOf } from "../cluster/control_plane/node_credential.ts";
 import { readPeerFiles, readTlsFiles } from "./certificates.ts";
 import type { PeerIdentity } from "./certificates.ts";
 import { replaceSecret } from "./files.ts";
@@ -55,7 +55,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
     return void parseCredentialSecret(path, readText("FELIX_NODE_CREDENTIALS_FILE", path));
   }
   if (refreshFile === null) {
-    if (nodeTokenFile !== null || factsOf(nodeToken!).expiresMs === Infinity) return;
+    if (nodeTokenFile !== null || claimsOf(nodeToken!).expiresMs === Infinity) return;
     throw new ConfigError(
       "missing",
       "FELIX_NODE_TOKEN expires: set FELIX_NODE_REFRESH_TOKEN_FILE, or FELIX_NODE_TOKEN_FILE and " +

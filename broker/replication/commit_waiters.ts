@@ -19,8 +19,8 @@ export class CommitWaiters {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     if (next <= this.#mark) return Promise.resolve();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const behind = this.#waiting.findLastIndex((other) => other.next <= next);
-    this.#waiting.splice(behind + 1, 0, { next, resolve, reject });
+    const previous = this.#waiting.findLastIndex((other) => other.next <= next);
+    this.#waiting.splice(previous + 1, 0, { next, resolve, reject });
     return promise;
   }
 

@@ -35,7 +35,7 @@ export async function fenceMajority(
   const fenced = [own];
   const pending = new Set(voters);
   let cancel: (() => void) | undefined;
-  const judge = (): void => {
+  const decide = (): void => {
     // Once every voter has answered there is no better log to wait for.
     const isComplete = fenced.length > voters.length;
     const known = fenced.filter(({ lastGeneration, isUnverified }) =>
@@ -46,7 +46,7 @@ export async function fenceMajority(
     if (isEnough && stragglers && pending.values().some((node) => node !== stragglers?.except)) {
       cancel ??= stragglers.later(STRAGGLER_MS, () => {
         stragglers = undefined;
-        judge();
+        decide();
       });
     } else if (isEnough || voters.length === 0) resolve([...fenced]);
     else if (pending.size < Math.max(1, needed.promises - fenced.length)) resolve("failed");
@@ -55,9 +55,9 @@ export async function fenceMajority(
     pending.delete(node);
     if (answer?.kind === "refused" && answer.code === "fenced_epoch") resolve("superseded");
     if (answer?.kind === "fenced") fenced.push({ node, ...answer });
-    judge();
+    decide();
   };
-  judge();
+  decide();
   for (const node of voters) void ask(node, { kind: "fence" }).then((answer) => take(node, answer));
   const outcome = await promise;
   stragglers = undefined;

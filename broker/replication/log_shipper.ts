@@ -215,7 +215,7 @@ export class LogShipper {
   /** Recomputes the high watermark, and ships new records. */
   wake(): void {
     if (this.#ended) return;
-    this.#count();
+    this.#updateHighWatermark();
     for (const follower of this.#followers) {
       if (!follower.isShipping && follower.cancel === null) void this.#ship(follower);
     }
@@ -260,10 +260,10 @@ export class LogShipper {
       }
       const answer = await this.#setup.ask(follower.node, request);
       if (this.#ended) break;
-      const continues = this.#take(follower, request, answer);
+      const continues = this.#applyAnswer(follower, request, answer);
       this.#dropShipped();
       this.#setup.onAnswer();
-      if (!continues || this.#rest(follower, request)) break;
+      if (!continues || this.#throttle(follower, request)) break;
     }
     follower.isShipping = false;
     // An idle shard holds no records in memory.
@@ -279,7 +279,7 @@ export class LogShipper {
   }
 
   /** Throttles a rebuild or a transfer to a learner; returns whether the follower must wait. */
-  #rest(follower: Follower, request: LogRequest): boolean {
+  #throttle(follower: Follower, request: LogRequest): boolean {
     const { pace, isUrgent } = this.#setup;
     const isRebuilt = follower.endRebuild !== null;
     if (request.kind !== "records" || isUrgent || !isRebuilt && follower.isVoter) return false;
@@ -339,7 +339,7 @@ export class LogShipper {
   }
 
   /** Applies a response; returns whether to send the next request at once. */
-  #take(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
+  #applyAnswer(follower: Follower, request: LogRequest, answer: LogAnswer | null): boolean {
     const { cursor } = follower;
     follower.isReached = answer?.kind === "stored";
     if (answer !== null) {
@@ -354,7 +354,7 @@ export class LogShipper {
         follower.endRebuild();
         follower.endRebuild = null;
       }
-      this.#count();
+      this.#updateHighWatermark();
       return true;
     }
     this.#noteFull(follower, isFullRefusal(answer));
@@ -398,7 +398,7 @@ export class LogShipper {
   }
 
   /** Recomputes the high watermark. */
-  #count(): void {
+  #updateHighWatermark(): void {
     const { copy: { log }, start, onHighWatermark } = this.#setup;
     const own = this.kept;
     const voters = this.#followers.filter(({ isVoter }) => isVoter);

@@ -71,10 +71,10 @@ export class ReplicaLog {
     try {
       if (request.kind === "fetch") return await this.#send(from, request.from, request.maxBytes);
       // Stop local writes first, or they would be attributed to the new leader.
-      if (this.#obeys(from)) this.log.isFollowing = true;
+      if (this.#accepts(from)) this.log.isFollowing = true;
       await generations.accept(from.generation, from.node);
       return await this.#serially(async () => {
-        if (!this.#obeys(from)) return this.#fenced();
+        if (!this.#accepts(from)) return this.#fenced();
         switch (request.kind) {
           case "records":
             return await this.#store(from, request.batch);
@@ -118,7 +118,7 @@ export class ReplicaLog {
     return { first: from, records, commit, epochs };
   }
 
-  #obeys({ node, generation }: Leadership): boolean {
+  #accepts({ node, generation }: Leadership): boolean {
     return this.log.generations.accepts(generation, node);
   }
 
@@ -149,7 +149,7 @@ export class ReplicaLog {
     const isReplaced = first === 0 && held.base === 0 && held.newest > 0 && oldest?.start === 0 &&
       oldest.generation > held.newest && held.verified === 0 && held.commit === 0;
     const differs = isReplaced ? 0 : await this.#firstDifference(batch, verdict.from, verdict.to);
-    if (!this.#obeys(from)) return this.#fenced();
+    if (!this.#accepts(from)) return this.#fenced();
     if (differs !== null) {
       const difference = checkDifference(held, from.generation, differs);
       if (difference === "below_commit") {
@@ -161,7 +161,7 @@ export class ReplicaLog {
     if (end > log.tail) await this.#append(batch);
     // Records that it wrote as leader may not be fsynced yet.
     else await log.commit({ next: end });
-    if (!this.#obeys(from)) return this.#fenced();
+    if (!this.#accepts(from)) return this.#fenced();
     const compared = Math.max(end, held.verified);
     this.#compared = { generation: from.generation, end: compared };
     // The commit offset is persisted lazily.
@@ -247,7 +247,7 @@ export class ReplicaLog {
 
   async #send(from: Leadership, start: number, maxBytes: number): Promise<LogAnswer> {
     const { accepted } = this.log.generations;
-    if (!this.#obeys(from)) return this.#fenced();
+    if (!this.#accepts(from)) return this.#fenced();
     if (from.generation > accepted) {
       return refusal("stale_route", "this replica has not accepted that generation");
     }

@@ -3,18 +3,18 @@
 
 /** A counting semaphore. */
 export class Semaphore {
-  readonly #most: number;
+  readonly #permits: number;
   #running = 0;
   readonly #waiting: (() => void)[] = [];
 
   /** `most`: 1 or more. */
-  constructor(most: number) {
-    this.#most = most;
+  constructor(permits: number) {
+    this.#permits = permits;
   }
 
   /** Runs `work` once a permit is free. */
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    if (this.#running === this.#most) {
+    if (this.#running === this.#permits) {
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
     } else this.#running++;
     try {

@@ -1,5 +1,5 @@
-// What clients that offer ALPN are told of other brokers: the ports of the listeners that take
-// them. Rule: on every broker that port is as far from the usual one as on this one.
+// Rewrites broker addresses for clients of the ALPN listener. This assumes that the ALPN port has
+// the same distance from the main port on every broker.
 
 import type { BrokerContext } from "./context.ts";
 
@@ -14,6 +14,9 @@ export function atDistance(context: BrokerContext, distance: number): BrokerCont
     cluster: cluster === null ? null : {
       get features() {
         return cluster.features;
+      },
+      get isStale() {
+        return cluster.isStale;
       },
       nodeId: cluster.nodeId ?? "",
       inspect: (shard) => cluster.inspect?.(shard) ?? {},

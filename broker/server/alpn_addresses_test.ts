@@ -1,4 +1,4 @@
-// The ports that clients with ALPN are told, for everything that a cluster tells of its brokers.
+// The addresses that clients of the ALPN listener receive.
 
 import { assertEquals } from "@std/assert";
 import { atDistance } from "./alpn_addresses.ts";
@@ -10,7 +10,7 @@ function contextOf(cluster: Partial<BrokerContext["cluster"]>): BrokerContext {
   return { advertisedAddress: "b1:5000", cluster } as BrokerContext;
 }
 
-Deno.test("every address of a cluster is as far as this broker's own", () => {
+Deno.test("every broker address is shifted by this broker's ALPN port distance", () => {
   const context = atDistance(
     contextOf({
       serves: () => true,
@@ -27,7 +27,7 @@ Deno.test("every address of a cluster is as far as this broker's own", () => {
   assertEquals(context.cluster!.replicasOf, undefined);
 });
 
-Deno.test("what has no address gets none", () => {
+Deno.test("an owner without an address is left unchanged", () => {
   const owner = { generation: 0n, unavailable: "not_assigned" };
   const context = atDistance(contextOf({ ownerOf: () => owner }), 1);
   assertEquals(context.cluster!.ownerOf(SHARD), owner);

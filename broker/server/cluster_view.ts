@@ -1,4 +1,4 @@
-// A cluster as its clients are told about it.
+// The view of the cluster that the server presents to clients.
 
 import type { BrokerAddress, ShardOwner, ShardView } from "@felix/wire";
 
@@ -11,26 +11,26 @@ export interface NamedShard {
   readonly shard: number;
 }
 
-/** Who has the copies of a shard. */
+/** The replicas of a shard. */
 export interface ReplicaAssignment {
   /** Whether a majority has a record before it is acknowledged. */
   readonly isQuorum: boolean;
-  /** Brokers beside the leader. */
+  /** The replicas other than the leader. */
   readonly followers: readonly string[];
 }
 
 /** What this broker knows of its cluster. */
 export interface ClusterView {
-  /** What the fleet has enabled; absent: these are the workers of one broker. */
+  /** The enabled fleet features; absent for the workers of a single broker. */
   readonly features?: ReadonlySet<string> | undefined;
   /**
    * Whether it runs on metadata from before its start, which may lack what was created since.
    * Absent: there is no control plane.
    */
-  readonly isStale?: boolean;
-  /** What the others call this broker. */
+  readonly isStale?: boolean | undefined;
+  /** This broker's node id. */
   readonly nodeId?: string;
-  /** What an operator is told of a shard's assignment and copies; absent: there are none. */
+  /** A shard's assignment and replicas, for operators; absent without replication. */
   inspect?(shard: NamedShard): Partial<ShardView>;
   /** Whether the credential with this id was deleted; absent: there is no control plane. */
   isRevoked?(credentialId: string): boolean;
@@ -38,8 +38,8 @@ export interface ClusterView {
   serves(shard: NamedShard): boolean;
   /** Brokers that clients may connect to, this one included. */
   brokers(): BrokerAddress[];
-  /** Who has the copies of a shard; `null`: nobody but who serves it. Absent: of all of them. */
+  /** A shard's replicas; `null`, or an absent method, means that it is not replicated. */
   replicasOf?(shard: NamedShard): { readonly set: ReplicaAssignment } | null;
-  /** Who serves a shard, or why nobody does. */
+  /** A shard's leader, or why it has none. */
   ownerOf(shard: NamedShard): Omit<ShardOwner, "shard">;
 }

@@ -1,8 +1,8 @@
-// Reads that have to be the newest there are, of a shard that another broker may have come to lead.
+// Confirms leadership for reads that must not be stale.
 
 import type { StreamShard } from "../core/mod.ts";
 
-/** What comes of `work`, unless another broker led the shard when it began. */
+/** The result of `work`, once a quorum confirms that this broker led the shard when it began. */
 export function confirmed<Result>({ log }: StreamShard, work: Promise<Result>): Promise<Result> {
   const asked = log?.confirm(work) ?? null;
   if (asked === null) return work;

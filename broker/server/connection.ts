@@ -1,5 +1,5 @@
-// One client connection: accepts its streams, holds what they share (token verdicts, the byte
-// budget of its publishes, its subscriptions), and closes it when nobody authenticates in time.
+// One client connection. It accepts streams, holds their shared state (verified tokens, the publish
+// byte budget, subscriptions), and closes if no stream authenticates in time.
 
 import type { AuthMessage, Message } from "@felix/wire";
 import type {
@@ -44,62 +44,62 @@ const REVOKED_MS = 2000;
 /** How long a client may take to grant the credit for an event stream. */
 const OPEN_STREAM_MS = 5_000;
 
-/** Quiet readers of a connection that are looked after at once. */
-const MAX_LOOKS = 1000;
-/** How long a write to all readers may take, and the least time between two looks. */
-const LOOK_MS = 1_000;
-/** How long clients get to say that they stopped. */
+/** The most idle readers of a connection that are probed in one sweep. */
+const MAX_PROBES = 1000;
+/** The timeout for probing all readers, and the minimum interval between such rounds. */
+const PROBE_MS = 1_000;
+/** How long clients get to signal that they stopped reading. */
 const ANSWER_MS = 100;
 
-/** Peers remembered per connection; more identities than this are verified anew. */
+/** Authenticated identities cached per connection; beyond this they are verified again. */
 const MAX_CLIENTS = 64;
 
 /** An event stream that the connection feeds. */
 export interface Feed {
   /** Whether events are on their way or queued. */
   readonly busy: boolean;
-  /** Whose token opened it. */
+  /** The client that opened it. */
   readonly client: ClientInfo;
-  /** Stops at once and gives the queue up. */
+  /** Stops at once and discards the queue. */
   abandon(): void;
   /** Ends, `last` being the final frame. */
   endWith(last: Message): void;
-  /** Looks whether a quiet reader is there when it is time; answers whether it did. */
-  lookAfter(nowMs: number): boolean;
-  /** Looks whether the reader is there; `null`: nothing is to wait for. */
+  /** Probes an idle reader if a probe is due, and returns whether it did. */
+  probeIfIdle(nowMs: number): boolean;
+  /** Writes to the stream to detect a closed reader; `null` if there is nothing to wait for. */
   probe(): Promise<void> | null;
-  /** Says in the log that events were dropped, where they can be. */
+  /** Logs dropped events. Absent for feeds that never drop. */
   reportDrops?(subscriptionId: bigint, remoteAddress: string): void;
 }
 
 /** What serves one stream of a connection. */
 export interface StreamSession {
-  /** Whether answers are still owed or on their way. */
+  /** Whether responses are pending or being written. */
   readonly busy: boolean;
   /** Serves until the stream ends. Never rejects. */
   run(): Promise<void>;
-  /** Who opened it; `null`: nobody has authenticated. */
+  /** The client that opened it; `null` before authentication. */
   readonly client: ClientInfo | null;
   /** The client is gone. */
   abandon(): void;
-  /** Reads nothing more; what is owed is still answered. */
+  /** Stops reading requests; pending responses are still sent. */
   stopReading(): void;
-  /** The same, and then says why and ends the stream. */
+  /** Like `stopReading`, then sends `refusal` and ends the stream. */
   endWith(refusal: Refusal): void;
 }
 
-/** Makes what serves the streams of a connection. */
+/** Creates the sessions of a connection. */
 export interface SessionMaker {
-  /** For a stream in both directions. */
+  /** For a bidirectional stream. */
   session(connection: ClientConnection, stream: ByteStream): StreamSession;
-  /** For one that only the client writes. */
+  /** For a unidirectional stream from the client. */
   publishOnly(connection: ClientConnection, stream: ReceiveStream): Pick<StreamSession, "run">;
 }
 
 export class ClientConnection {
   readonly preauth: PreauthGate;
   readonly budget: ConnectionBudget;
-  /** What its streams owe in answers. */
+  /** Bytes of pending responses on all its streams. */
   readonly answers: AnswerBudget = new AnswerBudget();
   /** Event streams by subscription id. */
   readonly subscriptions = new Map<bigint, Feed>();
@@ -111,14 +111,14 @@ export class ClientConnection {
   readonly #reserved = new Map<bigint, ClientQuota | null>();
   #seats: ConnectionSeats | null = null;
   readonly #clients = new Map<string, ClientInfo>();
-  /** Whether `#peers` has dropped any, and so no longer lists every user of the connection. */
-  #hasDroppedPeers = false;
+  /** Whether `#clients` has evicted any, and so no longer lists every user of the connection. */
+  #hasEvictedClients = false;
   #isGone = false;
-  /** The last look at all readers, and when it began. */
-  #look: Promise<void> | null = null;
-  #lookedMs = -Infinity;
+  /** The latest round of probes, and when it began. */
+  #probing: Promise<void> | null = null;
+  #probedMs = -Infinity;
   #authTimer: ReturnType<typeof setTimeout> | undefined;
-  /** It was closed for what it cost before anybody authenticated. */
+  /** Whether it was closed for exceeding the limits before authentication. */
   #isShut = false;
 
   readonly #maker: SessionMaker;
@@ -205,7 +205,7 @@ export class ClientConnection {
     const client = clientInfoOf(auth, grants, this.#context.settings);
     if (this.#clients.size >= MAX_CLIENTS) {
       this.#clients.clear();
-      this.#hasDroppedPeers = true;
+      this.#hasEvictedClients = true;
     }
     this.#clients.set(key, client);
     return client;
@@ -217,8 +217,8 @@ export class ClientConnection {
   }
 
   /**
-   * Opens an event stream; `null` when the client does not grant the credit for it in time. Nothing
-   * may be answered without one: the client would wait for ever.
+   * Opens an event stream; `null` if the client grants no stream credit in time. The subscribe must
+   * then be refused, or the client would wait forever.
    */
   async openEventStream(): Promise<SendStream | null> {
     const opening = this.#connection.openUnidirectional().catch(() => null);
@@ -227,49 +227,49 @@ export class ClientConnection {
     return null;
   }
 
-  /** Where there is no room for a subscription, finds those whose readers are gone. */
+  /** At the subscription limit, probes the readers to free the subscriptions that they closed. */
   makeRoom({ grants }: ClientInfo): Promise<void> | null {
     const quota = this.#context.quotas?.of(grants);
     const isFull = (): boolean => this.#isFull || quota?.isFull("maxSubscriptions") === true;
     if (!isFull()) return null;
-    // A connection whose readers are all there is not looked at with every refusal.
+    // Rate-limited, so that repeated refusals do not probe every reader each time.
     const nowMs = this.#context.nowMs();
-    if (nowMs - this.#lookedMs >= LOOK_MS) {
-      this.#lookedMs = nowMs;
-      this.#look = this.#lookAtAll(isFull);
+    if (nowMs - this.#probedMs >= PROBE_MS) {
+      this.#probedMs = nowMs;
+      this.#probing = this.#probeAll(isFull);
     }
-    return this.#look;
+    return this.#probing;
   }
 
   get #isFull(): boolean {
     return this.#reserved.size >= this.#context.settings.maxSubscriptionsPerConn;
   }
 
-  async #lookAtAll(isFull: () => boolean): Promise<void> {
-    // Two writes make a look: see `QuietReader`.
+  async #probeAll(isFull: () => boolean): Promise<void> {
+    // A probe takes two writes: see `QuietReader`.
     await this.#writeToAll();
     if (isFull()) {
       await new Promise((resolve) => setTimeout(resolve, ANSWER_MS));
       await this.#writeToAll();
     }
-    if (!isFull()) this.#lookedMs = -Infinity;
+    if (!isFull()) this.#probedMs = -Infinity;
   }
 
   async #writeToAll(): Promise<void> {
-    const looks = Array.from(this.subscriptions.values(), (events) => events.probe());
-    await within(Promise.all(looks), LOOK_MS);
+    const probes = Array.from(this.subscriptions.values(), (events) => events.probe());
+    await within(Promise.all(probes), PROBE_MS);
   }
 
-  /** Looks whether readers that have been quiet are still there. */
-  lookAfterReaders(): void {
+  /** Probes the idle readers that are due. */
+  probeIdleReaders(): void {
     const nowMs = this.#context.nowMs();
-    let looks = 0;
+    let probes = 0;
     for (const events of this.subscriptions.values()) {
-      if (events.lookAfter(nowMs) && ++looks === MAX_LOOKS) return;
+      if (events.probeIfIdle(nowMs) && ++probes === MAX_PROBES) return;
     }
   }
 
-  /** Reserves a subscription id, or says why it cannot be had. */
+  /** Reserves a subscription id, or returns the refusal. */
   reserveSubscription(id: bigint, { grants }: ClientInfo): Refusal | null {
     if (this.#isFull) {
       this.#context.metrics.subscribe.connectionLimitRejected++;
@@ -284,7 +284,6 @@ export class ClientConnection {
     return refusal;
   }
 
-  /** Gives a subscription id back. */
   releaseSubscription(id: bigint): void {
     this.#reserved.get(id)?.release("maxSubscriptions");
     this.#reserved.delete(id);
@@ -304,14 +303,14 @@ export class ClientConnection {
       const end = endOf(events.client);
       if (end !== null) events.endWith(errorMessage(end, events.client.readsCodes));
     }
-    if (this.#authTimer !== undefined || this.#hasDroppedPeers || this.#isGone) return;
+    if (this.#authTimer !== undefined || this.#hasEvictedClients || this.#isGone) return;
     const ends = Array.from(this.#clients.values(), endOf);
     if (!ends.includes(REVOKED) || ends.includes(null)) return;
     const close = () => this.close(CLOSE_UNAUTHENTICATED, CREDENTIAL_DELETED);
     this.#authTimer = setTimeout(close, REVOKED_MS);
   }
 
-  /** Logs which subscribers lost events since the last time, as far as they may log again. */
+  /** Logs the subscribers that dropped events since the last call, rate-limited per subscriber. */
   reportDrops(): void {
     for (const [id, events] of this.subscriptions) events.reportDrops?.(id, this.remoteAddress);
   }

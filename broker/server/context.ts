@@ -36,7 +36,7 @@ export interface BrokerContext {
   readonly log: Logger;
   readonly metrics: BrokerMetrics;
   readonly pipeline: PublishPipeline;
-  /** `null`: none is configured. */
+  /** `null` if no quota is configured. */
   readonly quotas: Quotas | null;
   readonly turn: TurnQueue;
   readonly writers: WriterPool;
@@ -48,9 +48,9 @@ export interface BrokerContext {
   wallMs(): number;
   /** Runs the pipeline and arms its deadline. */
   pump(): void;
-  /** Says in the log, at most once in a while, that storage did not do what was asked. */
+  /** Logs a storage failure, rate-limited. */
   onStorageFailure(what: string, error: unknown): void;
-  /** Counts a refused token, and says so in the log at most once in a while. */
+  /** Counts a refused token and logs it, rate-limited. */
   onAuthRefused(reason: AuthRefusal, remoteAddress: string): void;
   /** A subscription id that no other subscription of this process has. */
   nextSubscriptionId(): bigint;
@@ -62,8 +62,8 @@ export interface BrokerContext {
   draining(): boolean;
   /** Address that topology answers name; `null` = none. */
   readonly advertisedAddress: string | null;
-  /** Who serves what; `null`: this broker stands alone and serves everything. */
+  /** Shard ownership; `null` for a standalone broker, which serves everything. */
   readonly cluster: ClusterView | null;
-  /** The way to brokers that serve other shards; `null`: clients find it themselves. */
+  /** Forwards requests to other brokers; `null`: clients are redirected instead. */
   readonly forwards: Forwards | null;
 }

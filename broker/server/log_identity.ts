@@ -19,16 +19,16 @@ const RECREATED: Refusal = {
     "open a new reader without an old offset",
 };
 
-/** The identity of a shard's log, as one client was told. */
+/** The identity of a shard's log, as last sent to one client. */
 export class LogIdentity {
   readonly #incarnation: number;
   #generations: Generations | undefined;
-  #told: Epoch | undefined;
+  #sent: Epoch | undefined;
 
   constructor(incarnation: number | undefined, generations: Generations | undefined) {
     this.#incarnation = incarnation ?? 0;
     this.#generations = generations;
-    this.#told = generations?.latest;
+    this.#sent = generations?.latest;
   }
 
   /** The identity of a stream's shard. */
@@ -38,15 +38,15 @@ export class LogIdentity {
 
   /** What the client sends back as `log_id`. */
   get id(): string {
-    const told = this.#told;
-    return `${this.#incarnation}${told === undefined ? "" : `.${told.generation}.${told.start}`}`;
+    const sent = this.#sent;
+    return `${this.#incarnation}${sent === undefined ? "" : `.${sent.generation}.${sent.start}`}`;
   }
 
   /** The message that must precede further events if a new generation has begun. */
   update(): Message | null {
     const latest = this.#generations?.latest;
-    if (latest?.generation === this.#told?.generation) return null;
-    this.#told = latest;
+    if (latest?.generation === this.#sent?.generation) return null;
+    this.#sent = latest;
     return { type: "extension", name: "log_id", body: this.id };
   }
 

@@ -1,6 +1,6 @@
-// What this broker advertises and what one stream's client can read. The bits follow from what is
-// served, nowhere else; everything sent to a client depends on the offer that its own stream made
-// (spec/wire.md §3).
+// Feature negotiation: what this broker advertises, and what a client supports. This is the only
+// place that derives the advertised bits. What a stream is sent depends on the offer made on that
+// stream (spec/wire.md §3).
 
 import {
   EXTENSION_RECORD_HEADERS,
@@ -67,8 +67,9 @@ import { principalOf } from "./record_forms.ts";
 import type { FormContext } from "./record_forms.ts";
 
 /**
- * What a client of the 0.8 line offers at least, and without which it leaves a broker, whatever
- * that keeps and wherever it stands (spec/wire-next.md §1.1). Single requests are refused.
+ * Clients of the 0.8 line offer at least these bits, and disconnect from a broker that lacks the
+ * broker baseline. So every broker advertises it, and refuses the requests that it cannot serve
+ * (spec/wire-next.md §1.1).
  */
 const CLIENT_BASELINE = { flags: 0x1FFF, features: 0x7B77_FFFF, high: 0x1FF };
 const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };
@@ -84,14 +85,14 @@ const SERVER_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_EVENT_BATCH |
   FLAG_BINARY_PUBLISH_ACK_DETAIL | FLAG_BINARY_PUBLISH_IDEMPOTENT | FLAG_EVENT_BATCH_SKIPPED |
   FLAG_BINARY_PUBLISH_ACK_OWNER | FLAG_EVENT_BATCH_PUBLISHER;
 
-/** What only logs tell: offsets on acks, times of events. */
+/** Flags that need storage: offsets on acks and timestamps on events. */
 const DURABLE_FLAGS = FLAG_BINARY_PUBLISH_ACK_OFFSET | FLAG_EVENT_BATCH_TIMESTAMPS;
 
 const BASE_FEATURES = (FEATURE_CACHE_DELETE | FEATURE_STREAM_SHARDS | FEATURE_CACHE_SHARDS |
   FEATURE_ERROR_CODES | FEATURE_UNSUPPORTED | FEATURE_SUBSCRIBE_QUEUE |
   FEATURE_IDEMPOTENT_PRODUCER | FEATURE_SEQUENCE_REUSED) >>> 0;
 
-/** What needs logs: positions and pages of streams, caches that are kept, consumer groups. */
+/** Features that need storage: stream positions and reads, durable caches, consumer groups. */
 const DURABLE_FEATURES = FEATURE_SUBSCRIPTION_LAGGED | FEATURE_STREAM_READ |
   FEATURE_PUBLISH_CONDITIONAL | FEATURE_RECORD_TIMESTAMPS | FEATURE_CACHE_WATCH |
   FEATURE_CACHE_WATCH_RETAINED | FEATURE_COUNTERS | FEATURE_CACHE_CONDITIONAL |
@@ -99,24 +100,24 @@ const DURABLE_FEATURES = FEATURE_SUBSCRIPTION_LAGGED | FEATURE_STREAM_READ |
   FEATURE_GROUP_SKIPPED | FEATURE_GROUP_ADMIN | FEATURE_GROUP_CLAIM_CONTROL |
   FEATURE_GROUP_PUBLISHER | FEATURE_ATOMIC_COMMIT;
 
-/** What only one of several can tell. */
+/** Features that need more than one broker. */
 const CLUSTER_FEATURES = FEATURE_TOPOLOGY | FEATURE_REDIRECT | FEATURE_SHARD_MOVED |
   FEATURE_SHARD_OWNERS;
 
 const HIGH_FEATURES = FEATURE_HI_STREAM_DELETED | FEATURE_HI_EXPLICIT_SHARD |
   FEATURE_HI_ACK_DURABILITY | FEATURE_HI_PUBLISH_WIDTH | FEATURE_HI_INSPECT;
 
-/** What the settings add to the advertisement. */
+/** The settings that affect the advertised bits. */
 export interface AdvertiseSettings {
-  /** Acked publishes a stream may have unanswered; 0 serves no pipelining. */
+  /** The most unanswered acked publishes per stream; 0 disables pipelining. */
   readonly publishWindow: number;
   /** Whether acks follow the write. */
   readonly ackOnCommit: boolean;
-  /** Where durable streams are kept; `null`: there are none, and no ack carries an offset. */
+  /** The data directory; `null` without storage, and then no ack carries an offset. */
   readonly durableStorageDir: string | null;
-  /** Id in a cluster; `null`: the broker is no member of one. */
+  /** The node id; `null` for a standalone broker. */
   readonly nodeId: string | null;
-  /** Workers of the broker: to clients, several are a cluster. */
+  /** The number of workers. Clients see several workers as a cluster. */
   readonly workers: number;
 }
 
@@ -124,7 +125,7 @@ export interface AdvertiseSettings {
 export interface ClientInfo {
   readonly tenant: string;
   readonly grants: Grants;
-  /** What it showed; another broker that serves what it asks for is shown it, too. */
+  /** Its token, which is passed on with forwarded requests. */
   readonly token: string;
   /** Flag bits the client can read. */
   readonly flags: number;
@@ -132,15 +133,15 @@ export interface ClientInfo {
   readonly features: number;
   /** Second word, 0 unless the first one carries the marker. */
   readonly featuresHigh: number;
-  /** Unanswered acked publishes granted; 0 = no window, answers leave as they come. */
+  /** The granted publish window; with 0, acks are sent in completion order. */
   readonly publishWindow: number;
-  /** Whether plain publishes are answered as they complete though there is a window. */
+  /** Whether non-idempotent publishes are acked in completion order despite a window. */
   readonly answersOnCompletion: boolean;
   /** Whether `error` may carry code, retry class and detail. */
   readonly readsCodes: boolean;
   /** Whether it sends and reads records with keys and headers. */
   readonly readsHeaders: boolean;
-  /** Whether it is of the 0.8 line or a later one. */
+  /** Whether it offers the baseline of the 0.8 line. */
   readonly hasBaseline: boolean;
   /** The publisher of its records. */
   readonly principal: string | null;

@@ -1,8 +1,8 @@
-// What a connection may cost before a stream of it has authenticated: how many streams it may have
-// open, how many of them are read at once, and how many refused tokens it may bring. Who sends
-// more is no client that waits for its answers, and the connection is closed (spec/wire.md §1.6).
+// Limits a connection until one of its streams authenticates: open streams, streams read
+// concurrently, and refused tokens. A connection that exceeds a limit is closed (spec/wire.md
+// §1.6).
 
-/** Why a connection that nobody authenticated on is closed; the text is part of the contract. */
+/** Why an unauthenticated connection is closed. The text is part of the protocol. */
 export type PreauthExcess = "too many streams before authentication" | "too many refused tokens";
 
 /** Streams that may be open on a connection on which none has authenticated. */
@@ -10,14 +10,14 @@ export const MAX_UNKNOWN_STREAMS = 64;
 /** Refused tokens after which such a connection is closed. */
 export const MAX_REFUSED_TOKENS = 8;
 
-/** Counts the streams of one connection that have not authenticated, and lets few be read. */
+/** Counts a connection's unauthenticated streams, and limits how many are read at once. */
 export class PreauthGate {
   readonly #readAtOnce: number;
   readonly #onExcess: (excess: PreauthExcess) => void;
   readonly #waiting: (() => void)[] = [];
   #inside = 0;
   #refused = 0;
-  /** A stream has authenticated: from then on others only wait for each other. */
+  /** Whether a stream has authenticated. From then on only the concurrency limit applies. */
   #isKnown = false;
 
   /** `onExcess` is called when the connection has to be closed, perhaps more than once. */
@@ -26,7 +26,7 @@ export class PreauthGate {
     this.#onExcess = onExcess;
   }
 
-  /** Whether further tokens are refused unseen. */
+  /** Whether further tokens are refused without being verified. */
   get isShut(): boolean {
     return !this.#isKnown && this.#refused >= MAX_REFUSED_TOKENS;
   }
@@ -51,7 +51,7 @@ export class PreauthGate {
     else next();
   }
 
-  /** A token was good. */
+  /** A token was accepted. */
   accepted(): void {
     this.#isKnown = true;
   }

@@ -1,4 +1,4 @@
-// What a connection may cost before somebody authenticates, and that it has its room afterwards.
+// The limits on a connection before authentication, and that they are lifted afterwards.
 
 import { assertEquals } from "@std/assert";
 import { MAX_REFUSED_TOKENS, MAX_UNKNOWN_STREAMS, PreauthGate } from "./preauth_gate.ts";
@@ -14,14 +14,14 @@ function enter(gate: PreauthGate, count: number): number {
   return read;
 }
 
-Deno.test("few streams are read and few may be open before one authenticates", () => {
+Deno.test("open and concurrently read streams are limited before authentication", () => {
   const { gate, excesses } = gateOf(16);
   assertEquals([enter(gate, MAX_UNKNOWN_STREAMS), excesses], [16, []]);
   enter(gate, 1);
   assertEquals(excesses, ["too many streams before authentication"]);
 });
 
-Deno.test("streams that ended make room, and a higher setting gives more", () => {
+Deno.test("ended streams free their slots, and the setting raises the limit", () => {
   const { gate, excesses } = gateOf(16);
   for (let index = 0; index < 1000; index++) {
     enter(gate, 1);

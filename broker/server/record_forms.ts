@@ -1,6 +1,6 @@
-// The forms of records that a broker writes, and batches it takes (spec/wire-next.md §4.4). Rule:
-// a member of a cluster writes no form before its fleet has enabled it, so that no broker meets one
-// that it cannot read; what cannot be stored whole is refused, never stored in part.
+// Decides which record formats a broker may write and which batches it accepts (spec/wire-next.md
+// §4.4). In a cluster a format is written only after the fleet has enabled it, so no broker
+// receives a record that it cannot read. A batch is stored completely or refused.
 
 import { MAX_PUBLISHER_BYTES } from "@felix/storage";
 import { hasReservedHeader } from "@felix/wire";
@@ -14,7 +14,7 @@ import type { Refusal } from "./refusal.ts";
 /** Largest single record (spec/wire.md §1.7). */
 export const MAX_RECORD_BYTES = 8 * 1024 * 1024;
 
-/** The forms, by the names of their fleet features. */
+/** The optional record formats, named after their fleet features. */
 export const RECORD_FORMS = [
   "atomic_commit",
   "head_trim",
@@ -24,23 +24,22 @@ export const RECORD_FORMS = [
   "deno_job_records",
 ] as const;
 
-/** One of them. */
 export type RecordForm = typeof RECORD_FORMS[number];
 
-/** Who decides on them. */
+/** What determines the enabled formats. */
 export interface FormContext {
   readonly settings: { readonly recordHeaders: boolean; readonly recordPublishers: boolean };
   readonly cluster: Pick<ClusterView, "features"> | null;
 }
 
-/** Whether records of a form are written now. */
+/** Whether the format is enabled. */
 export function writes({ settings, cluster }: FormContext, form: RecordForm): boolean {
   if (cluster?.features !== undefined) return cluster.features.has(form);
   if (form === "publisher_principal") return settings.recordPublishers;
   return form !== "record_headers" || settings.recordHeaders;
 }
 
-/** Refuses what needs a form that is not. */
+/** The refusal of a request that needs a disabled format. */
 export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal {
   const cure = cluster?.features === undefined
     ? "see FELIX_RECORD_HEADERS"
@@ -48,7 +47,7 @@ export function notEnabled({ cluster }: FormContext, form: RecordForm): Refusal 
   return { code: "feature_not_enabled", message: `${form} is not enabled: ${cure}`, reason: form };
 }
 
-/** Why a request that needs a form is refused; `null`: it is not. */
+/** A refusal if `form` or a format that it depends on is disabled; otherwise `null`. */
 export function featureRefusal(context: FormContext, form: RecordForm | undefined): Refusal | null {
   if (form === undefined) return null;
   if (!writes(context, form)) return notEnabled(context, form);
@@ -56,13 +55,13 @@ export function featureRefusal(context: FormContext, form: RecordForm | undefine
   return form === "deno_jobs" ? featureRefusal(context, "record_headers") : null;
 }
 
-/** What records call the bearer of a token; `null`: its name does not fit. */
+/** The publisher name for a token's records; `null` if the subject is empty or too long. */
 export function principalOf({ subject }: Grants): string | null {
   const bytes = new TextEncoder().encode(subject).length;
   return bytes === 0 || bytes > MAX_PUBLISHER_BYTES ? null : subject;
 }
 
-/** The publisher of what `principal` writes to a shard: live readers get none that a log lacks. */
+/** The publisher to record. It is omitted for live readers too if the log cannot store it. */
 export function publisherOn(
   context: FormContext,
   { log }: StreamShard,
@@ -71,7 +70,7 @@ export function publisherOn(
   return log === null || writes(context, "publisher_principal") ? principal : null;
 }
 
-/** Why a shard does not take a batch; `null`: it may. */
+/** Why a shard refuses a batch; `null` if it accepts it. */
 export function batchRefusal(shard: StreamShard, batch: RecordBatch): Refusal | null {
   if (batch.blocks && hasReservedHeader(batch.blocks)) return REFUSAL.reservedHeader;
   if (shard.log?.isOverfull) return REFUSAL.overfull;

@@ -1,4 +1,4 @@
-// Shards that other brokers serve: who does, for a client that asked this one (spec/wire.md §4.10).
+// Redirects clients to the broker that serves a shard (spec/wire.md §4.10).
 
 import { encodeMessage, FEATURE_REDIRECT } from "@felix/wire";
 import type { ByteWriter } from "@felix/wire";
@@ -15,7 +15,9 @@ export function namesOf({ stream, index }: StreamShard): NamedShard {
   return { kind: "stream", tenant, namespace, name, shard: index };
 }
 
-/** Whether a request is refused because this broker stops: who can read that asks another one. */
+/**
+ * Whether to refuse a request during shutdown. Only clients that read error codes retry elsewhere.
+ */
 export function isRedirectedForShutdown(
   context: { draining(): boolean },
   client: ClientInfo,
@@ -53,7 +55,7 @@ export function notServed(
   };
 }
 
-/** Appends a refusal to a stream that holds one request: a redirect where the client reads it. */
+/** Appends a refusal, as a `not_leader` redirect if the client supports that. */
 export function encodeRedirect(refusal: Refusal, client: ClientInfo, out: ByteWriter): void {
   const { leader } = refusal;
   if (leader === undefined || !offers(client, FEATURE_REDIRECT)) {

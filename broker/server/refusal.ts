@@ -1,5 +1,5 @@
-// How a refusal is said: the text that older clients match on, a stable code and a retry class,
-// and only to clients that read them (spec/wire.md §7).
+// Refusals and their encodings: the text that older clients match on, and a stable code and retry
+// class for clients that support them (spec/wire.md §7).
 
 import { DEFAULT_RETRY, encodeMessage } from "@felix/wire";
 import type {
@@ -25,7 +25,7 @@ export interface Refusal {
   readonly retryAfterMs?: number;
   /** What `publish_refused` says, for a client that knows it. */
   readonly refused?: RefusedReason;
-  /** Who serves what was asked for: a client that reads redirects goes there. */
+  /** The shard's leader, for clients that follow redirects. */
   readonly leader?: Omit<NotLeaderMessage, "type">;
 }
 
@@ -184,7 +184,7 @@ export function encodeError(refusal: Refusal, readsCodes: boolean, out: ByteWrit
   encodeMessage(errorMessage(refusal, readsCodes), out);
 }
 
-/** The failed binary ack for a refusal, as far as the client's flags let it be said. */
+/** The failed binary ack for a refusal, with the fields that the client's flags allow. */
 export function ackError(refusal: Refusal, flags: number): PublishAckError {
   const { message, code, reason, retryAfterMs } = refusal;
   if ((flags & FLAG_BINARY_PUBLISH_ACK_CODE) === 0) return { message };

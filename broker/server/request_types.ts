@@ -7,7 +7,7 @@ import type { ClientInfo } from "./negotiation.ts";
 import type { RecordForm } from "./record_forms.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** What a handler answers. What it throws becomes a refusal, too. */
+/** A handler's response. An exception also becomes a refusal. */
 export type Reply = Promise<Message | Refusal>;
 
 /** A request from a client of the right tenant. */
@@ -35,14 +35,17 @@ export interface JournalCall extends Call {
 }
 
 interface Row {
-  /** Whether a broker without storage takes it: from every client, or from those of 0.8 on. */
+  /**
+   * Whether a broker without storage serves it: for all clients, or for those with the 0.8
+   * baseline.
+   */
   readonly inMemory?: "always" | "baseline";
 }
 
 interface HandledRow<Request, Given> extends Row {
   /** The fleet feature that must be enabled. */
   readonly feature?: RecordForm;
-  /** Payload bytes that the request or its answer holds while the answer is owed. */
+  /** Payload bytes held by the request or its response while that is pending. */
   bytes?(request: Request): number;
   handle(request: Request, call: Given): Reply;
 }

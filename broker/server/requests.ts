@@ -1,5 +1,5 @@
-// What one client stream asks for beside publishing: who serves it, and the order of the answers.
-// Rule: a stream that asks for nothing of a kind holds nothing for it.
+// Routes a client stream's requests other than publishes, and orders their responses. The handler
+// for each kind of request is created on first use.
 
 import { encodeMessage, GROUP_LIST } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -21,9 +21,9 @@ export class Requests {
   #caches: CacheRequests | null = null;
   #groups: GroupRequests | null = null;
   #shards: ShardRequests | null = null;
-  /** What is owed beside the answers to publishes. */
+  /** Pending responses, excluding publish acks. */
   #answers: OrderedAnswers | null = null;
-  /** The client will read no answer any more. */
+  /** Whether the client has stopped reading responses. */
   #isGone = false;
 
   constructor(context: BrokerContext, connection: ClientConnection, outbox: Outbox) {
@@ -32,7 +32,7 @@ export class Requests {
     this.#outbox = outbox;
   }
 
-  /** Answers owed now. */
+  /** The number of pending responses. */
   get owed(): number {
     return this.#answers?.owed ?? 0;
   }
@@ -42,18 +42,18 @@ export class Requests {
     return this.#answers?.full ? this.#answers.room() : null;
   }
 
-  /** Resolves when nothing is owed. */
+  /** Resolves when no response is pending. */
   async allAnswered(): Promise<void> {
     if (this.#answers !== null) await this.#answers.allAnswered();
   }
 
-  /** Gives an answer that is at hand, behind those that are owed. */
-  say(message: Message): void {
+  /** Sends a completed response, after any pending ones. */
+  respond(message: Message): void {
     if (this.#answers === null) encodeMessage(message, this.#outbox.writer);
-    else this.#answers.say(message);
+    else this.#answers.respond(message);
   }
 
-  /** The client asks nothing more: what waits is answered as it stands. */
+  /** The client sends no more requests: completes its long polls now. */
   hurry(): void {
     this.#groups?.hurry();
   }
@@ -70,8 +70,8 @@ export class Requests {
   }
 
   /**
-   * Serves a request to caches, groups or the records of a stream. Answers whether the stream goes
-   * on; `null`: this broker does not serve it.
+   * Serves a cache, group or log request. Returns whether the stream stays open, or `null` if this
+   * broker does not support the request.
    */
   serve(client: ClientInfo, request: Message): boolean | null {
     const hasStorage = this.#context.settings.durableStorageDir !== null;

@@ -1,5 +1,5 @@
-// The broker as a running thing: listens, lets connections in up to the limits, and shuts down in
-// order: accept nothing new, answer what was read, flush what subscribers are owed, close.
+// The client-facing server. It listens, admits connections up to the limits, and shuts down in
+// order: stop accepting, answer the requests already read, flush queued events, close.
 
 import { LogGate } from "@felix/service";
 import type { Connection, IncomingConnection, Listener } from "@felix/transport";
@@ -25,13 +25,13 @@ import { subscriptionsOf } from "./streams/subscription_info.ts";
 import { Quotas } from "./quotas/quotas.ts";
 import { TurnQueue } from "./output/turn.ts";
 
-/** What a broker is made of. */
+/** Options of `startBroker`. */
 export interface BrokerOptions extends ListenerOptions {
   readonly catalog: Catalog;
   readonly tokens: TokenVerifier;
-  /** Who serves what; `null`: this broker serves everything. */
+  /** Shard ownership; `null` if this broker serves everything. */
   readonly cluster: ClusterView | null;
-  /** The links to the others; absent or `null`: nothing is handed on. */
+  /** Links to other brokers; without them nothing is forwarded. */
   readonly forwarding?: ForwardLinks | null;
   readonly metrics: BrokerMetrics;
   /** Reads the state of storage and certificates, for operators; default: unknown. */
@@ -40,33 +40,32 @@ export interface BrokerOptions extends ListenerOptions {
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
 
-/** A broker that serves. */
 export interface RunningBroker {
   /** Bound client address as `host:port`. */
   readonly address: string;
   /** Bound client port. */
   readonly port: number;
-  /** Bound port for clients that offer ALPN; `null`: they have none of their own. */
+  /** The bound port of the ALPN listener; `null` if there is none. */
   readonly alpnPort: number | null;
   /**
    * Shuts down within `budgetMs` milliseconds (spec/operations.md §13): stops accepting, serves
-   * open streams for up to half the budget, then closes every connection with code 0. Answers
-   * what had to be cut off.
+   * open streams for up to half the budget, then closes every connection with code 0. Returns what
+   * had to be closed by force.
    */
   drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }>;
   /** Closes at once whatever is still open. Idempotent. */
   close(): Promise<void>;
 }
 
-/** How often expired cache entries, dropped events and readers that left are looked for. */
+/** The interval of the sweep for expired cache entries, dropped events and closed readers. */
 const SWEEP_MS = 1000;
-/** Cache entries per look. */
+/** The most cache entries examined per sweep. */
 const SWEEP_ENTRIES = 1000;
 /** How long a drain waits for quiet, and how long written bytes get to leave before the close. */
 const QUIET_MS = 500;
 const LINGER_MS = 200;
 const POLL_MS = 20;
-/** Deadlines of waiting publishes are looked at this often, at most. */
+/** The polling interval for the deadlines of waiting publishes. */
 const DEADLINE_MS = 25;
 
 /** Starts serving. @throws {TransportError} `bind_failed`, `bad_certificate` */
@@ -84,9 +83,9 @@ class BrokerServer implements RunningBroker {
   readonly #pipeline: PublishPipeline;
   readonly #connections = new Set<ClientConnection>();
   readonly #perAddress = new Map<string, number>();
-  /** Failures of storage come in crowds: one line in a while says enough. */
+  /** Rate-limits the log of storage failures, which come in bursts. */
   readonly #storageLog = new LogGate();
-  /** So do refused tokens. */
+  /** Rate-limits the log of refused tokens. */
   readonly #authLog = new LogGate();
   readonly #limitLog = new LogGate();
   readonly #sweep: ReturnType<typeof setInterval>;
@@ -111,7 +110,7 @@ class BrokerServer implements RunningBroker {
       inflightBytes: settings.publishInflightBytes,
       connectionInflightBytes: settings.publishConnInflightBytes,
       ingressWait: settings.pubIngressWait,
-      // A publish that is acked on enqueue is refused at once where it finds no room.
+      // With acks on enqueue, a publish is refused at once if the queue is full.
       queueWaitMs: settings.ackOnCommit ? settings.publishQueueWaitMs : 0,
       ackWaitMs: settings.ackWaitTimeoutMs,
     }, metrics.pipeline);
@@ -136,7 +135,7 @@ class BrokerServer implements RunningBroker {
       for (const client of this.#connections) {
         client.reportDrops();
         client.endExpired();
-        client.lookAfterReaders();
+        client.probeIdleReaders();
       }
     }, SWEEP_MS);
     for (const listener of listeners) {
@@ -195,7 +194,7 @@ class BrokerServer implements RunningBroker {
     if (this.#deadline === undefined && this.#pipeline.nextDeadline() !== null) this.#armDeadline();
   }
 
-  /** Only while publishes wait for something: nothing here runs on the way of a publish. */
+  /** The timer runs only while publishes are waiting, so it costs the hot path nothing. */
   #armDeadline(): void {
     this.#deadline = setTimeout(() => {
       this.#deadline = undefined;
@@ -277,7 +276,7 @@ class BrokerServer implements RunningBroker {
     return { forced: this.#cutOff ? ["connections"] : [] };
   }
 
-  /** Waits until nothing has come in or been under way for a moment, or until `deadline`. */
+  /** Waits until the server has been idle for `QUIET_MS`, or until `deadline`. */
   async #quiet(deadline: number): Promise<void> {
     const { wire } = this.#options.metrics;
     let quietSince = performance.now();

@@ -1,6 +1,6 @@
-// One stream in both directions: reads frames one at a time, checks them in the order of
-// spec/wire.md §10, and answers through one outbox. Everything that one read brought is handled in
-// one turn, and its answers leave in one write. An error ends the stream, never the connection.
+// Serves one bidirectional stream: reads frames, checks them in the order of spec/wire.md §10, and
+// responds through one outbox. All frames of one read are handled in one turn, and their responses
+// leave in one write. An error ends the stream, never the connection.
 
 import {
   decodeMessage,
@@ -40,7 +40,6 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** How long a client may leave its answers unread before the stream ends. */
 const SLOW_READER_MS = 30_000;
 
-/** Serves one stream that a client opened in both directions. */
 export class Session {
   readonly #context: BrokerContext;
   readonly #connection: ClientConnection;
@@ -70,7 +69,7 @@ export class Session {
     return this.#transfer?.hasShard ? null : this.#client;
   }
 
-  /** Whether answers are still owed or on their way. */
+  /** Whether responses are pending or being written. */
   get busy(): boolean {
     return this.#outbox.queuedBytes > 0 || this.#owes;
   }
@@ -84,12 +83,12 @@ export class Session {
     this.#requests.abandon();
   }
 
-  /** Reads nothing more; what is owed is still answered. */
+  /** Stops reading requests; pending responses are still sent. */
   stopReading(): void {
     this.#ended = true;
   }
 
-  /** The same, and then says why and ends the stream. */
+  /** Like `stopReading`, then sends `refusal` and ends the stream. */
   endWith(refusal: Refusal): void {
     if (!this.#ended) void this.#finish(refusal);
   }
@@ -112,7 +111,9 @@ export class Session {
     await this.#finish();
   }
 
-  /** Handles the frames at hand; a promise says that the rest must wait for it. */
+  /**
+   * Handles the buffered frames. If it returns a promise, the remaining ones must wait for that.
+   */
   #turn(): Promise<void> | null {
     let pause: Promise<void> | null = null;
     if (this.#publisher !== null) this.#publisher.inTurn = true;
@@ -135,7 +136,7 @@ export class Session {
     return pause;
   }
 
-  /** A reason to leave further requests unread for now. */
+  /** Backpressure: a promise to wait for before reading another request, or `null`. */
   #pressure(): Promise<void> | null {
     if (this.#publisher?.full) return this.#publisher.room();
     const room = this.#requests.room();
@@ -207,7 +208,7 @@ export class Session {
       case "shard_inspect":
       case "subscriptions_list": {
         const answer = inspect(this.#context, client, message);
-        return "type" in answer ? this.#say(answer) : this.#error(answer);
+        return "type" in answer ? this.#respond(answer) : this.#error(answer);
       }
       case "deno.backup_list":
       case "deno.backup_open":
@@ -221,7 +222,7 @@ export class Session {
         this.#publish(client).declareShardCount(message);
         return null;
       case "producer_init":
-        return this.#say(answerProducerInit(message));
+        return this.#respond(answerProducerInit(message));
       case "auth":
         return this.#end(REFUSAL.authTwice);
       case "error":
@@ -244,7 +245,7 @@ export class Session {
     return null;
   }
 
-  /** Serves what this stream carries nothing behind, once everything before it is answered. */
+  /** Serves the final request of a stream, after all earlier ones are answered. */
   #last<Request>(client: ClientInfo, request: Request, serve: Serve<Request>): Promise<void> {
     this.#ended = true;
     const run = () => serve(this.#context, this.#connection, client, request, this.#outbox);
@@ -258,10 +259,13 @@ export class Session {
     if (client.readsCodes && isUnanswerable(this.#context, client, query)) {
       return this.#error(REFUSAL.staleCatalog);
     }
-    return this.#say(answerQuery(this.#context, client, query));
+    return this.#respond(answerQuery(this.#context, client, query));
   }
 
-  /** Messages only a broker sends end the stream; requests not served here are refused, go on. */
+  /**
+   * A broker-only message ends the stream. An unsupported request is refused and the stream stays
+   * open.
+   */
   #unserved(client: ClientInfo, message: Message): Promise<void> | null {
     if (message.type === "extension") {
       return this.#unsupported(client, message.type, message.request_id, message.name);
@@ -284,7 +288,7 @@ export class Session {
       this.#ended = true;
       return null;
     }
-    return this.#say({
+    return this.#respond({
       type: "unsupported",
       request_type: requestType,
       ...(extension === undefined ? {} : { extension }),
@@ -331,27 +335,27 @@ export class Session {
     encodeMessage(answer, this.#outbox.writer);
   }
 
-  /** Only a client that reads codes is told; any other hears nothing until the close (§1.6). */
+  /** A client that reads error codes gets `draining`. Others get nothing until the close (§1.6). */
   async #refuseWhileDraining(auth: AuthMessage): Promise<void> {
     if (!offersCodes(auth)) await this.#connection.closed;
     else encodeError(REFUSAL.draining, true, this.#outbox.writer);
     this.#ended = true;
   }
 
-  /** Gives an answer that is at hand, behind those that are owed. */
-  #say(message: Message): null {
-    this.#requests.say(message);
+  /** Sends a completed response, after any pending ones. */
+  #respond(message: Message): null {
+    this.#requests.respond(message);
     return null;
   }
 
   /**
-   * Refuses a frame. An `error` names no request, so the publishes before it are answered first: a
-   * client would take it for theirs. Until then nothing more is read.
+   * Refuses a frame. An `error` carries no request id, so earlier publishes are acked first, or the
+   * client would attribute it to them. Reading pauses until then.
    */
   #error(refusal: Refusal): Promise<void> | null {
     const message = errorMessage(refusal, this.#client?.readsCodes ?? false);
-    if (this.#publisher === null || this.#publisher.unanswered === 0) return this.#say(message);
-    return this.#publisher.allAnswered().then(() => void this.#say(message));
+    if (this.#publisher === null || this.#publisher.unanswered === 0) return this.#respond(message);
+    return this.#publisher.allAnswered().then(() => void this.#respond(message));
   }
 
   #end(refusal: Refusal): Promise<void> | null {
@@ -369,7 +373,7 @@ export class Session {
     this.#context.log.error("stream failed", { error: String(error), code: "internal" });
   }
 
-  /** Answers what is owed, then ends the stream; unread requests are refused at the transport. */
+  /** Sends the pending responses, then ends the stream and cancels unread requests. */
   #finish(refusal: Refusal | null = null): Promise<void> {
     return this.#finishing ??= this.#endStream(refusal);
   }
@@ -383,7 +387,7 @@ export class Session {
     this.#stream.cancel();
   }
 
-  /** Resolves when nothing is owed; polls that wait are answered as they stand. */
+  /** Completes long polls, and resolves when no response is pending. */
   async #allAnswered(): Promise<void> {
     this.#requests.hurry();
     if (this.#publisher !== null) await this.#publisher.allAnswered();

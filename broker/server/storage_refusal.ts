@@ -1,12 +1,12 @@
-// What a client is told when storage did not do its part. Rule: the message of a storage error
-// names files and is for the operator's log; a client learns whether trying again can help.
+// Converts storage errors to refusals. Their messages name files, so they go only to the broker's
+// log; the client learns whether a retry can help.
 
 import { StorageError } from "@felix/storage";
 import { CommitUnknownError, DISK_FULL_MESSAGE, GroupRefused, NotReadyError } from "../core/mod.ts";
 import type { BrokerContext } from "./context.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** Says in the log why `operation` failed, and answers what the client is told. */
+/** Logs why `operation` failed, and returns the refusal for the client. */
 export function storageRefusal(
   context: BrokerContext,
   operation: string,
@@ -36,7 +36,7 @@ export function storageRefusal(
   return { code: "storage", message, ...(unsure ? {} : { retry: "retry" }) };
 }
 
-/** The refusal of a request that is safe to repeat: the next leader takes it, or has had it. */
+/** The refusal of an idempotent request, for which a leader change is retryable. */
 export function repeatableRefusal(
   context: BrokerContext,
   operation: string,

@@ -1,6 +1,6 @@
 // Waiting with a limit.
 
-/** Whether `work` is done within `ms`; if not, it goes on by itself. */
+/** Whether `work` completes within `ms`. It is not cancelled on timeout. */
 export async function within(work: Promise<unknown>, ms: number): Promise<boolean> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<boolean>((resolve) => {

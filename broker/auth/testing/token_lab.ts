@@ -28,7 +28,7 @@ export async function labKey(kid: string): Promise<LabKey> {
   return { kid, privateKey: keys.privateKey, jwk };
 }
 
-/** Claims of a token that is good; `undefined` takes one away. */
+/** Valid claims; a change to `undefined` removes the claim. */
 export function labClaims(changes: Record<string, unknown> = {}): JWTPayload {
   const claims: Record<string, unknown> = {
     iss: "felix-auth",
@@ -113,7 +113,7 @@ export class LabKeyServer {
   }
 }
 
-/** A verifier with everything around it in the test's hands. */
+/** A verifier with a fake clock, key file and key server. */
 export interface Lab {
   readonly clock: LabClock;
   readonly server: LabKeyServer;

@@ -1,7 +1,7 @@
 // Failover between control plane instances, and the cache of keys.
 
 import { assertEquals, assertRejects } from "@std/assert";
-import { ClusterMemory } from "../metadata/metadata_cache.ts";
+import { MetadataCache } from "../metadata/metadata_cache.ts";
 import { ControlPlane, ControlPlaneError } from "./control_plane_client.ts";
 import { keyFailover } from "./key_failover.ts";
 
@@ -46,8 +46,8 @@ Deno.test("keys: from any instance that responds, then for a limited time from t
     keyFailover({
       urls: URLS,
       fetch: network(hosts).fetch,
-      memory: new ClusterMemory(file),
-      keepMs: 100,
+      memory: new MetadataCache(file),
+      maxAgeMs: 100,
       wallMs: () => nowMs,
     });
   const ask = async () => (await keys()("http://a/jwks.json")).json();
@@ -69,7 +69,7 @@ Deno.test("keys: from any instance that responds, then for a limited time from t
 Deno.test("keys: a 404 from one instance is not final", async () => {
   const hosts: Record<string, number | null> = { a: 404, b: 200 };
   const { asked, fetch } = network(hosts);
-  const keys = keyFailover({ urls: URLS, fetch, memory: null, keepMs: 0, wallMs: () => 0 });
+  const keys = keyFailover({ urls: URLS, fetch, memory: null, maxAgeMs: 0, wallMs: () => 0 });
   assertEquals(await (await keys("http://a/jwks.json")).json(), { from: "b" });
   for (const other of [404, 503, null]) {
     hosts["b"] = other;

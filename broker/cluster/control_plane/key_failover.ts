@@ -2,7 +2,7 @@
 // responds (spec/controlplane.md §11.3). Rules: a 404 from one instance is not final, since it may
 // be catching up; an instance that hangs leaves time to ask the next.
 
-import type { ClusterMemory } from "../metadata/metadata_cache.ts";
+import type { MetadataCache } from "../metadata/metadata_cache.ts";
 
 /** Timeout for one instance, out of the caller's five seconds. */
 const EACH_MS = 1500;
@@ -12,15 +12,15 @@ export interface KeyFailoverOptions {
   readonly urls: readonly string[];
   readonly fetch: typeof fetch;
   /** `null`: keys are not cached. */
-  readonly memory: ClusterMemory | null;
+  readonly memory: MetadataCache | null;
   /** How long cached keys may be used, in milliseconds. */
-  readonly keepMs: number;
+  readonly maxAgeMs: number;
   readonly wallMs: () => number;
 }
 
 /** A `fetch` for keys that fails over from instance to instance, and then to memory. */
 export function keyFailover(options: KeyFailoverOptions): typeof fetch {
-  const { urls, memory, keepMs, wallMs } = options;
+  const { urls, memory, maxAgeMs, wallMs } = options;
   const bases = urls.map((url) => url.replace(/\/+$/, ""));
   return async (input, init) => {
     const path = String(input).slice(bases[0]!.length);
@@ -40,7 +40,7 @@ export function keyFailover(options: KeyFailoverOptions): typeof fetch {
         }
         if (!response.ok) return response;
         const text = await response.text();
-        memory?.keepKeys(path, { text, atMs: wallMs() });
+        memory?.saveKeys(path, { text, atMs: wallMs() });
         return new Response(text, { headers: { "content-type": "application/json" } });
       } catch (error) {
         const isOurs = late.aborted || signal?.aborted === true;
@@ -48,9 +48,9 @@ export function keyFailover(options: KeyFailoverOptions): typeof fetch {
       }
     }
     if (unknown !== null) return unknown;
-    const kept = memory?.keysOf(path);
-    if (kept !== undefined && wallMs() - kept.atMs < keepMs) {
-      return new Response(kept.text, { headers: { "content-type": "application/json" } });
+    const cached = memory?.keysOf(path);
+    if (cached !== undefined && wallMs() - cached.atMs < maxAgeMs) {
+      return new Response(cached.text, { headers: { "content-type": "application/json" } });
     }
     throw new TypeError("no control plane instance is reachable");
   };

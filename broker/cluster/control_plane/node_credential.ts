@@ -9,7 +9,7 @@ import type { ControlPlane } from "./control_plane_client.ts";
 import { ControlPlaneError } from "./control_plane_client.ts";
 
 /** Unverified claims of a token. */
-export interface TokenFacts {
+export interface TokenClaims {
   /** `null`: it names no tenant. */
   readonly tenant: string | null;
   /** Wall clock milliseconds; `Infinity`: it does not expire. */
@@ -54,7 +54,7 @@ interface Renewed {
 }
 
 /** Interval between checks whether a renewal is due. */
-const LOOK_MS = 30_000;
+const CHECK_MS = 30_000;
 const FIRST_RETRY_MS = 1000;
 const LAST_RETRY_MS = 60_000;
 /**
@@ -71,12 +71,12 @@ export class NodeCredential {
   #given: string | null = null;
   #isUnreadable = false;
   #token = "";
-  #facts = factsOf("");
+  #claims = claimsOf("");
   /** When the token expires, by this machine's clock. */
   #endMs = Infinity;
   #dueMs = Infinity;
   /** A renewal whose refresh token is not stored yet. */
-  #unkept: Renewed | null = null;
+  #unstored: Renewed | null = null;
   /** A refresh token that the control plane has rejected. */
   #refused: string | null = null;
 
@@ -86,7 +86,7 @@ export class NodeCredential {
 
   /** The current token. */
   token(): string {
-    this.#look();
+    this.#reload();
     return this.#token;
   }
 
@@ -99,7 +99,7 @@ export class NodeCredential {
   /** Renews the token if that is due. Never rejects; returns false if the renewal failed. */
   async renewIfDue(): Promise<boolean> {
     const { refreshFile, nowMs, counters: { refreshes }, log } = this.#options;
-    this.#look();
+    this.#reload();
     if (refreshFile === null || nowMs() < this.#dueMs) return true;
     try {
       await this.#renew(refreshFile);
@@ -125,16 +125,16 @@ export class NodeCredential {
   async run(signal: AbortSignal): Promise<void> {
     if (this.#options.refreshFile === null) return;
     for (let failures = 0; !signal.aborted;) {
-      const isWell = await this.renewIfDue();
+      const isOk = await this.renewIfDue();
       const untilDue = Math.max(this.#dueMs - this.#options.nowMs(), 0);
       const retryMs = backoffMs(FIRST_RETRY_MS, LAST_RETRY_MS, failures);
-      await this.#options.sleep(isWell ? Math.min(untilDue, LOOK_MS) : retryMs, signal);
-      failures = isWell ? 0 : failures + 1;
+      await this.#options.sleep(isOk ? Math.min(untilDue, CHECK_MS) : retryMs, signal);
+      failures = isOk ? 0 : failures + 1;
     }
   }
 
   /** Switches to the configured token if it has changed and is valid. */
-  #look(): void {
+  #reload(): void {
     const { given, counters: { rotations }, log, nowMs } = this.#options;
     const before = this.#given;
     let token: string;
@@ -150,7 +150,7 @@ export class NodeCredential {
     }
     if (token === before) return;
     this.#given = token;
-    const { tenant, expiresMs } = factsOf(token);
+    const { tenant, expiresMs } = claimsOf(token);
     if (before === null) return this.#take(token, expiresMs - nowMs());
     const holds = tenant !== null && expiresMs > nowMs();
     rotations[holds ? "ok" : "rejected"]++;
@@ -159,22 +159,22 @@ export class NodeCredential {
   }
 
   async #renew(file: RefreshTokenFile): Promise<void> {
-    if (this.#unkept === null) {
+    if (this.#unstored === null) {
       const refresh_token = file.read().trim();
       if (refresh_token === this.#refused) {
         throw new ControlPlaneError("the file still holds the rejected refresh token", 403);
       }
-      this.#unkept = await this.#ask(refresh_token);
+      this.#unstored = await this.#ask(refresh_token);
     }
-    const { felix_token, refresh_token } = this.#unkept;
+    const { felix_token, refresh_token } = this.#unstored;
     await file.write(`${refresh_token}\n`);
-    this.#unkept = null;
+    this.#unstored = null;
     // Uses its lifetime instead of its expiry, so that a wrong clock does not matter.
-    this.#take(felix_token, factsOf(felix_token).lifeMs);
+    this.#take(felix_token, claimsOf(felix_token).lifeMs);
   }
 
   async #ask(refresh_token: string): Promise<Renewed> {
-    const path = `/v1/tenants/${encodeURIComponent(this.#facts.tenant ?? "")}/token/refresh`;
+    const path = `/v1/tenants/${encodeURIComponent(this.#claims.tenant ?? "")}/token/refresh`;
     const [timeoutMs, signal] = [ANSWER_MS, AbortSignal.timeout(RENEWAL_MS)];
     const body = { refresh_token };
     try {
@@ -188,14 +188,14 @@ export class NodeCredential {
   #take(token: string, leftMs: number): void {
     const now = this.#options.nowMs();
     this.#token = token;
-    this.#facts = factsOf(token);
+    this.#claims = claimsOf(token);
     this.#endMs = now + leftMs;
     this.#dueMs = now + leftMs * 2 / 3;
   }
 }
 
 /** Reads the claims of `token`; an unreadable token has none. */
-export function factsOf(token: string): TokenFacts {
+export function claimsOf(token: string): TokenClaims {
   try {
     const { tid, exp = Infinity, iat = 0 } = decodeJwt(token);
     const tenant = typeof tid === "string" ? tid : null;

@@ -3,7 +3,7 @@
 import { createLog } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ControlPlane } from "./control_plane_client.ts";
-import { factsOf, NodeCredential } from "./node_credential.ts";
+import { claimsOf, NodeCredential } from "./node_credential.ts";
 
 /** A token of `t 1` that expires at `exp` seconds. */
 function tokenUntil(exp: number, mark = ""): string {
@@ -86,7 +86,7 @@ Deno.test("credential: it is renewed after two thirds of its life, again and aga
   await runUntil(1300);
   assertEquals(asked, ["600 r0 ok", "1200 r1 ok"]);
   assertEquals(state.file, "r2\n");
-  assertEquals(factsOf(credential.token()).expiresMs, 2_100_000);
+  assertEquals(claimsOf(credential.token()).expiresMs, 2_100_000);
   assertEquals(counters.refreshes, { ok: 2, rejected: 0, unavailable: 0 });
 });
 

@@ -55,8 +55,8 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
   }
 
   applyChanges(page: FeedChanges<AssignmentChange>): ResyncReason | { readonly hasMore: boolean } {
-    const judged = checkPage(this.#next, page);
-    if (typeof judged === "string") return judged;
+    const checked = checkPage(this.#next, page);
+    if (typeof checked === "string") return checked;
     for (const { key, assignment, op } of page.items) {
       const text = shardText(key);
       const before = this.#held.get(text)?.generation ?? 0;
@@ -67,7 +67,7 @@ export class AssignmentTable implements FollowedTable<Assignment, AssignmentChan
       else continue;
       this.changed.set(text, key);
     }
-    this.#next = judged.next;
-    return { hasMore: judged.hasMore };
+    this.#next = checked.next;
+    return { hasMore: checked.hasMore };
   }
 }

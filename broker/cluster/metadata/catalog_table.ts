@@ -88,8 +88,8 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
   }
 
   applyChanges(page: FeedChanges<CatalogChange>): ResyncReason | { readonly hasMore: boolean } {
-    const judged = checkPage(this.#next, page);
-    if (typeof judged === "string") return judged;
+    const checked = checkPage(this.#next, page);
+    if (typeof checked === "string") return checked;
     for (const change of page.items) {
       const item = (change as unknown as Record<string, Item | null>)[this.#kind] ?? null;
       const name = this.#nameOf(change.key ?? change);
@@ -98,8 +98,8 @@ export class CatalogTable<Item extends object> implements FollowedTable<Item, Ca
       else this.#items.set(name, item);
       this.changed = true;
     }
-    this.#next = judged.next;
-    return { hasMore: judged.hasMore };
+    this.#next = checked.next;
+    return { hasMore: checked.hasMore };
   }
 
   #delete(name: string): void {

@@ -21,7 +21,7 @@ import { CatalogTable } from "./catalog_table.ts";
 import { shardView } from "./shard_view.ts";
 
 /** The fields that a broker uses of a stream in the control plane's catalog. */
-export interface ListedByControlPlane {
+export interface ControlPlaneStream {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly stream: string;
@@ -38,7 +38,7 @@ export interface ListedByControlPlane {
 }
 
 /** The fields that a broker uses of a cache in the control plane's catalog. */
-export interface CacheOfControlPlane {
+export interface ControlPlaneCache {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly cache: string;
@@ -73,8 +73,8 @@ export interface ShardLeadership {
 /** The map as it is saved for a start without the control plane. */
 export interface SavedMap {
   readonly tenants: readonly { readonly tenant_id: string }[];
-  readonly streams: readonly ListedByControlPlane[];
-  readonly caches: readonly CacheOfControlPlane[];
+  readonly streams: readonly ControlPlaneStream[];
+  readonly caches: readonly ControlPlaneCache[];
   readonly assignments: readonly Assignment[];
   readonly brokers: readonly KnownBroker[];
   /** Absent in the files of earlier releases. */
@@ -96,8 +96,8 @@ export interface LocalReplicas {
 /** The cluster as `self` knows it. */
 export class ClusterMap implements ClusterView {
   readonly tenants = new CatalogTable<{ readonly tenant_id: string }>("tenant");
-  readonly streams = new CatalogTable<ListedByControlPlane>("stream");
-  readonly caches = new CatalogTable<CacheOfControlPlane>("cache");
+  readonly streams = new CatalogTable<ControlPlaneStream>("stream");
+  readonly caches = new CatalogTable<ControlPlaneCache>("cache");
   readonly revocations = new CatalogTable<{ readonly id: string }>("revocation");
   readonly assignments = new AssignmentTable();
   /** `null`: this broker does not replicate. */
@@ -137,11 +137,11 @@ export class ClusterMap implements ClusterView {
   #holds(assignment: Assignment): boolean {
     if (this.#storeId === null) return true;
     const { kind, tenant_id, namespace, stream } = assignment;
-    const isKept = kind === "cache" ||
+    const isDurable = kind === "cache" ||
       this.streams.get({ tenant_id, namespace, stream })?.durable === true;
     // Assignments of earlier releases name no data directory.
     const store = assignment.stores?.[this.self.node_id] ?? this.#storeBefore ?? this.#storeId;
-    return !isKept || store === this.#storeId;
+    return !isDurable || store === this.#storeId;
   }
 
   /** Treats every broker as reachable, for when the control plane cannot say which are. */
@@ -163,8 +163,8 @@ export class ClusterMap implements ClusterView {
   /** A replicated shard is served once a majority follows this broker. */
   #isReady(shard: NamedShard, { replicas }: Assignment): boolean {
     if (this.replicasOf(shard) === null) return true;
-    const isCopied = replicas.length > 0 || this.copies?.has(shard) === true;
-    return !isCopied || this.copies?.isServing(shard) === true;
+    const isReplicated = replicas.length > 0 || this.copies?.has(shard) === true;
+    return !isReplicated || this.copies?.isServing(shard) === true;
   }
 
   /** The leader and generation of a shard, and the incarnation of its stream or cache. */
@@ -280,7 +280,7 @@ export class ClusterMap implements ClusterView {
   #noteRaised(
     kind: AssignmentKey["kind"],
     name: string,
-    { tenant_id, namespace, shards, consistency }: ListedByControlPlane | CacheOfControlPlane,
+    { tenant_id, namespace, shards, consistency }: ControlPlaneStream | ControlPlaneCache,
   ): void {
     const table = kind === "stream" ? this.streams : this.caches;
     const now = table.get({ tenant_id, namespace, [kind]: name });
@@ -335,7 +335,7 @@ function keyOf({ kind, tenant, namespace, name, shard }: NamedShard): Assignment
   return { kind, tenant_id: tenant, namespace, stream: name, shard };
 }
 
-function listedStream(stream: ListedByControlPlane): ListedStream {
+function listedStream(stream: ControlPlaneStream): ListedStream {
   return {
     tenant: stream.tenant_id,
     namespace: stream.namespace,
@@ -348,7 +348,7 @@ function listedStream(stream: ListedByControlPlane): ListedStream {
   };
 }
 
-function cacheDefinition(listed: CacheOfControlPlane) {
+function cacheDefinition(listed: ControlPlaneCache) {
   const { tenant_id: tenant, namespace, cache, shards } = listed;
   return { tenant, namespace, cache, shards, ...incarnationOf(listed) } satisfies CacheDefinition;
 }

@@ -19,7 +19,7 @@ interface Contents {
 }
 
 /** The cache's file. Neither method throws. */
-export interface MemoryFile {
+export interface CacheFile {
   /** `null`: there is nothing yet. */
   read(): string | null;
   /** Replaces the file atomically. */
@@ -27,16 +27,16 @@ export interface MemoryFile {
 }
 
 /** The metadata cache of one broker. */
-export class ClusterMemory {
+export class MetadataCache {
   /** The map that the file held at the start. */
   readonly map: SavedMap | null;
-  readonly #file: MemoryFile | null;
+  readonly #file: CacheFile | null;
   readonly #keys: Map<string, SavedKeys>;
   #map: SavedMap | null;
   #keysWrittenMs = -Infinity;
 
   /** Reads the file. With `null`, nothing is persisted. */
-  constructor(file: MemoryFile | null) {
+  constructor(file: CacheFile | null) {
     this.#file = file;
     const contents = parse(file?.read() ?? null);
     this.map = this.#map = contents.map;
@@ -44,7 +44,7 @@ export class ClusterMemory {
   }
 
   /** Saves the map. */
-  keepMap(map: SavedMap): void {
+  saveMap(map: SavedMap): void {
     this.#map = map;
     this.#write();
   }
@@ -55,7 +55,7 @@ export class ClusterMemory {
   }
 
   /** Caches keys. Changed keys are written at once. */
-  keepKeys(path: string, keys: SavedKeys): void {
+  saveKeys(path: string, keys: SavedKeys): void {
     const isNew = this.#keys.get(path)?.text !== keys.text;
     this.#keys.set(path, keys);
     if (!isNew && Math.abs(keys.atMs - this.#keysWrittenMs) < REWRITE_KEYS_MS) return;

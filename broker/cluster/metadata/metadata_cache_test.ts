@@ -1,12 +1,12 @@
 // What a restart finds of the keys that verify tokens.
 
 import { assertEquals } from "@std/assert";
-import { ClusterMemory } from "./metadata_cache.ts";
+import { MetadataCache } from "./metadata_cache.ts";
 
 Deno.test("keys that never change are as young after a restart as their last fetch", () => {
   const written: string[] = [];
   const file = { read: () => written.at(-1) ?? null, write: (text: string) => written.push(text) };
-  const memory = new ClusterMemory(file);
-  for (const atMs of [0, 1000, 86_400_000]) memory.keepKeys("/keys", { text: "same", atMs });
-  assertEquals([new ClusterMemory(file).keysOf("/keys")?.atMs, written.length], [86_400_000, 2]);
+  const memory = new MetadataCache(file);
+  for (const atMs of [0, 1000, 86_400_000]) memory.saveKeys("/keys", { text: "same", atMs });
+  assertEquals([new MetadataCache(file).keysOf("/keys")?.atMs, written.length], [86_400_000, 2]);
 });

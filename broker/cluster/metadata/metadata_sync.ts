@@ -8,15 +8,15 @@ import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { RefusedChange } from "../../catalog/list_change.ts";
 import { shardText } from "./assignment.ts";
 import type { ClusterMap, KnownBroker } from "./cluster_map.ts";
-import type { ClusterMemory } from "./metadata_cache.ts";
+import type { MetadataCache } from "./metadata_cache.ts";
 import type { ControlPlane } from "../control_plane/control_plane_client.ts";
 import { ControlPlaneError } from "../control_plane/control_plane_client.ts";
 import { followFeed } from "./follow_feed.ts";
 import type { Ask, FollowedTable } from "./follow_feed.ts";
 
-export interface ClusterMemberOptions {
+export interface MetadataSyncOptions {
   readonly map: ClusterMap;
-  readonly memory: ClusterMemory;
+  readonly memory: MetadataCache;
   readonly controlPlane: ControlPlane;
   /** Milliseconds between two rounds when nothing changes. */
   readonly syncIntervalMs: number;
@@ -34,7 +34,7 @@ export interface ClusterMemberOptions {
 /** Minimum interval between two saves of the map. */
 const SAVE_MS = 5000;
 /** Pause between two rounds, so that a burst of changes is applied together. */
-const REST_MS = 25;
+const PAUSE_MS = 25;
 /** How long a request may take beyond the time that it is asked to wait. */
 const TIMEOUT_MS = 5000;
 
@@ -57,8 +57,8 @@ interface NodePage {
 }
 
 /** A broker that follows the control plane. */
-export class ClusterMember {
-  readonly #options: ClusterMemberOptions;
+export class MetadataSync {
+  readonly #options: MetadataSyncOptions;
   #isUnsaved = false;
   #savedMs = -Infinity;
   #isUnreachable = false;
@@ -67,7 +67,7 @@ export class ClusterMember {
   /** Keys of shards that could not be opened. */
   readonly #unopened = new Set<string>();
 
-  constructor(options: ClusterMemberOptions) {
+  constructor(options: MetadataSyncOptions) {
     this.#options = options;
   }
 
@@ -96,7 +96,7 @@ export class ClusterMember {
     const { sleep, syncIntervalMs } = this.#options;
     while (!signal.aborted) {
       const isAnswered = await this.#round(syncIntervalMs, signal);
-      await sleep(isAnswered ? REST_MS : syncIntervalMs, signal);
+      await sleep(isAnswered ? PAUSE_MS : syncIntervalMs, signal);
     }
     if (this.#isUnsaved) this.#save();
   }
@@ -198,7 +198,7 @@ export class ClusterMember {
 
   #save(): void {
     const { map, memory, nowMs } = this.#options;
-    memory.keepMap(map.save());
+    memory.saveMap(map.save());
     this.#isUnsaved = false;
     this.#savedMs = nowMs();
   }

@@ -7,8 +7,8 @@ import type { CatalogShard } from "../../catalog/catalog.ts";
 import type { ListedStream } from "../../catalog/catalog_file.ts";
 import { freshCatalog } from "../../catalog/testing/catalog_fixture.ts";
 import { ClusterMap } from "./cluster_map.ts";
-import { ClusterMember } from "./metadata_sync.ts";
-import { ClusterMemory } from "./metadata_cache.ts";
+import { MetadataSync } from "./metadata_sync.ts";
+import { MetadataCache } from "./metadata_cache.ts";
 import { ControlPlane } from "../control_plane/control_plane_client.ts";
 import { assignmentOf } from "../testing/cluster_fixture.ts";
 
@@ -76,9 +76,9 @@ function world() {
     const listed: ListedStream[] = [];
     const catalog = freshCatalog();
     let stopping = new AbortController();
-    const member = new ClusterMember({
+    const member = new MetadataSync({
       map,
-      memory: new ClusterMemory(file),
+      memory: new MetadataCache(file),
       controlPlane: new ControlPlane({ urls: ["http://cp"], token: () => "", fetch }),
       syncIntervalMs: 1,
       apply: async (change) => {

@@ -53,7 +53,7 @@ export class CacheStore {
   /** The row at which the next sweep continues. */
   #sweepRow = 0;
   /** Entries that expire; without any a sweep has nothing to do. */
-  #mortal = 0;
+  #expiring = 0;
   #bytes = 0;
   /** The newest version: no less than the time in microseconds, so that a restart repeats none. */
   #version = 0;
@@ -133,7 +133,7 @@ export class CacheStore {
   /** Checks the next `maxEntries` entries; returns how many expired ones it removed. */
   sweep(wallMs: number, maxEntries: number): number {
     let removed = 0;
-    for (let looked = 0; looked < maxEntries && this.#mortal > 0; looked++) {
+    for (let looked = 0; looked < maxEntries && this.#expiring > 0; looked++) {
       if (this.#sweepRow >= this.#table.size) {
         this.#sweepRow = 0;
         break;
@@ -150,7 +150,7 @@ export class CacheStore {
   /** Removes every entry. */
   clear(): void {
     this.#table.clear();
-    this.#sweepRow = this.#mortal = this.#bytes = 0;
+    this.#sweepRow = this.#expiring = this.#bytes = 0;
   }
 
   /** Stores a value in new memory, and returns its row. `known`: the key's row, or -1. */
@@ -197,8 +197,8 @@ export class CacheStore {
   }
 
   #setExpiry(row: number, expiresAtMs: number): void {
-    if (this.#table.get(row, EXPIRY) !== 0) this.#mortal--;
-    if (expiresAtMs !== 0) this.#mortal++;
+    if (this.#table.get(row, EXPIRY) !== 0) this.#expiring--;
+    if (expiresAtMs !== 0) this.#expiring++;
     this.#table.set(row, EXPIRY, expiresAtMs);
   }
 }

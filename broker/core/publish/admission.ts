@@ -9,7 +9,7 @@ import { WAITING } from "./queued_publish.ts";
 import type { QueuedPublish } from "./queued_publish.ts";
 
 /** `room` if a publish is admitted, otherwise the budget that is exhausted. */
-export type Room = "room" | "connection_bytes" | "process_bytes" | "queue";
+export type AdmissionResult = "room" | "connection_bytes" | "process_bytes" | "queue";
 
 /** The budgets of one pipeline and the publishes that wait for them. */
 export class Admission {
@@ -32,7 +32,7 @@ export class Admission {
   }
 
   /** Charges the budgets for `publish` if there is room everywhere. */
-  enter(publish: QueuedPublish): Room {
+  enter(publish: QueuedPublish): AdmissionResult {
     const { budget } = publish.job;
     const { tenant } = publish.lane;
     const connectionBytes = Math.min(publish.bytes, budget.limitBytes);
@@ -63,11 +63,11 @@ export class Admission {
 
   /** Gives back what `enter` charged. */
   leave(publish: QueuedPublish): void {
-    this.giveBack(publish.job.budget, publish.bytes);
+    this.release(publish.job.budget, publish.bytes);
   }
 
   /** Gives back what `charge` charged. */
-  giveBack(budget: ConnectionBudget, bytes: number): void {
+  release(budget: ConnectionBudget, bytes: number): void {
     budget.used -= Math.min(bytes, budget.limitBytes);
     this.usedBytes -= Math.min(bytes, this.#limitBytes);
     this.freed = true;
@@ -75,7 +75,7 @@ export class Admission {
   }
 
   /** Makes `publish` wait for the exhausted budget. */
-  wait(publish: QueuedPublish, missing: Room): void {
+  wait(publish: QueuedPublish, missing: AdmissionResult): void {
     publish.state = WAITING;
     this.#waiters.push(publish);
     this.waiting++;
@@ -95,7 +95,7 @@ export class Admission {
   }
 
   /** Admits the waiting publishes that fit now, oldest first, through `admit`. Returns how many. */
-  letIn(admit: (publish: QueuedPublish) => void): number {
+  admitWaiting(admit: (publish: QueuedPublish) => void): number {
     if (!this.freed) return 0;
     this.freed = false;
     if (this.#waiters.length === 0) return 0;
@@ -123,7 +123,7 @@ export class Admission {
   }
 
   /** Records which budget a publish waits for, so that later ones cannot overtake it. */
-  #note(publish: QueuedPublish, missing: Room): void {
+  #note(publish: QueuedPublish, missing: AdmissionResult): void {
     if (missing === "connection_bytes") publish.job.budget.waiting++;
     else if (missing === "process_bytes") this.#waitingForProcessBytes++;
     else publish.lane.tenant.waiting++;

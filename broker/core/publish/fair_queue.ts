@@ -113,7 +113,7 @@ export class FairQueue<Job extends QueuedJob> {
   }
 
   /** The next job of a busy lane. */
-  behind(lane: Lane<Job>): Job | undefined {
+  peek(lane: Lane<Job>): Job | undefined {
     return lane.jobs.front;
   }
 

@@ -45,12 +45,12 @@ Deno.test("B8: a held lane is not next, and only its holder can take more or giv
   assertEquals(queue.next(), null);
   queue.push(lane, { id: 3, cost: 1 });
   assertEquals(queue.next(), null);
-  assertEquals(queue.behind(lane)?.id, 1);
+  assertEquals(queue.peek(lane)?.id, 1);
   assertEquals(queue.takeMore(lane).id, 1);
   queue.complete(lane);
   assertEquals(runNext(queue)?.job.id, 2);
   assertEquals(runNext(queue)?.job.id, 3);
-  assertEquals([queue.next(), queue.behind(lane), queue.queued], [null, undefined, 0]);
+  assertEquals([queue.next(), queue.peek(lane), queue.queued], [null, undefined, 0]);
 });
 
 Deno.test("a parked lane stands aside, keeps its order, and earns no credit", () => {
@@ -182,7 +182,7 @@ Deno.test("B8: lanes are FIFO, held once at a time, and no job is lost or run tw
       assert(!held.includes(lane) && !parked.has(lane));
       held.push(lane);
       took(lane, queue.take(lane));
-      for (let at = 0; at < more && queue.behind(lane) !== undefined; at++) {
+      for (let at = 0; at < more && queue.peek(lane) !== undefined; at++) {
         took(lane, queue.takeMore(lane));
       }
     };

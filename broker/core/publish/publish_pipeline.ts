@@ -4,7 +4,7 @@
 // released (B9).
 
 import { Admission } from "./admission.ts";
-import type { Room } from "./admission.ts";
+import type { AdmissionResult } from "./admission.ts";
 import { invariant } from "../core_error.ts";
 import { Deadlines } from "./deadlines.ts";
 import { FairQueue } from "./fair_queue.ts";
@@ -24,7 +24,7 @@ import type { StreamShard } from "../stream/stream_shard.ts";
 import { StorageError } from "@felix/storage";
 
 /** Maximum bytes that an append takes after its first publish. */
-const MAX_APPEND_BYTES_BEHIND: number = 1024 * 1024;
+const MAX_EXTRA_APPEND_BYTES: number = 1024 * 1024;
 
 /** What `submit` did: `waiting` = read no more of that stream until `onAdmitted` or `settle`. */
 export type Submitted = "queued" | "waiting" | "settled";
@@ -125,7 +125,7 @@ export class PublishPipeline {
     if (room === "room") {
       this.#enqueue(publish);
       this.#recent.push(publish);
-    } else submitted = this.#noRoom(publish, room, nowMs);
+    } else submitted = this.#waitOrRefuse(publish, room, nowMs);
     this.#raiseFault();
     return submitted;
   }
@@ -177,7 +177,7 @@ export class PublishPipeline {
         for (let lane = this.#queue.next(); lane !== null; lane = this.#queue.next()) {
           this.#runLane(lane);
         }
-      } while (this.admission.letIn(this.#admit) > 0);
+      } while (this.admission.admitWaiting(this.#admit) > 0);
     } finally {
       this.#pumping = false;
     }
@@ -188,7 +188,7 @@ export class PublishPipeline {
     this.#queue.push(publish.lane, publish);
   }
 
-  #noRoom(publish: QueuedPublish, missing: Room, nowMs: number): Submitted {
+  #waitOrRefuse(publish: QueuedPublish, missing: AdmissionResult, nowMs: number): Submitted {
     const { job } = publish;
     const { queueWaitMs, ingressWait } = this.#settings;
     if (missing === "queue") this.#counters.queueFull++;
@@ -275,7 +275,7 @@ export class PublishPipeline {
       if (this.admission.freed) this.#askForPump();
     });
     // The log and the envelope have copies: what the client sent is not needed any more.
-    for (const publish of taken) publish.letGo();
+    for (const publish of taken) publish.releaseBody();
     this.#release(lane, held);
   }
 
@@ -299,7 +299,7 @@ export class PublishPipeline {
     } catch (error) {
       done(this.#threw(shard, tail, error));
     }
-    if (publish.state !== DONE) publish.letGo();
+    if (publish.state !== DONE) publish.releaseBody();
     this.#release(lane, held);
   }
 
@@ -344,12 +344,12 @@ export class PublishPipeline {
     const first = queue.take(lane);
     taken.push(first);
     if (first.isWithdrawn || first.count === 0 || first.condition !== null) return;
-    let bytesBehind = 0;
+    let extraBytes = 0;
     while (taken.length < MAX_APPEND_JOBS) {
-      const next = queue.behind(lane);
-      if (next === undefined || !next.goesWith(first)) return;
-      bytesBehind += next.bytes;
-      if (bytesBehind > MAX_APPEND_BYTES_BEHIND) return;
+      const next = queue.peek(lane);
+      if (next === undefined || !next.canJoin(first)) return;
+      extraBytes += next.bytes;
+      if (extraBytes > MAX_EXTRA_APPEND_BYTES) return;
       taken.push(queue.takeMore(lane));
     }
   }

@@ -67,7 +67,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /** Whether it can share an append with `first`, which has no condition. */
-  goesWith(first: QueuedPublish): boolean {
+  canJoin(first: QueuedPublish): boolean {
     return !this.isWithdrawn && this.count > 0 && this.condition === null &&
       this.publisher === first.publisher &&
       (this.blocks === null) === (first.blocks === null);
@@ -86,7 +86,7 @@ export class QueuedPublish implements RecordBatch, QueuedJob {
   }
 
   /** Releases the body once its records are staged. A replicated log has its own timeout. */
-  letGo(): void {
+  releaseBody(): void {
     this.owned = true;
     this.body = NO_BYTES;
     this.blocks = null;

@@ -40,7 +40,7 @@ export class SubscriberBackpressure {
       this.#lanes.delete(lane);
       if (!this.#queue.unpark(lane)) continue;
       released = true;
-      first?.job.shard.giveUpOnReaders();
+      first?.job.shard.suspendBackpressure();
     }
     return released;
   }

@@ -205,11 +205,16 @@ test("QU24 a poison record does not hold up the others", 3, async (world) => {
   assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0], 2]);
 }, { maxAttempts: 1 });
 
-test("QU22 a nack of the last delivery makes a dead letter, whatever the delay", 2, async (world) => {
-  await world.poll(2);
-  for (const offset of [0, 1]) await world.group().nack(offset, 1, offset * 60_000);
-  assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0, 1], 2]);
-}, { maxAttempts: 1 });
+test(
+  "QU22 a nack of the last delivery makes a dead letter, whatever the delay",
+  2,
+  async (world) => {
+    await world.poll(2);
+    for (const offset of [0, 1]) await world.group().nack(offset, 1, offset * 60_000);
+    assertEquals([world.group().deadLetters(), world.group().describe().committed], [[0, 1], 2]);
+  },
+  { maxAttempts: 1 },
+);
 
 test("QU25 a dead letter that cannot be written changes nothing", 2, async (world) => {
   await world.poll(1);

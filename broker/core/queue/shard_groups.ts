@@ -27,7 +27,7 @@ const SWEEP_MS = 60_000;
 /** Groups beyond which the idle ones that were used least recently go at once. */
 const MAX_GROUPS = 4096;
 /** Groups that one eviction examines, at most. */
-const MAX_LOOKS = 16;
+const MAX_EVICTION_CHECKS = 16;
 /** Dead jobs of a group that expire in one second. */
 const MAX_EXPIRED = 1024;
 /** Queues of a shard that are measured; it has at most this many groups with settings. */
@@ -226,9 +226,9 @@ export class ShardGroups {
   /** Discards the dead jobs that are older than their group's `dead_retention_ms`. */
   async #expireDead(): Promise<void> {
     const { journal, environment } = this.#on;
-    for (const [name, { dead_retention_ms: keptMs }] of journal.jobs.settings) {
-      if (keptMs === undefined) continue;
-      const horizonMs = environment.wallMs() - keptMs;
+    for (const [name, { dead_retention_ms: retentionMs }] of journal.jobs.settings) {
+      if (retentionMs === undefined) continue;
+      const horizonMs = environment.wallMs() - retentionMs;
       const old = journal.deadLetters(name).entries().filter(([, { state, sinceMs }]) =>
         state === "dead" && (sinceMs ?? this.#openedWallMs) <= horizonMs
       ).take(MAX_EXPIRED).toArray();
@@ -276,7 +276,7 @@ export class ShardGroups {
     let looks = 0;
     for (const [name, { group }] of this.#slots) {
       if (group.idle) this.#slots.delete(name);
-      if (++looks === MAX_LOOKS || this.#slots.size <= MAX_GROUPS) return;
+      if (++looks === MAX_EVICTION_CHECKS || this.#slots.size <= MAX_GROUPS) return;
     }
   }
 

@@ -43,7 +43,7 @@ interface Append {
    * `null`: it has been called with a timeout; readers still get the append if it commits later.
    */
   done: AppendDone | null;
-  kept: boolean;
+  committed: boolean;
 }
 
 /** History of a shard. */
@@ -204,7 +204,7 @@ export class ShardLog {
    * The end for readers that have seen everything below `tail`: the end of the log if all of it is
    * committed and no events follow `tail`, otherwise `tail`.
    */
-  endBehind(tail: number): number {
+  endAfter(tail: number): number {
     const isSettled = this.#appends.length === 0 && !this.#isRolling &&
       this.#committer.durable >= this.#log.tail;
     return isSettled ? this.#log.tail : tail;
@@ -288,7 +288,7 @@ export class ShardLog {
   resume(): void {
     const appends = this.#appends;
     const full = !this.hasCapacity;
-    for (let first = appends.front; first !== undefined && first.kept; first = appends.front) {
+    for (let first = appends.front; first !== undefined && first.committed; first = appends.front) {
       if (!this.#owner.mayPublish()) break;
       appends.shift();
       const { content } = first;
@@ -336,15 +336,15 @@ export class ShardLog {
   /** Waits for what has just been written: an envelope, or else a trim. */
   #commit(staged: StagedAppend, envelope: Envelope | null, done: AppendDone): void {
     if (envelope !== null) envelope.timestampMicros = this.#log.newestMicros;
-    const append: Append = { content: envelope ?? this.landmarks.trim!, done, kept: false };
+    const append: Append = { content: envelope ?? this.landmarks.trim!, done, committed: false };
     this.#appends.push(append);
     this.#await(append, this.#committer.commit(staged));
   }
 
-  #await(append: Append, kept: Promise<void>): void {
-    kept.then(
+  #await(append: Append, committed: Promise<void>): void {
+    committed.then(
       () => {
-        append.kept = true;
+        append.committed = true;
         this.resume();
       },
       (error) => {
@@ -366,7 +366,7 @@ export class ShardLog {
       unsure.push(append);
     }
     // Appends that were committed before the failure are still published, in order.
-    while (unsure.length > 0 && unsure[0]!.kept) this.#appends.push(unsure.shift()!);
+    while (unsure.length > 0 && unsure[0]!.committed) this.#appends.push(unsure.shift()!);
     for (const append of unsure) {
       // Its own commit may still time out.
       const { done } = append;

@@ -112,7 +112,7 @@ export class StreamShard implements SubscribedShard {
         mayPublish: () => this.#full === 0,
         publish: (envelope) => this.#publish(envelope),
         pass: (next) => this.#pass(next),
-        onCapacity: () => this.#room(),
+        onCapacity: () => this.#notifyCapacity(),
       },
       options.encodeStats,
       committer!,
@@ -131,7 +131,7 @@ export class StreamShard implements SubscribedShard {
 
   /** `tail`, or the end of the log if no event lies between them. */
   get end(): number {
-    return this.log?.endBehind(this.tail) ?? this.tail;
+    return this.log?.endAfter(this.tail) ?? this.tail;
   }
 
   /** Offset after the newest event: `tail` without trailing generation starts and trims. */
@@ -310,7 +310,7 @@ export class StreamShard implements SubscribedShard {
   }
 
   /** Suspends backpressure until a lagging subscriber makes progress. */
-  giveUpOnReaders(): void {
+  suspendBackpressure(): void {
     this.#stalled = true;
   }
 
@@ -318,7 +318,7 @@ export class StreamShard implements SubscribedShard {
   subscriberCaughtUp(): void {
     this.#behind--;
     invariant(this.#behind >= 0, "B6: a subscriber holds its shard up once");
-    if (this.#behind === 0 && this.mayAppend()) this.#room();
+    if (this.#behind === 0 && this.mayAppend()) this.#notifyCapacity();
   }
 
   /** A `block` subscriber became full; for `Subscriber`. */
@@ -332,10 +332,10 @@ export class StreamShard implements SubscribedShard {
     invariant(this.#full >= 0, "B6: a subscriber blocks its shard once");
     if (this.#full > 0) return;
     this.log?.resume();
-    if (this.mayAppend()) this.#room();
+    if (this.mayAppend()) this.#notifyCapacity();
   }
 
-  #room(): void {
+  #notifyCapacity(): void {
     // A subscriber may leave during a fan-out, when nothing can be appended.
     if (!this.#fanningOut) this.onJobCapacity?.();
     else void Promise.resolve().then(this.onJobCapacity);

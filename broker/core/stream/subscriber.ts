@@ -193,7 +193,7 @@ export class Subscriber {
     }
     const wasEmpty = this.#queue.length === 0;
     this.#enqueue(envelope);
-    if (this.policy === "block") this.#holdUp();
+    if (this.policy === "block") this.#reportLag();
     if (wasEmpty && this.onReady !== null) this.onReady();
   }
 
@@ -223,7 +223,7 @@ export class Subscriber {
       this.#checkAccount();
       if (this.#behind) {
         this.shard.subscriberReads();
-        this.#letGo();
+        this.#reportRecovery();
       }
     }
     return taken;
@@ -242,7 +242,7 @@ export class Subscriber {
     this.#backlogBytes = 0;
     this.#checkAccount();
     this.onReady = null;
-    if (this.#behind) this.#letGo();
+    if (this.#behind) this.#reportRecovery();
   }
 
   /** All that is queued is history now; `envelope` and what follows is read from the log again. */
@@ -295,7 +295,7 @@ export class Subscriber {
   }
 
   /** Notifies the shard when a `block` queue starts to lag, and when it is full. */
-  #holdUp(): void {
+  #reportLag(): void {
     const isFull = !this.#hasCapacity();
     if (!this.#behind && (isFull || this.#isLong)) {
       this.#behind = true;
@@ -307,7 +307,7 @@ export class Subscriber {
   }
 
   /** Notifies the shard when that has ended. The shard may then refill the queue at once. */
-  #letGo(): void {
+  #reportRecovery(): void {
     if (!this.#hasCapacity()) return;
     if (!this.#isLong) {
       this.#behind = false;

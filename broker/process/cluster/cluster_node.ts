@@ -11,9 +11,9 @@ import type { ClusterMetrics } from "../../metrics/cluster_families.ts";
 import { awaitCatchUp } from "../../cluster/catch_up.ts";
 import type { ClusterClock } from "../../cluster/cluster_clock.ts";
 import { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
-import { ClusterMember } from "../../cluster/metadata/metadata_sync.ts";
-import { ClusterMemory } from "../../cluster/metadata/metadata_cache.ts";
-import type { MemoryFile } from "../../cluster/metadata/metadata_cache.ts";
+import { MetadataSync } from "../../cluster/metadata/metadata_sync.ts";
+import { MetadataCache } from "../../cluster/metadata/metadata_cache.ts";
+import type { CacheFile } from "../../cluster/metadata/metadata_cache.ts";
 import { ControlPlane } from "../../cluster/control_plane/control_plane_client.ts";
 import {
   ExchangedCredential,
@@ -74,7 +74,7 @@ export class ClusterLink {
   readonly #host: BrokerHost;
   readonly #log: Logger;
   readonly #clock: ClusterClock;
-  readonly #memory: ClusterMemory;
+  readonly #memory: MetadataCache;
   readonly #credential: NodeCredential | ExchangedCredential;
   readonly #controlPlane: ControlPlane;
   readonly #storeId: string | null;
@@ -107,7 +107,7 @@ export class ClusterLink {
     this.#clock = clock;
     const urls = settings.controlplaneUrl!.split(",");
     const file = durableStorageDir === null ? null : join(durableStorageDir, "cluster.json");
-    this.#memory = new ClusterMemory(file === null ? null : memoryFile(host, file, log));
+    this.#memory = new MetadataCache(file === null ? null : memoryFile(host, file, log));
     const credential = this.#credential = credentialOf(settings, {
       controlPlane: new ControlPlane({ urls, token: null, fetch }),
       counters: this.metrics,
@@ -124,7 +124,7 @@ export class ClusterLink {
       urls,
       fetch,
       memory: this.#memory,
-      keepMs: jwksStaleMaxSeconds * 1000,
+      maxAgeMs: jwksStaleMaxSeconds * 1000,
       wallMs: clock.nowMs,
     });
     this.map = new ClusterMap({
@@ -209,7 +209,7 @@ export class ClusterLink {
     const { controlplaneSyncIntervalMs: syncIntervalMs } = this.#settings;
     const log = this.#log;
     let isFirstShard = true;
-    const member = new ClusterMember({
+    const member = new MetadataSync({
       map: this.map,
       memory: this.#memory,
       controlPlane: this.#controlPlane,
@@ -222,7 +222,7 @@ export class ClusterLink {
       },
       place: async (shard) => {
         // A new cluster enables its features with its first shard, and heartbeats tell of them.
-        if (isFirstShard) this.#membership?.hurry();
+        if (isFirstShard) this.#membership?.beatNow();
         isFirstShard = false;
         await this.#collector?.observe(shard);
         await this.#peers?.replicas?.follow(shard);
@@ -296,7 +296,7 @@ export class ClusterLink {
     this.#membering = membership.run(this.#leaving.signal).catch(refused);
     this.#running = Promise.all([
       this.#running,
-      watchHealth(health, () => membership.hurry(), interruptibleSleep, signal),
+      watchHealth(health, () => membership.beatNow(), interruptibleSleep, signal),
       this.#peers?.report(signal),
       this.#peers?.holdLeads(signal, () => ({
         isValid: membership.lease.isValid(instant()),
@@ -322,7 +322,7 @@ export class ClusterLink {
   #takeFeatures(features: ReadonlySet<string>): void {
     if (features.symmetricDifference(this.map.features).size === 0) return;
     this.map.features = features;
-    this.#memory.keepMap(this.map.save());
+    this.#memory.saveMap(this.map.save());
   }
 
   /**
@@ -345,7 +345,7 @@ export class ClusterLink {
   }
 }
 
-function memoryFile(host: BrokerHost, path: string, log: Logger): MemoryFile {
+function memoryFile(host: BrokerHost, path: string, log: Logger): CacheFile {
   const unless = <Result>(what: string, run: () => Result): Result | null => {
     try {
       return run();

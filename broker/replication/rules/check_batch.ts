@@ -63,6 +63,8 @@ export type RebuildVerdict =
 /** Decides a rebuild, where the leader's log begins at `base` (spec/replication.md §7.3). */
 export function checkRebuild(held: HeldLog, base: number): RebuildVerdict {
   const from = Math.max(held.base, base);
-  const kept = Math.min(held.commit, held.tail);
-  return from >= kept ? { kind: "reset", base } : { kind: "keep", cut: kept, next: from };
+  const committedEnd = Math.min(held.commit, held.tail);
+  return from >= committedEnd
+    ? { kind: "reset", base }
+    : { kind: "keep", cut: committedEnd, next: from };
 }

@@ -1,5 +1,5 @@
-// An operator's questions about a broker, its shards and subscriptions (spec/wire.md §4.11). Rules:
-// this broker alone answers them, about any tenant, and they change nothing.
+// Operator requests about a broker, its shards and its subscriptions (spec/wire.md §4.11). They are
+// read-only, cover all tenants, and are never forwarded.
 
 import type {
   BrokerStatsMessage,
@@ -25,13 +25,13 @@ const FORBIDDEN: Refusal = {
 /** A shard as the catalog has it. */
 interface Listed {
   readonly shards: number;
-  /** One past the last record, and past the last that readers see; `null`: it is not served. */
+  /** The log's end offset and its committed end; `null` if the shard is not served. */
   readonly ends: Pick<ShardView, "tail" | "committed"> | null;
-  /** Why its log takes nothing any more. */
+  /** The error that stopped writes to its log. */
   readonly failure: Error | null;
 }
 
-/** The answer to one question, or why there is none. */
+/** Answers or refuses one request. */
 export function inspect(
   context: BrokerContext,
   client: ClientInfo,
@@ -75,7 +75,7 @@ function viewOf(context: BrokerContext, named: NamedShard, listed: Listed): Shar
   const { shards, ends, failure } = listed;
   const known = { node_id: cluster?.nodeId ?? "", shards, replicas: [], ...ends };
   const told = cluster?.inspect?.(named) ?? {};
-  // What the cluster holds against serving it is the cause of whatever the catalog shows.
+  // A reason from the cluster takes precedence, because it explains the catalog's state.
   if (told.reason !== undefined || cluster?.serves(named) === false) {
     const elsewhere = { role: "none", phase: "unassigned", reason: "not_assigned_here" };
     return { ...known, ...elsewhere, ...told, serving: false };

@@ -1,6 +1,5 @@
-// Questions about topology and shards (spec/wire.md §4.3). A broker that stands alone owns every
-// shard of every stream and cache it knows. Rule: what a client may do nothing with is answered as
-// if it did not exist.
+// Topology and shard queries (spec/wire.md §4.3). A standalone broker owns every shard. A stream or
+// cache on which the client has no permission is reported as nonexistent.
 
 import { FEATURE_HI_ACK_DURABILITY } from "@felix/wire";
 import type {
@@ -17,7 +16,7 @@ import type { BrokerContext } from "../context.ts";
 import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 
-/** A question that names no other tenant than the stream's own (checked by the session). */
+/** A query whose tenant the session has already checked. */
 export type Query =
   | TopologyMessage
   | StreamShardsMessage
@@ -39,7 +38,6 @@ export function isUnanswerable(
   return find(context, grants, kind, query.tenant_id, query.namespace, name) === undefined;
 }
 
-/** The answer to one question. */
 export function answerQuery(context: BrokerContext, client: ClientInfo, query: Query): Message {
   const { grants } = client;
   switch (query.type) {

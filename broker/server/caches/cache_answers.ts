@@ -1,8 +1,8 @@
-// What the answers to cache requests look like, whoever has done the work (spec/wire.md §4.6).
+// Builds responses to cache requests, whether served locally or forwarded (spec/wire.md §4.6).
 
 import type { CacheDeleteMessage, CacheGetMessage, Message } from "@felix/wire";
 
-/** What a key holds or held. `version`: of the value, for a client that is told. */
+/** A key's current or removed value. `version` is set for clients that support versions. */
 export function cacheValue(
   { tenant_id, namespace, cache, key, request_id }: CacheGetMessage | CacheDeleteMessage,
   value: Uint8Array | null,
@@ -20,12 +20,12 @@ export function cacheValue(
   };
 }
 
-/** A value is stored. */
+/** The response to a put. */
 export function cacheOk(requestId: bigint | undefined): Message {
   return requestId === undefined ? { type: "ok" } : { type: "cache_ok", request_id: requestId };
 }
 
-/** What became of a conditional write; `version`: of the live value, if there is one. */
+/** The result of a conditional write; `version` is that of the current value, if any. */
 export function conditionResult(
   requestId: bigint,
   applied: boolean,
@@ -39,7 +39,7 @@ export function conditionResult(
   };
 }
 
-/** A counter's sum; `null`: nobody has counted. */
+/** A counter's value; `null` if it does not exist. */
 export function counterValue(requestId: bigint, sum: bigint | null): Message {
   return { type: "counter_value", request_id: requestId, ...(sum === null ? {} : { value: sum }) };
 }

@@ -1,6 +1,6 @@
-// The usual cache requests read in place: a client's requests to one cache begin with the same
-// bytes, so these are compared instead of parsed, and the answer is put together from pieces. What
-// does not look exactly like that goes through the codec and means the same (spec/wire.md §4.6).
+// The fast path for common cache requests. A client's requests to one cache share a byte prefix, so
+// it is compared instead of parsed, and the response is assembled from precomputed pieces. Any
+// other request goes through the codec, with the same meaning (spec/wire.md §4.6).
 
 import {
   base64Length,
@@ -23,7 +23,7 @@ const NULL = encoder.encode("null");
 const QUOTE = 0x22;
 const CLOSE = 0x7d;
 
-/** Longest key read in place: a longer one costs enough to make the codec's share small. */
+/** The longest key on the fast path. With longer keys the codec's overhead no longer matters. */
 const MAX_KEY_BYTES = 256;
 /** Larger values are decoded into memory of their own. */
 const MAX_SCRATCH_BYTES = 64 * 1024;
@@ -35,9 +35,9 @@ const SAFE_ID_DIGITS = 15;
 /** The operations that are read in place. */
 export type QuickOperation = "get" | "put" | "delete";
 
-/** A request read in place; one for all streams, because a request is served at once. */
+/** A request read in place. All streams share one instance, because it is used synchronously. */
 export class QuickRequest {
-  /** Where the values of puts are decoded; whoever stores one copies it. */
+  /** Holds the decoded value of a put; the store copies it. */
   #scratch: Uint8Array = new Uint8Array(4096);
 
   operation: QuickOperation = "get";
@@ -53,7 +53,7 @@ export class QuickRequest {
   /** The value of a put; valid until the next request. */
   value: Uint8Array | null = null;
 
-  /** Room for a value of `bytes` bytes. */
+  /** A buffer for a value of `bytes` bytes. */
   room(bytes: number): Uint8Array {
     if (bytes > MAX_SCRATCH_BYTES) return new Uint8Array(bytes);
     if (bytes > this.#scratch.length) this.#scratch = new Uint8Array(MAX_SCRATCH_BYTES);
@@ -105,8 +105,8 @@ export class QuickCache {
   }
 
   /**
-   * Appends the `cache_value` that answers `request`, whose frame had this payload. `version`: of
-   * the value, for a client that is told.
+   * Appends the `cache_value` response to `request`, which was read from `payload`. `version` is
+   * set for clients that support versions.
    */
   answerValue(
     out: ByteWriter,
@@ -158,7 +158,7 @@ export class QuickCache {
   }
 }
 
-/** Appends a zero byte, which begins no JSON, then the request id and the value. */
+/** Appends a raw response: a zero byte (never the start of JSON), the request id and the value. */
 function answerRaw(
   out: ByteWriter,
   payload: Uint8Array,
@@ -196,7 +196,7 @@ function readPut(payload: Uint8Array, into: QuickRequest): boolean {
   const start = into.keyEnd + 1 + VALUE_MEMBER.length + 1;
   const quoted = matches(payload, into.keyEnd + 1, VALUE_MEMBER) && payload[start - 1] === QUOTE;
   if (!quoted || !payload.subarray(-TTL_NULL.length).every(isTtlNull)) return false;
-  // From the back: the value is long, what follows it is not.
+  // Scan from the end, to skip the long value.
   let at = payload.length - TTL_NULL.length;
   into.idEnd = at;
   while (isDigit(payload[at - 1])) at--;

@@ -1,6 +1,6 @@
-// What a token may do with the keys of one cache (spec/auth.md §9.2). Rules: a right over the whole
-// cache is decided once, and no key is looked at for it; a right that may mean another cache is
-// none over a key.
+// Checks a token's permissions on the keys of one cache (spec/auth.md §9.2). A permission on the
+// whole cache needs no check per key. A key permission that could also name another cache grants
+// nothing.
 
 import type { Grants } from "../../auth/grants.ts";
 import { objectPath } from "../../auth/object_path.ts";
@@ -9,7 +9,7 @@ import type { BrokerContext } from "../context.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import { forbidden, type Refusal } from "../refusal.ts";
 
-/** `true`: every key. Else these: each a key, or with a `*` behind it what keys begin with. */
+/** `true` for all keys; otherwise a list of keys and of prefixes followed by `*`. */
 export type KeyPermissions = true | readonly string[];
 
 type NamedCache = Pick<NamedShard, "tenant" | "namespace" | "name">;
@@ -36,15 +36,15 @@ export function cacheForbidden(client: ClientInfo, action: string, cache: NamedC
   );
 }
 
-/** Whether a key is among them. */
-export function coversKey(rights: KeyPermissions, key: string): boolean {
-  return rights === true || rights.includes(key) || coversPrefix(rights, key);
+/** Whether the permissions cover `key`. */
+export function coversKey(permissions: KeyPermissions, key: string): boolean {
+  return permissions === true || permissions.includes(key) || coversPrefix(permissions, key);
 }
 
-/** Whether every key that begins with `prefix` is. */
-export function coversPrefix(rights: KeyPermissions, prefix: string): boolean {
-  return rights === true ||
-    rights.some((each) => each.endsWith("*") && prefix.startsWith(each.slice(0, -1)));
+/** Whether the permissions cover every key that begins with `prefix`. */
+export function coversPrefix(permissions: KeyPermissions, prefix: string): boolean {
+  return permissions === true ||
+    permissions.some((each) => each.endsWith("*") && prefix.startsWith(each.slice(0, -1)));
 }
 
 /** Only a catalog file can have a cache `a/b`, which reads like the key `b` of a cache `a`. */

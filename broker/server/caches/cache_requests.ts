@@ -1,6 +1,6 @@
-// Cache requests of one stream, answered in order (spec/wire.md §4.6): those to a cache in memory
-// at once, before the next frame is looked at, those to a cache on logs when the log has done its
-// part.
+// Serves the cache requests of one stream, responding in order (spec/wire.md §4.6). Requests to an
+// in-memory cache complete synchronously, and those to a durable cache when its log has committed
+// them.
 
 import type { CacheDeleteIfMessage, CachePutIfMessage, CachePutMessage } from "@felix/wire";
 import { CacheLimitError } from "../../core/mod.ts";
@@ -35,7 +35,7 @@ export class CacheRequests {
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
   readonly #quota: ClientQuota | null;
-  // The cache of the last request and what was granted on it: most streams stay with one.
+  // The last cache used and the permissions on it, since most streams use only one.
   #namespace = "";
   #name = "";
   #cache: Cache | undefined;
@@ -43,10 +43,10 @@ export class CacheRequests {
   #writable: KeyPermissions = [];
   #quick: QuickCache | null = null;
   readonly #logs: LogCacheRequests;
-  /** `null` until another broker is asked for something. */
+  /** Created by the first forwarded request. */
   #forwards: CacheForwards | null = null;
 
-  /** `answers`: what is owed on the stream. */
+  /** `answers` orders the responses of the stream. */
   constructor(context: BrokerContext, client: ClientInfo, outbox: Outbox, answers: OrderedAnswers) {
     this.#context = context;
     this.#client = client;
@@ -65,13 +65,13 @@ export class CacheRequests {
     const { operation, key, value } = request;
     if (this.#quota !== null && operation === "put") return false;
     const tooLarge = operation === "put" && value!.length > MAX_RECORD_BYTES;
-    const rights = operation === "get" ? this.#readable : this.#writable;
-    if (tooLarge || !coversKey(rights, key)) return false;
+    const permissions = operation === "get" ? this.#readable : this.#writable;
+    if (tooLarge || !coversKey(permissions, key)) return false;
     const shard = cacheShardOf(key, cache.definition.shards);
     if (cache.elsewhere.has(shard) || this.#forwards?.isBusy) return false;
     if (isRedirectedForShutdown(this.#context, this.#client)) return false;
     if (cache.logs !== null) return this.#quickOnLog(cache.logs[shard]!, quick, payload);
-    // An answer that is owed comes first.
+    // Earlier responses are pending, and must be sent first.
     if (this.#answers.owed > 0) return false;
     const store = cache.shards[shard]!;
     const now = this.#context.wallMs();
@@ -88,12 +88,12 @@ export class CacheRequests {
     return true;
   }
 
-  /** Serves one request. Answers whether the stream goes on. */
+  /** Serves one request. Returns whether the stream stays open. */
   serve(request: CacheRequest, { permission }: KeyRow): boolean {
     if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     this.#remember(request.namespace, request.cache);
-    const rights = permission === "cache.read" ? this.#readable : this.#writable;
-    if (!coversKey(rights, request.key)) {
+    const permissions = permission === "cache.read" ? this.#readable : this.#writable;
+    if (!coversKey(permissions, request.key)) {
       const named = {
         tenant: request.tenant_id,
         namespace: request.namespace,
@@ -151,7 +151,7 @@ export class CacheRequests {
     return true;
   }
 
-  /** Another broker has the shard. */
+  /** Forwards or redirects a request for another broker's shard. */
   #serveElsewhere(request: CacheRequest, shard: number): void {
     const { tenant_id: tenant, namespace, cache: name } = request;
     const named = { kind: "cache", tenant, namespace, name, shard } as const;
@@ -181,10 +181,12 @@ export class CacheRequests {
     switch (request.type) {
       case "cache_get": {
         const version = wide(this.#versionOf(store, request.key, now));
-        return this.#answers.say(cacheValue(request, this.#get(store, request.key, now), version));
+        return this.#answers.respond(
+          cacheValue(request, this.#get(store, request.key, now), version),
+        );
       }
       case "cache_delete":
-        return this.#answers.say(cacheValue(request, this.#delete(store, request.key, now)));
+        return this.#answers.respond(cacheValue(request, this.#delete(store, request.key, now)));
       case "cache_put_if":
       case "cache_delete_if":
         return this.#writeIf(request, store, now);
@@ -207,7 +209,7 @@ export class CacheRequests {
     return value;
   }
 
-  /** Answers the removed value, to those who may read it. */
+  /** Returns the removed value if the client may read it. */
   #delete(store: CacheStore, key: string, now: number): Uint8Array | null {
     this.#context.metrics.cache.deletes++;
     const value = store.delete(key, now);
@@ -237,7 +239,7 @@ export class CacheRequests {
     if (value.length > MAX_RECORD_BYTES || !this.#store(store, key, value, ttlMs, now)) {
       return this.#fail(REFUSAL.valueTooLarge);
     }
-    this.#answers.say(cacheOk(request_id));
+    this.#answers.respond(cacheOk(request_id));
   }
 
   #writeIf(
@@ -258,7 +260,7 @@ export class CacheRequests {
         return this.#fail(REFUSAL.valueTooLarge);
       }
     } else if (holds) this.#delete(store, key, now);
-    this.#answers.say(conditionResult(request_id, holds, wide(store.versionOf(key, now))));
+    this.#answers.respond(conditionResult(request_id, holds, wide(store.versionOf(key, now))));
   }
 
   #versionOf(store: CacheStore, key: string, now: number): number | null {
@@ -279,11 +281,11 @@ export class CacheRequests {
 
   #fail(refusal: Refusal): void {
     this.#context.metrics.cache.failed++;
-    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
+    this.#answers.respond(errorMessage(refusal, this.#client.readsCodes));
   }
 
   #end(refusal: Refusal): false {
-    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
+    this.#answers.respond(errorMessage(refusal, this.#client.readsCodes));
     return false;
   }
 }

@@ -1,6 +1,6 @@
-// Opening a cache watch: registered first, so that no change from then on is missed; then the event
-// stream with its hello, then the answer, then the changes, in that order and no other
-// (spec/wire.md §1.5, §4.6, spec/semantics.md §6.4).
+// Opens a cache watch. The order matters: register the watch so that no change is missed, open the
+// event stream and write its hello, send the response, then deliver changes (spec/wire.md §1.5,
+// §4.6, spec/semantics.md §6.4).
 
 import { encodeMessage, FEATURE_SHARD_MOVED } from "@felix/wire";
 import type { CacheWatchMessage, Message } from "@felix/wire";
@@ -95,7 +95,7 @@ export async function watchCache(
   events.start();
 }
 
-/** Why a watch ends whose shard is gone from here, and where it goes on. */
+/** The final message of a watch whose shard left this broker: the reason, and where to resume. */
 function lastMessage(
   { cluster }: BrokerContext,
   client: ClientInfo,
@@ -142,8 +142,10 @@ function find(
   const { tenant_id, namespace, cache: name, key, prefix } = request;
   if (tenant_id !== client.tenant) return REFUSAL.tenantMismatch;
   const named = { tenant: tenant_id, namespace, name };
-  const rights = keyPermissions(context, client.grants, "cache.read", named);
-  const mayRead = key === undefined ? coversPrefix(rights, prefix ?? "") : coversKey(rights, key);
+  const permissions = keyPermissions(context, client.grants, "cache.read", named);
+  const mayRead = key === undefined
+    ? coversPrefix(permissions, prefix ?? "")
+    : coversKey(permissions, key);
   if (!mayRead) return cacheForbidden(client, "cache.read", named);
   if ((key === undefined) === (prefix === undefined)) {
     return invalid("exactly one of key and prefix is needed");

@@ -1,7 +1,6 @@
-// Requests to a cache that is kept on logs: those of one stream take effect in the order in which
-// they came, a read between the writes before and behind it, and are answered in that order. An
-// error is never told as a miss, and no ack comes before the record is kept (spec/semantics.md
-// §6.1, §7).
+// Serves requests to a durable cache. The requests of one stream, reads included, take effect and
+// are answered in arrival order. An error is never reported as a miss, and a write is acknowledged
+// only after it is committed (spec/semantics.md §6.1, §7).
 
 import { encodeMessage, FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type {
@@ -27,10 +26,10 @@ import { encodeError } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 import { storageRefusal } from "../storage_refusal.ts";
 
-/** What an owed answer counts beside its value. */
+/** Bytes charged for a pending response, in addition to its value. */
 const ANSWER_BYTES = 256;
 
-/** A request that a cache on logs serves. */
+/** A request to a durable cache. */
 export type LogCacheRequest =
   | CacheGetMessage
   | CachePutMessage
@@ -40,14 +39,14 @@ export type LogCacheRequest =
   | CounterAddMessage
   | CounterGetMessage;
 
-/** A value that is at hand. */
+/** A value that is available without waiting. */
 export interface QuickValue {
   readonly value: Uint8Array | null;
-  /** For a client that is told. */
+  /** Set for clients that support versions. */
   readonly version: number | null;
 }
 
-/** What opens the counters that a request is about. */
+/** Opens the counters of the request's shard. */
 export type OpenCounters = () => Promise<ServedCounters>;
 
 /** Serves one client stream. */
@@ -56,7 +55,7 @@ export class LogCacheRequests {
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
-  /** Whether values are told with their versions. */
+  /** Whether responses include versions. */
   readonly #versions: boolean;
 
   constructor(
@@ -73,11 +72,11 @@ export class LogCacheRequests {
   }
 
   /**
-   * The value of a key when it can be told at once: nothing is owed and it is in memory, or there
-   * is none. `undefined`: it takes a place in the order.
+   * A key's value, if no response is pending and the key is in memory or absent. Otherwise
+   * `undefined`, and the request must take the ordered path.
    */
   quickValue(log: ServedCache, key: string): QuickValue | undefined {
-    // What others have copies of is told only when it is sure that this broker leads.
+    // A replicated cache has to confirm its leadership before it answers a read.
     if (this.#answers.owed > 0 || log instanceof ReplicatedCache) return undefined;
     const entry = log.find(key, this.#context.wallMs());
     if (entry !== null && entry.value === null) return undefined;
@@ -86,14 +85,13 @@ export class LogCacheRequests {
     return { value, version: this.#versions ? entry?.version ?? null : null };
   }
 
-  /** Stores a value without an end, and answers `cache_ok` with `requestId`. */
+  /** Stores a value without a TTL, and responds with `cache_ok`. */
   put(log: ServedCache, key: string, value: Uint8Array, requestId: bigint | undefined): void {
     this.#put(log, key, value, null, requestId);
   }
 
   /**
-   * Serves one request, which is about the shard on `log`. Without `mayRead` the answer to a write
-   * holds no value.
+   * Serves one request to the shard `log`. Without `mayRead`, the response to a write has no value.
    */
   serve(
     request: LogCacheRequest,
@@ -131,7 +129,7 @@ export class LogCacheRequests {
       case "counter_add":
         this.#context.metrics.cache.counterAdds++;
         return this.#add("counter add", ANSWER_BYTES, this.#addTo(counters, request), (sum) => {
-          // Clients need a number: without the right to read it is the one that they sent.
+          // The response needs a number. A client without read permission gets its own delta back.
           const told = mayRead ? sum : request.delta;
           if (sum !== null) return this.#send(counterValue(request.request_id, told));
           const message = "counter add not served: the sum would overflow 64 bits";
@@ -173,7 +171,7 @@ export class LogCacheRequests {
   #get(log: ServedCache, request: CacheGetMessage): void {
     const now = this.#context.wallMs();
     const { key } = request;
-    // With nothing owed there is no write of this stream to wait for.
+    // With no response pending, this stream has no write to wait for.
     const read = this.#answers.owed === 0 ? log.get(key, now) : log.getInOrder(key, now);
     this.#add("cache get", ANSWER_BYTES, read, (found) => {
       this.#countGet(found?.value ?? null);

@@ -1,6 +1,6 @@
-// The event stream of one cache watch: first what the watch asked for of the past, then changes as
-// they become visible, in as few writes as the bounds allow, and at the end why it ends: never a
-// bare end, which a client takes for the end of the cache (spec/semantics.md §6.4).
+// The event stream of one cache watch: the requested history, then changes as they commit, batched
+// into few writes. It always ends with a message that gives the reason, because a client takes a
+// plain end of stream to mean that the cache is gone (spec/semantics.md §6.4).
 
 import { ByteWriter, encodeMessage, writeFrameHeader } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -16,26 +16,29 @@ import { errorMessage } from "../refusal.ts";
 import type { Deliverer } from "../output/turn.ts";
 
 /**
- * Bytes with which every frame of a watch begins: all of the header but the length. No message
- * means nothing to a watch, so a quiet reader is sent the next frame's beginning ahead of the rest.
+ * The frame header up to its length field, which is the same for all frames of a watch. The
+ * protocol has no empty watch message, so an idle reader is probed by sending these bytes early,
+ * one at a time.
  */
 const BEGINNING = ((): Uint8Array => {
   const out = new ByteWriter(16);
   writeFrameHeader(out, 0, 0);
   return out.written().subarray(0, -4);
 })();
-/** Of these, what is kept for a look when the connection needs room. */
+/** How many of those bytes are reserved for probing when the subscription limit is reached. */
 const RETAINED_BYTES = 2;
 
-/** What the client of a watch is told beside the changes. */
+/** Options of a watch's event stream. */
 export interface WatchStreamOptions {
   /** Id of the subscription. */
   readonly id: bigint;
-  /** Whose token opened it. */
+  /** The client that opened the watch. */
   readonly client: ClientInfo;
-  /** It asked which removals are expiries. */
+  /** Whether the client asked to distinguish expiries from deletions. */
   readonly sendsExpiry: boolean;
-  /** Why a watch ends whose cache is gone from here; `restart`: where it can go on, if known. */
+  /**
+   * The final message when the cache leaves this broker; `restart` is the resume offset, if known.
+   */
   readonly lastMessage: (restart: number | null) => Message;
   /** Present if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
@@ -53,9 +56,9 @@ export class WatchStream implements Deliverer, Feed {
   #busy = true;
   #ended = false;
   readonly #quiet = new QuietReader(16, Infinity);
-  /** Something was written since the last look after the reader. */
+  /** Whether anything was written since the last idle check. */
   #active = false;
-  /** What it ends with, whatever else there is to say. */
+  /** A final message that overrides anything still queued. */
   #last: Message | null = null;
   /** Bytes of the next frame that were sent ahead. */
   #ahead = 0;
@@ -98,7 +101,7 @@ export class WatchStream implements Deliverer, Feed {
     this.deliver();
   }
 
-  /** Stops at once and gives the queue up. */
+  /** Stops at once and discards the queue. */
   abandon(): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -113,14 +116,16 @@ export class WatchStream implements Deliverer, Feed {
     this.deliver();
   }
 
-  /** Looks whether a quiet reader is there when it is time; answers whether it did. */
-  lookAfter(nowMs: number): boolean {
+  /** Probes an idle reader if a probe is due, and returns whether it did. */
+  probeIfIdle(nowMs: number): boolean {
     const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
     this.#active = false;
     return isDue && this.#ahead < BEGINNING.length - RETAINED_BYTES && this.probe() !== null;
   }
 
-  /** Looks whether the reader is there; `null`: a write under way will tell, or nothing can. */
+  /**
+   * Writes a byte to detect a closed reader; `null` if a write is in progress or no byte is left.
+   */
   probe(): Promise<void> | null {
     if (this.#busy || this.#ended || this.#ahead === BEGINNING.length) return null;
     const looked = this.#send(BEGINNING.subarray(this.#ahead, ++this.#ahead));
@@ -128,7 +133,7 @@ export class WatchStream implements Deliverer, Feed {
     return looked;
   }
 
-  /** Starts the next write, or fetches more of the past, or ends; one thing at a time. */
+  /** Takes the next step: write, fetch more history, or end. Only one step runs at a time. */
   deliver(): void {
     if (this.#busy || this.#ended) return;
     if (this.#last !== null) return void this.#end(this.#last);
@@ -142,7 +147,7 @@ export class WatchStream implements Deliverer, Feed {
     } else if (watch.behind) this.#run(watch.fetch());
   }
 
-  /** Goes on delivering when `work` is done; only reading the log makes it reject. */
+  /** Resumes delivery when `work` completes. Only a log read can reject. */
   #run(work: Promise<void>): void {
     this.#busy = true;
     work.then(() => {
@@ -151,7 +156,7 @@ export class WatchStream implements Deliverer, Feed {
     }, (error) => this.#unreadable(error));
   }
 
-  /** The frames of the next write; `null` when there is no change at hand. */
+  /** The frames of the next write; `null` if no change is queued. */
   #next(): ByteWriter | null {
     let change = this.#watch.take();
     const update = this.#options.identity?.update();
@@ -166,7 +171,7 @@ export class WatchStream implements Deliverer, Feed {
     return out;
   }
 
-  /** Writes frames, but for what was sent ahead of them. Never rejects. */
+  /** Writes frames, skipping the bytes already sent as probes. Never rejects. */
   async #write(out: ByteWriter): Promise<void> {
     const bytes = out.written().subarray(this.#ahead);
     this.#ahead = 0;
@@ -203,7 +208,7 @@ export class WatchStream implements Deliverer, Feed {
     encodeMessage(last, out);
     await this.#write(out);
     if (this.#ended) return;
-    // The client may have stopped reading first; it knows nothing less for it.
+    // The client may have stopped reading already, which is harmless.
     await this.#stream.finish().catch(() => {});
     this.abandon();
   }

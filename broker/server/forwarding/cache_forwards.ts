@@ -1,6 +1,6 @@
-// The cache requests of one client stream that other brokers have to serve (spec/replication.md
-// §11). Rules: of each key one request is on its way at a time, so that they take effect in the
-// order in which they came; their answers stand in the order of the stream, and are bounded there.
+// Forwards the cache requests of one client stream to other brokers (spec/replication.md §11). At
+// most one request per key is in flight, so they take effect in arrival order. Their responses join
+// the stream's ordered, bounded queue.
 
 import { encodeMessage, FEATURE_CACHE_CONDITIONAL } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -17,18 +17,17 @@ import type { Outbox } from "../output/outbox.ts";
 import { errorMessage } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** What an owed answer counts beside the value that is sent. */
+/** Bytes charged for a pending response, in addition to the forwarded value. */
 const ANSWER_BYTES = 256;
 const NO_VALUE = new Uint8Array(0);
 
-/** Cache requests on their way from one client stream to other brokers. */
 export class CacheForwards {
   readonly #context: BrokerContext;
   readonly #forwards: Forwards;
   readonly #client: ClientInfo;
   readonly #outbox: Outbox;
   readonly #answers: OrderedAnswers;
-  /** The last request for each key that has one on its way. */
+  /** The newest unfinished request for each key. */
   readonly #last = new Map<string, Promise<Forwarded>>();
 
   constructor(
@@ -45,17 +44,17 @@ export class CacheForwards {
     this.#answers = answers;
   }
 
-  /** Whether anything is on its way. */
+  /** Whether any request is in flight. */
   get isBusy(): boolean {
     return this.#last.size > 0;
   }
 
-  /** Whether a request for the same key is on its way: this one goes behind it. */
+  /** Whether a request for the same key is in flight, so this one must queue behind it. */
   holds(request: LogCacheRequest): boolean {
     return this.#last.has(keyOf(request));
   }
 
-  /** Has a request served. Without `mayRead` the answer to a write holds no value. */
+  /** Forwards a request. Without `mayRead`, the response to a write has no value. */
   serve(request: LogCacheRequest, shard: NamedShard, mayRead: boolean): void {
     const sendsVersions = offers(this.#client, FEATURE_CACHE_CONDITIONAL);
     const forward = forwardOf(request, sendsVersions);
@@ -81,7 +80,7 @@ export class CacheForwards {
     encodeMessage(errorMessage(refusal, this.#client.readsCodes), this.#outbox.writer);
   }
 
-  /** As if it had been served here: clients are counted where they are. */
+  /** Client metrics are counted on the broker that the client is connected to. */
   #count({ type }: LogCacheRequest, result: Forwarded): void {
     const { cache } = this.#context.metrics;
     if (type === "counter_add") cache.counterAdds++;
@@ -138,7 +137,7 @@ function answerTo(request: LogCacheRequest, result: Forwarded, mayRead: boolean)
     case "cache_delete_if":
       return conditionResult(request.request_id, isApplied, version);
     case "counter_add": {
-      // Clients need a number: without the right to read it is the one that they sent.
+      // The response needs a number. A client without read permission gets its own delta back.
       const sum = mayRead && value !== null ? numberIn(value) : request.delta;
       return counterValue(request.request_id, sum);
     }
@@ -154,7 +153,7 @@ export function bytesOfNumber(number: bigint): Uint8Array {
   return bytes;
 }
 
-/** That number. */
+/** The inverse of `bytesOfNumber`. */
 export function numberIn(bytes: Uint8Array): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length).getBigInt64(0);
 }

@@ -1,6 +1,6 @@
-// What happens after an answer to a request that was handed on, and what its client is told in the
-// end (spec/replication.md §11.2). Pure. Rules: what may have changed something is never sent
-// twice; no redirect leads to where it came from.
+// Decides the next step after each response to a forwarded request, and what the client gets in the
+// end (spec/replication.md §11.2). Pure. A write that may have been applied is never resent, and
+// redirects are never followed in a cycle.
 
 import { backoffMs } from "../../replication/mod.ts";
 import type { ForwardAnswer, ForwardDone, ForwardOutcome, ForwardTarget } from "./types.ts";
@@ -8,7 +8,7 @@ import { DISK_FULL_MESSAGE } from "../../core/mod.ts";
 import { overQuota, QUOTA_REASON, REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** Brokers that are asked for one request, those asked twice included. */
+/** The most attempts for one request, counting retries to the same broker. */
 export const MAX_ATTEMPTS = 3;
 const FIRST_DELAY_MS = 5;
 const MAX_DELAY_MS = 80;
@@ -18,20 +18,20 @@ export type ForwardStep =
   | { readonly kind: "done"; readonly answer: ForwardDone }
   /** Ask this broker at once. */
   | { readonly kind: "follow"; readonly leader: ForwardTarget }
-  /** Look again who leads the shard, after a while. */
+  /** Look up the leader again after a delay. */
   | { readonly kind: "retry"; readonly delayMs: number }
   | {
     readonly kind: "refuse";
     readonly outcome: Exclude<ForwardOutcome, "ok">;
-    /** `null`: the client is sent there itself. */
+    /** `null`: redirect the client to the leader. */
     readonly refusal: Refusal | null;
   };
 
 type Failure = Exclude<ForwardAnswer, ForwardDone>;
 
 /**
- * The step after the last broker of `asked` answered. `isRead`: the request changes nothing.
- * `leftMs`: time that is left for it.
+ * The next step, given the response of the last broker in `asked`. `isRead` marks a request that is
+ * safe to repeat, and `leftMs` is its remaining time.
  */
 export function stepAfter(
   answer: ForwardAnswer,
@@ -57,7 +57,7 @@ function isSame(one: ForwardTarget, other: ForwardTarget): boolean {
   return one.node === other.node && one.generation === other.generation;
 }
 
-/** The refusal where asking again is of no use, or does harm; `null`: it may help. */
+/** A refusal if a retry is useless or unsafe; `null` if one may succeed. */
 function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
   if (answer.kind === "lost" && !isRead) {
     const message = "the shard's leader did not respond; the outcome is unknown";
@@ -97,12 +97,12 @@ function finalRefusal(answer: Failure, isRead: boolean): ForwardStep | null {
 const MISTAKES = ["limit_exceeded"] as const;
 const UNKNOWN_OUTCOMES = ["quorum_timeout", "leadership_lost", "unacknowledged"] as const;
 
-/** The code that an owner put in front of what it says. */
+/** The error code at the start of the leader's `detail`. */
 function codeIn<Code extends string>(detail: string, codes: readonly Code[]): Code | undefined {
   return codes.find((code) => detail.startsWith(code));
 }
 
-/** Nothing was done, and it can be tried later. */
+/** The refusal of a request that had no effect and can be retried. */
 function unavailable(answer: Failure): Refusal {
   if (answer.kind === "refused" && answer.code === "overload") {
     return REFUSAL.queueFull;

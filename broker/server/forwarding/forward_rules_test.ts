@@ -1,4 +1,4 @@
-// What is tried after each answer to a request that was handed on, and what its client hears.
+// The next step after each response to a forwarded request, and the client's error.
 
 import { assertEquals } from "@std/assert";
 import type { ForwardAnswer, ForwardRefusal } from "./types.ts";
@@ -38,7 +38,7 @@ function said(step: ForwardStep): string {
 const after = (answer: ForwardAnswer, attempts = 1, isRead = false, leftMs = LEFT_MS): string =>
   said(stepAfter(answer, Array(attempts).fill(B), isRead, leftMs));
 
-Deno.test("forward: what was not done is tried again, each time later, three times in all", () => {
+Deno.test("forward: a request that had no effect is retried with backoff, three attempts in all", () => {
   const passing = [refused("stale_route"), refused("unavailable"), refused("overload")];
   for (const answer of [...passing, { kind: "unsent" } as const]) {
     assertEquals([after(answer, 1), after(answer, 2)], ["in 5 ms", "in 10 ms"]);
@@ -47,7 +47,7 @@ Deno.test("forward: what was not done is tried again, each time later, three tim
   }
 });
 
-Deno.test("forward: a client hears why nothing was done, and that it can try again", () => {
+Deno.test("forward: exhausted retries give the client a retryable error with the reason", () => {
   const rows: [ForwardAnswer, string][] = [
     [{ kind: "unsent" }, "exhausted: shard_unavailable/owner_unavailable retry"],
     [refused("unavailable"), "exhausted: shard_unavailable/not_ready retry"],

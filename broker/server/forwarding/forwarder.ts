@@ -1,6 +1,5 @@
-// Hands requests on to the brokers that serve their shards, until one has done it or nothing more
-// can be tried (spec/replication.md §11.2). What is tried next is for `forward_rules.ts` to say;
-// all attempts share one budget of time.
+// Forwards requests to the leaders of their shards, with retries (spec/replication.md §11.2).
+// `forward_rules.ts` decides each next step; all attempts share one deadline.
 
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { ClusterView, NamedShard } from "../cluster_view.ts";
@@ -9,16 +8,16 @@ import type { ForwardDone, ForwardLinks, ForwardRequest, ForwardTarget } from ".
 import { stepAfter } from "./forward_rules.ts";
 import type { Refusal } from "../refusal.ts";
 
-const REST_MS = 500;
-/** Between two looks whether a shard has a new leader. */
-const LOOK_MS = 20;
+const MARGIN_MS = 500;
+/** The polling interval while waiting for a new leader. */
+const POLL_MS = 20;
 
-/** What became of a request, for its client. */
+/** The outcome of a forwarded request. */
 export type Forwarded =
   | ForwardDone & { readonly by: ForwardTarget }
   | { readonly kind: "refusal"; readonly refusal: Refusal };
 
-/** What this takes. */
+/** Dependencies of `Forwards`. */
 export interface ForwardsOptions {
   readonly links: ForwardLinks;
   readonly cluster: ClusterView;
@@ -27,7 +26,6 @@ export interface ForwardsOptions {
   readonly sleep: (delayMs: number) => Promise<void>;
 }
 
-/** The way of a request to the broker that serves its shard. */
 export class Forwards {
   readonly #options: ForwardsOptions;
   readonly #budgetMs: number;
@@ -37,12 +35,11 @@ export class Forwards {
   constructor(options: ForwardsOptions) {
     this.#options = options;
     const { quorumTimeoutMs, moveHoldMs } = options.settings.internal;
-    // An owner that waits for its copies says so itself, and its own view of who leads may be late:
-    // its answer must not come too late.
-    this.#budgetMs = quorumTimeoutMs + moveHoldMs + REST_MS;
+    // Outlast the leader's own quorum timeout and handover hold, so that its error arrives in time.
+    this.#budgetMs = quorumTimeoutMs + moveHoldMs + MARGIN_MS;
   }
 
-  /** Has it done elsewhere, with the client's own token. Never rejects. */
+  /** Forwards a request with the client's own token. Never rejects. */
   async send(shard: NamedShard, token: string, request: ForwardRequest): Promise<Forwarded> {
     const { links, cluster, nowMs, sleep } = this.#options;
     const { counters } = links;
@@ -71,7 +68,7 @@ export class Forwards {
       }
     }
     counters.forwards.refused++;
-    return { kind: "refusal", refusal: this.#nobody(shard) };
+    return { kind: "refusal", refusal: this.#noLeader(shard) };
   }
 
   /** Waits for the next leader of a shard that this broker led; `null`: there is none in time. */
@@ -83,15 +80,15 @@ export class Forwards {
     let leader: ForwardTarget | null = null;
     const isInFlight = () => cluster.ownerOf(shard).unavailable === "not_ready";
     while (leader === null && isInFlight() && nowMs() < endMs) {
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
       leader = links.leaderOf(shard);
     }
     this.#held--;
     return leader;
   }
 
-  /** There is no other broker to ask: perhaps because this one serves the shard by now. */
-  #nobody(shard: NamedShard): Refusal {
+  /** The refusal when there is no broker to forward to, possibly because this one now leads. */
+  #noLeader(shard: NamedShard): Refusal {
     const { cluster } = this.#options;
     if (!cluster.serves(shard)) return notServed({ cluster }, shard);
     const message = "the shard has just moved to this broker";
@@ -110,7 +107,7 @@ function isRead(request: ForwardRequest): boolean {
     (request.operation === "get" || request.operation === "counter_get");
 }
 
-/** Of who leads by this broker's own view and who was asked last: the later one. */
+/** The newer of the leader in this broker's metadata and the one asked last. */
 function newer(seen: ForwardTarget | null, asked: ForwardTarget): ForwardTarget | null {
   return seen === null || seen.generation >= asked.generation ? seen : asked;
 }

@@ -1,6 +1,6 @@
-// The publishes of one client stream that other brokers have to take (spec/replication.md §11).
-// Rules: of each shard one batch is on its way at a time, so that records keep their order whatever
-// has to be tried again; what waits is charged like what is queued here, and goes together.
+// Forwards the publishes of one client stream to other brokers (spec/replication.md §11). At most
+// one batch per shard is in flight, so retries cannot reorder records. Waiting publishes count
+// against the same budget as local ones, and are merged into the next batch.
 
 import type { PublishAckOwner } from "@felix/wire";
 import { bodyBytes } from "../../core/mod.ts";
@@ -13,27 +13,26 @@ import type { Forwarded, Forwards } from "./forwarder.ts";
 import type { PublishRequest } from "../streams/publish_request.ts";
 import { REFUSAL } from "../refusal.ts";
 
-/** Bytes that go together behind the first publish. */
+/** The most bytes merged into a batch after its first publish. */
 const MAX_BATCH_BYTES = 1024 * 1024;
-/** Bytes of publishes with patience beyond which the stream is not read on. */
+/** Waiting bytes at which the client stream is no longer read. */
 const MAX_WAITING_BYTES = 1024 * 1024;
-/** What a publish takes beside its records. */
+/** Bytes charged per publish, in addition to its records. */
 const OVERHEAD_BYTES = 256;
 
 interface Waiting {
   readonly request: PublishRequest;
-  /** A copy: the stream reads on into the memory of the first one. */
+  /** A copy, because the stream reuses its read buffer. */
   readonly body: Uint8Array;
-  /** It may hold up the stream; any other is shed where there is no room. */
-  readonly isPatient: boolean;
+  /** Whether it applies backpressure. Other publishes are shed when the budget is full. */
+  readonly appliesBackpressure: boolean;
 }
 
-/** Publishes on their way from one client stream to other brokers. */
 export class PublishForwards {
   readonly #context: BrokerContext;
   readonly #forwards: Forwards;
   readonly #token: string;
-  /** What waits behind the batch that is on its way. */
+  /** By shard, the publishes that wait for the batch in flight. */
   readonly #lanes = new Map<StreamShard, Waiting[]>();
   #waitingBytes = 0;
 
@@ -44,17 +43,17 @@ export class PublishForwards {
     this.#token = token;
   }
 
-  /** Whether the stream must not be read on. */
+  /** Whether to stop reading the client stream. */
   get full(): boolean {
     return this.#waitingBytes >= MAX_WAITING_BYTES;
   }
 
-  /** Whether publishes to a shard are on their way: later ones go behind them. */
+  /** Whether publishes to `shard` are in flight, so later ones must queue behind them. */
   holds(shard: StreamShard): boolean {
     return this.#lanes.has(shard);
   }
 
-  /** Takes a publish of no more than `MAX_FORWARDED_RECORDS`, and settles it. */
+  /** Forwards a publish of at most `MAX_FORWARDED_RECORDS` records, and settles it. */
   take(request: PublishRequest): void {
     const { batch: { body }, shard, budget, acked } = request;
     if (!this.#context.pipeline.admission.charge(budget, bytesOf(request))) {
@@ -62,9 +61,9 @@ export class PublishForwards {
       return request.settle({ kind: "shed" });
     }
     this.#context.metrics.publish.result("forwarded", 0);
-    const isPatient = acked || this.#context.settings.pubIngressWait;
-    if (isPatient) this.#waitingBytes += bytesOf(request);
-    const waiting = { request, body: body.slice(), isPatient };
+    const appliesBackpressure = acked || this.#context.settings.pubIngressWait;
+    if (appliesBackpressure) this.#waitingBytes += bytesOf(request);
+    const waiting = { request, body: body.slice(), isPatient: appliesBackpressure };
     const lane = this.#lanes.get(shard);
     if (lane !== undefined) return void lane.push(waiting);
     const own = [waiting];
@@ -101,9 +100,9 @@ export class PublishForwards {
     const { pipeline, turn } = this.#context;
     const first = result.kind === "published" ? result.first : null;
     let offset = first ?? 0;
-    for (const { request, isPatient } of taken) {
-      pipeline.admission.giveBack(request.budget, bytesOf(request));
-      if (isPatient) this.#waitingBytes -= bytesOf(request);
+    for (const { request, appliesBackpressure } of taken) {
+      pipeline.admission.release(request.budget, bytesOf(request));
+      if (appliesBackpressure) this.#waitingBytes -= bytesOf(request);
       if (result.kind === "refusal") {
         request.refusal = result.refusal;
         request.settle({ kind: "shed" });
@@ -113,7 +112,7 @@ export class PublishForwards {
       }
       offset += request.batch.count;
     }
-    // Others may have waited for this room.
+    // Other publishes may be waiting for the released budget.
     turn.pumpLater();
   }
 }
@@ -122,17 +121,17 @@ function bytesOf({ batch }: PublishRequest): number {
   return bodyBytes(batch) + OVERHEAD_BYTES;
 }
 
-/** How many of those that wait go together: they are answered together as well. */
+/** How many waiting publishes to merge into the next batch. They share its outcome. */
 function batchLength(lane: readonly Waiting[]): number {
   const { acked, batch } = lane[0]!.request;
   let { count } = batch;
-  let bytesBehind = 0;
+  let extraBytes = 0;
   let length = 1;
   for (; length < lane.length; length++) {
     const { request } = lane[length]!;
     count += request.batch.count;
-    bytesBehind += bodyBytes(request.batch);
-    const fits = count <= MAX_FORWARDED_RECORDS && bytesBehind <= MAX_BATCH_BYTES;
+    extraBytes += bodyBytes(request.batch);
+    const fits = count <= MAX_FORWARDED_RECORDS && extraBytes <= MAX_BATCH_BYTES;
     if (!fits || request.acked !== acked || !request.batch.blocks !== !batch.blocks) break;
   }
   return length;

@@ -1,4 +1,4 @@
-// Publishes on their way to another broker: what goes together, what waits, and what it is charged.
+// Forwarded publishes: batching, queueing and byte accounting.
 
 import { assertEquals } from "@std/assert";
 import { batchOf, blankBatch, newPipeline, newShard } from "../../core/testing/core_fixture.ts";
@@ -59,7 +59,7 @@ function newForwards() {
   return { pipeline, budget, forwards, shard, sent, heard, publish, answer };
 }
 
-Deno.test("publish forwards: one forward at a time, and what waits goes together", async () => {
+Deno.test("publish forwards: one batch is in flight, and waiting publishes are merged", async () => {
   const { pipeline, budget, forwards, shard, sent, heard, publish, answer } = newForwards();
   publish(1, batchOf("a", "b"));
   publish(2, batchOf("c"));
@@ -75,7 +75,7 @@ Deno.test("publish forwards: one forward at a time, and what waits goes together
   assertEquals([forwards.holds(shard), budget.used, pipeline.queuedBytes], [false, 0, 0]);
 });
 
-Deno.test("publish forwards: a broker without an answer holds up a bound of bytes", async () => {
+Deno.test("publish forwards: bytes waiting for an unresponsive broker are bounded", async () => {
   const { budget, forwards, sent, heard, publish, answer } = newForwards();
   const batch = blankBatch(MIB / 2);
   publish(1, batch);

@@ -1,6 +1,5 @@
-// Requests that other brokers hand on, served as if their clients had come here
-// (spec/replication.md §11.3): the client's own token is checked, and the work takes the way of
-// direct requests. Rule: what was handed on is never handed on again.
+// Serves requests forwarded by other brokers (spec/replication.md §11.3). The client's own token is
+// verified, and the request takes the same path as a direct one. It is never forwarded again.
 
 import { AuthRefused } from "../../auth/grants.ts";
 import type { Grants } from "../../auth/grants.ts";
@@ -27,7 +26,7 @@ import { storageRefusal } from "../storage_refusal.ts";
 
 type Served = ForwardDone | ForwardRefused;
 
-/** Serves the requests that others hand on to the broker of `context`. */
+/** Creates the handler of forwarded requests. */
 export function forwardServer(context: BrokerContext): ServeForward {
   return async (shard, token, request) => {
     let grants: Grants;
@@ -65,7 +64,7 @@ async function servePublish(
   const body = bodies[0] ?? new Uint8Array(0);
   const payloadBytes = body.length - RECORD_PREFIX_BYTES * count;
   const publisher = publisherOn(context, shard, principalOf(grants));
-  // Who hands on keys and headers knows that the fleet has enabled them.
+  // The forwarding broker has already checked that the fleet has enabled record headers.
   const batch = { body, count, payloadBytes, blocks: blocks?.[0]?.slice() ?? null, publisher };
   const refusal = batchRefusal(shard, batch);
   if (refusal !== null) return refused("malformed", `${refusal.code}: ${refusal.message}`);
@@ -73,7 +72,7 @@ async function servePublish(
   const isStored = shard.served && shard.log !== null;
   const overQuota = isStored ? chargeStored(context, grants, bytes, acked) : null;
   if (overQuota !== null) return overQuota;
-  // What one broker may have under way here is bounded where it is read.
+  // The peer link already bounds the bytes in flight from each broker.
   const budget = context.pipeline.createBudget();
   return answerTo(await submitAlone(context, { shard, batch, budget, acked }));
 }

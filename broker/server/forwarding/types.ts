@@ -1,28 +1,27 @@
-// Requests that one broker hands on to the one that serves the shard, as both sides of that know
-// them (spec/replication.md §11). Rule: how they travel is not said here; whoever links the brokers
-// knows that.
+// Types of forwarded requests, shared by the forwarding broker and the leader (spec/replication.md
+// §11). Their encoding belongs to `broker/peers`.
 
 import type { NamedShard } from "../cluster_view.ts";
 
-/** A broker that leads a shard, and since which change of the shard. */
+/** A shard's leader and its generation. */
 export interface ForwardTarget {
   readonly node: string;
   readonly generation: number;
 }
 
-/** Most records that are handed on at once (spec/replication.md §2). */
+/** The most records in one forwarded batch (spec/replication.md §2). */
 export const MAX_FORWARDED_RECORDS = 65_536;
 
 /** Records to append. */
 export interface PublishForward {
   readonly kind: "publish";
-  /** Somebody waits for the outcome. */
+  /** Whether the client waits for an ack. */
   readonly isAcked: boolean;
   /** Records in `bodies`. */
   readonly count: number;
-  /** They lie back to back, each with its length in front, as in a `RecordBatch`. */
+  /** Length-prefixed records, as in a `RecordBatch`. */
   readonly bodies: readonly Uint8Array[];
-  /** Their keys and headers in the same way; absent: none has any. */
+  /** Their keys and headers, in the same layout; absent if no record has any. */
   readonly blocks?: readonly Uint8Array[];
 }
 
@@ -31,46 +30,45 @@ export interface CacheForward {
   readonly kind: "cache";
   readonly operation: "put" | "get" | "delete" | "counter_add" | "counter_get";
   readonly key: string;
-  /** Life of what is put, in milliseconds; `null`: no end. */
+  /** The TTL of a put, in milliseconds; `null` for none. */
   readonly ttlMs: number | null;
-  /** What is put; of `counter_add` the 8 bytes of a signed number. */
+  /** The value of a put, or the delta of `counter_add` as a signed 8-byte integer. */
   readonly value: Uint8Array;
-  /** `null`: there is none; `told`: neither, but the answer is to say the version. */
+  /** `null`: unconditional. `told`: unconditional, and the response includes the version. */
   readonly condition: "absent" | "told" | { readonly version: bigint } | null;
 }
 
-/** What is handed on. */
 export type ForwardRequest = PublishForward | CacheForward;
 
-/** Why the other broker did not do it. */
+/** Why the leader refused a forwarded request. */
 export type ForwardRefusal =
-  /** It does not know the shard as the request names it, or not yet. */
+  /** It does not serve the shard at that generation, or not yet. */
   | "stale_route"
   /** It cannot serve it right now. */
   | "unavailable"
-  /** It has too much to do. */
+  /** It is overloaded. */
   | "overload"
-  /** The client may not do that. */
+  /** The client's token does not allow it. */
   | "unauthorized"
-  /** The request makes no sense to it. */
+  /** The request is invalid. */
   | "malformed"
-  /** It tried, and nobody can say whether it is done. */
+  /** The write failed with an unknown outcome. */
   | "storage_failed"
-  /** It is of a release that takes no such requests. */
+  /** Its release does not support the request. */
   | "unsupported";
 
-/** The other broker did not do it; `detail` may begin with the code that its client is told. */
+/** A refusal by the leader. `detail` may begin with the error code for the client. */
 export interface ForwardRefused {
   readonly kind: "refused";
   readonly code: ForwardRefusal;
   readonly detail: string;
 }
 
-/** The other broker did it. */
+/** The result of a forwarded request that succeeded. */
 export type ForwardDone =
-  /** `first`: offset of the first record; `null`: the stream keeps no log. */
+  /** `first` is the offset of the first record; `null` for an in-memory stream. */
   | { readonly kind: "published"; readonly first: number | null }
-  /** `isApplied`: its condition held. `value`: what it answers; `null`: nothing is there. */
+  /** `isApplied`: whether the condition was met. `value` is `null` if the key is absent. */
   | {
     readonly kind: "cached";
     readonly isApplied: boolean;
@@ -78,7 +76,7 @@ export type ForwardDone =
     readonly value: Uint8Array | null;
   };
 
-/** What another broker said to a request, or that it said nothing. */
+/** The outcome of one attempt. */
 export type ForwardAnswer =
   | ForwardDone
   | ForwardRefused
@@ -86,35 +84,34 @@ export type ForwardAnswer =
   | { readonly kind: "not_leader"; readonly leader: ForwardTarget }
   /** It could not be sent. */
   | { readonly kind: "unsent" }
-  /** It was sent, and nobody can say whether it was heard. */
+  /** It was sent, but no response arrived. */
   | { readonly kind: "lost" };
 
-/** Does what another broker's client asks for, with the client's own token. Never rejects. */
+/** Serves a forwarded request with the client's own token. Never rejects. */
 export type ServeForward = (
   shard: NamedShard,
   token: string,
   request: ForwardRequest,
 ) => Promise<ForwardDone | ForwardRefused>;
 
-/** What is counted of requests that are handed on (spec/replication.md §18). */
+/** Forwarding metrics (spec/replication.md §18). */
 export interface ForwardCounters {
   readonly forwards: Record<ForwardOutcome, number>;
   forwardRetries: number;
 }
 
-/** How a request that was handed on ended. */
 export type ForwardOutcome = "ok" | "refused" | "exhausted" | "indeterminate";
 
-/** The links to the other brokers, as far as requests of clients go over them. */
+/** The part of the peer links that carries forwarded requests. */
 export interface ForwardLinks {
   readonly counters: ForwardCounters;
-  /** Says once what serves the requests that others hand on. */
+  /** Registers the handler of incoming forwarded requests. Called once. */
   serveWith(serve: ServeForward): void;
-  /** The other broker that serves a shard; `null`: there is none to ask. */
+  /** The shard's leader; `null` if there is none or it is this broker. */
   leaderOf(shard: NamedShard): ForwardTarget | null;
   /** Whether regions and bridges allow forwarding to `node`; absent: they do. */
   mayForwardTo?(node: string): boolean;
-  /** Asks it once. Never rejects. */
+  /** Makes one attempt. Never rejects. */
   ask(
     target: ForwardTarget,
     shard: NamedShard,

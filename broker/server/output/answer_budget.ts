@@ -1,10 +1,10 @@
-// Bytes of answers that one connection may owe before its requests are left unread: a client that
-// asks on a thousand streams and reads none of the answers costs no more than this.
+// Bounds the pending response bytes of one connection. At the limit its requests are no longer
+// read, so a client that never reads responses cannot exhaust memory, however many streams it
+// opens.
 
-/** Most answer bytes of a connection that are queued at once; one more answer may exceed it. */
+/** The limit per connection. The last response admitted may exceed it. */
 export const MAX_OWED_BYTES: number = 32 * 1024 * 1024;
 
-/** What the streams of one connection owe together. */
 export class AnswerBudget {
   #owed = 0;
   #waiters: (() => void)[] = [];
@@ -12,17 +12,17 @@ export class AnswerBudget {
   /** `limitBytes`: 1 or more. */
   constructor(private readonly limitBytes: number = MAX_OWED_BYTES) {}
 
-  /** Bytes owed now. */
+  /** Bytes pending now. */
   get owedBytes(): number {
     return this.#owed;
   }
 
-  /** Whether no further request should be answered yet. */
+  /** Whether to stop reading requests. */
   get full(): boolean {
     return this.#owed >= this.limitBytes;
   }
 
-  /** Counts bytes in, or out when negative. */
+  /** Adds `bytes` to the pending total; negative to release. */
   change(bytes: number): void {
     this.#owed += bytes;
     if (this.full || this.#waiters.length === 0) return;
@@ -31,7 +31,7 @@ export class AnswerBudget {
     for (const resolve of waiters) resolve();
   }
 
-  /** Resolves when there is room. */
+  /** Resolves when the budget is no longer full. */
   room(): Promise<void> {
     if (!this.full) return Promise.resolve();
     return new Promise((resolve) => this.#waiters.push(resolve));

@@ -1,4 +1,4 @@
-// A client that reads no answers: what it is owed stays bounded, over one stream and over many.
+// Pending responses stay bounded for a client that reads none, on one stream or many.
 
 import { assert, assertEquals } from "@std/assert";
 import type { SendStream } from "@felix/transport";
@@ -28,7 +28,7 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 10; turn++) await Promise.resolve();
 }
 
-Deno.test("what all streams of a connection owe is counted together, in and out", async () => {
+Deno.test("pending response bytes are charged and released across a connection's streams", async () => {
   const budget = new AnswerBudget(1000);
   const pool = new WriterPool();
   const streams = [new SlowStream(), new SlowStream()];
@@ -58,7 +58,7 @@ Deno.test("what all streams of a connection owe is counted together, in and out"
   assertEquals(budget.owedBytes, 0);
 });
 
-Deno.test("there is room at once while little is owed", async () => {
+Deno.test("below the limit, waiting for the budget resolves at once", async () => {
   const budget = new AnswerBudget(10);
   budget.change(9);
   await budget.room();

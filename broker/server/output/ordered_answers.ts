@@ -1,25 +1,24 @@
-// Answers given in the order of the requests of their stream (spec/wire.md §4.2): one that is ready
-// early waits for those before it, refusals too, since an `error` names no request. Requests whose
-// answers are owed are bounded, in number and in bytes.
+// Sends a stream's responses in request order (spec/wire.md §4.2). This includes refusals, because
+// an `error` carries no request id. Pending responses are bounded in number and in bytes.
 
 import { encodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
 import type { AnswerBudget } from "./answer_budget.ts";
 import type { Outbox } from "./outbox.ts";
 
-/** Answers of one stream that may be owed before its requests are left unread. */
+/** Pending responses at which a stream's requests are no longer read. */
 const MAX_OWED = 256;
 const MAX_OWED_BYTES = 1024 * 1024;
-/** What an answer at hand counts while it waits. */
+/** Bytes charged for a completed response that waits for earlier ones. */
 const READY_BYTES = 256;
 
 interface Place {
   readonly bytes: number;
-  /** Gives the answer. */
+  /** Writes the response; `null` until it is ready. */
   answer: (() => void) | null;
 }
 
-/** What one stream owes its client. */
+/** The pending responses of one stream. */
 export class OrderedAnswers {
   readonly #budget: AnswerBudget;
   readonly #outbox: Outbox;
@@ -28,14 +27,14 @@ export class OrderedAnswers {
   #owedBytes = 0;
   #waiters: (() => void)[] = [];
 
-  /** `onAnswered` is called after answers were given outside the call that asked for them. */
+  /** `onAnswered` is called after responses were written asynchronously, to flush them. */
   constructor(budget: AnswerBudget, outbox: Outbox, onAnswered: () => void) {
     this.#budget = budget;
     this.#outbox = outbox;
     this.#onAnswered = onAnswered;
   }
 
-  /** Answers owed now. */
+  /** The number of pending responses. */
   get owed(): number {
     return this.#places.length;
   }
@@ -45,24 +44,24 @@ export class OrderedAnswers {
     return this.#places.length >= MAX_OWED || this.#owedBytes >= MAX_OWED_BYTES;
   }
 
-  /** Resolves when there is room. */
+  /** Resolves when another request may be read. */
   async room(): Promise<void> {
     while (this.full) await this.#change();
   }
 
-  /** Resolves when nothing is owed. */
+  /** Resolves when no response is pending. */
   async allAnswered(): Promise<void> {
     while (this.#places.length > 0) await this.#change();
   }
 
-  /** Gives an answer that is at hand: at once, unless others are owed before it. */
-  say(message: Message): void {
+  /** Sends a completed response, after any pending ones. */
+  respond(message: Message): void {
     if (this.#places.length === 0) return encodeMessage(message, this.#outbox.writer);
     const answer = (): void => encodeMessage(message, this.#outbox.writer);
     this.#take({ bytes: READY_BYTES, answer });
   }
 
-  /** Takes a place for `work`: `answer` or `refuse` gets in its turn what became of it. */
+  /** Reserves a position for the outcome of `work`; `answer` or `refuse` is called in its turn. */
   add<Result>(
     bytes: number,
     work: Promise<Result>,

@@ -1,7 +1,5 @@
-// What one stream still has to send: frames are appended to one buffer and leave in as few writes
-// as possible, in the order they were appended. At rest it holds no buffer at all: buffers are
-// borrowed from a pool that all streams of the process share, because an idle stream must cost
-// next to nothing.
+// A stream's output buffer: frames are appended in order and sent in as few writes as possible. An
+// idle stream holds no buffer, because buffers are borrowed from a process-wide pool.
 
 import { ByteWriter } from "@felix/wire";
 import type { SendStream } from "@felix/transport";
@@ -20,7 +18,7 @@ export class WriterPool {
     return this.#free.pop() ?? new ByteWriter(4096);
   }
 
-  /** Takes a writer back; its bytes must be out. */
+  /** Returns a writer to the pool. Its bytes must have been written. */
   give(writer: ByteWriter): void {
     if (writer.buffer.length > KEEP_BYTES || this.#free.length >= KEEP_WRITERS) return;
     writer.clear();
@@ -33,7 +31,7 @@ export class Outbox {
   readonly #stream: SendStream;
   readonly #pool: WriterPool;
   readonly #budget: AnswerBudget;
-  /** Bytes that the budget knows of. */
+  /** Bytes currently charged to the budget. */
   #counted = 0;
   #next: ByteWriter | null = null;
   #writing: ByteWriter | null = null;
@@ -52,7 +50,7 @@ export class Outbox {
     return this.#next ??= this.#pool.borrow();
   }
 
-  /** Whether the peer stopped reading or the connection is gone: nothing more will leave. */
+  /** Whether the peer stopped reading or the connection closed, so nothing more can be sent. */
   get broken(): boolean {
     return this.#broken;
   }

@@ -1,18 +1,18 @@
-// When to look whether the reader of a quiet event stream is still there (spec/wire.md §1.5): there
-// is no unsubscribe message, and a reader that stopped is noticed by writing to it only. Rules: two
-// writes make a look, since a client that was waiting for bytes may say that it stopped only once
-// it has got some; often at first, since most that stop do so early, then ever less often.
+// Schedules probes of an idle event stream (spec/wire.md §1.5). The protocol has no unsubscribe
+// message, so a closed reader is detected only by writing to it. A probe is two writes, because a
+// blocked client may signal the stop only after it receives the first. Most readers that stop do so
+// early, so probes back off.
 
-/** How long a new event stream is quiet before the first look. */
+/** Idle time before the first probe of a new stream. */
 const FIRST_MS = 2_500;
-/** The same after events: whoever reads some mostly reads on. */
+/** The longest idle time before a probe once events have been sent. */
 const LATER_MS = 30_000;
 
-/** How often the reader of one event stream is looked after. */
+/** The probe schedule of one event stream. */
 export class QuietReader {
   #waitMs = FIRST_MS;
   #nextMs = -1;
-  /** The first write of a look was made. */
+  /** Whether the first write of a probe has been made. */
   #halfway = false;
 
   /** Each wait is `growth` times the one before, `maxMs` at most. */

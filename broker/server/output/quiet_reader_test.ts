@@ -1,4 +1,4 @@
-// When the reader of a quiet event stream is looked after, second by second.
+// The probe schedule of an idle event stream, second by second.
 
 import { assertEquals } from "@std/assert";
 import { QuietReader } from "./quiet_reader.ts";
@@ -9,13 +9,13 @@ function writes(reader: QuietReader, seconds: number, active: readonly number[] 
   return all.filter((second) => reader.due(second * 1000, active.includes(second)));
 }
 
-Deno.test("a quiet reader is looked after soon, then ever less often, with two writes", () => {
+Deno.test("an idle reader is probed early, then with backoff, two writes each time", () => {
   assertEquals(writes(new QuietReader(2, 30_000), 120), [
     ...[3, 4, 9, 10, 20, 21, 41, 42, 72, 73, 103, 104],
   ]);
 });
 
-Deno.test("whoever is sent events needs no look", () => {
+Deno.test("a reader that receives events is not probed", () => {
   const always = Array.from({ length: 100 }, (_, second) => second);
   assertEquals(writes(new QuietReader(2, 30_000), 100, always), []);
   assertEquals(writes(new QuietReader(16, Infinity), 100, [50]), [3, 4, 44, 45, 80, 81]);

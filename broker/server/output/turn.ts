@@ -1,6 +1,6 @@
-// What has to happen before the event loop goes on: answers written first, then deliveries.
-// A turn handles everything that one read brought; appending to a shard marks its subscribers here,
-// and they are served together when the turn's own work is done, without a timer.
+// Defers work to the end of the current event loop turn: responses first, then deliveries. One turn
+// handles all frames of one read. An append marks the shard's subscribers here, so they are served
+// together without a timer.
 
 import type { Outbox } from "./outbox.ts";
 
@@ -9,7 +9,7 @@ export interface Deliverer {
   deliver(): void;
 }
 
-/** Work put off to the end of the present turn of the event loop. */
+/** Work deferred to the end of the current turn. */
 export class TurnQueue {
   #outboxes: Outbox[] = [];
   #deliverers: Deliverer[] = [];

@@ -1,6 +1,6 @@
-// Requests to groups and jobs of one client stream (spec/wire.md §4.7), answered in the order in
-// which they came. Rules: who may not see a group learns nothing of it; a poll whose client has
-// gone claims nothing more.
+// Serves the group and job requests of one client stream, responding in order (spec/wire.md §4.7).
+// A client without permission learns nothing about a group, and a poll whose client has
+// disconnected claims no records.
 
 import { encodeMessage, GROUP_LIST, readGroupListRequest, WireError } from "@felix/wire";
 import type { ExtensionMessage, GroupAckMessage, GroupListRequest, Message } from "@felix/wire";
@@ -29,7 +29,7 @@ export type GroupRequest =
 
 type Row = JournalRow<Message>;
 
-/** What an owed answer counts. */
+/** Bytes charged for a pending response. */
 const ANSWER_BYTES = 256;
 const RESHARDED: Refusal = {
   code: "stale_width",
@@ -82,18 +82,18 @@ export class GroupRequests {
     this.#answers = answers;
   }
 
-  /** The client asks nothing more: what waits is answered as it stands. */
+  /** The client sends no more requests: completes its long polls now. */
   hurry(): void {
     this.#hurry.abort();
   }
 
-  /** The client will read no answer any more: nothing is claimed for it. */
+  /** The client will read no more responses: claims nothing further for it. */
   abandon(): void {
     this.#gone.abort();
     this.#hurry.abort();
   }
 
-  /** Tells which groups a stream has. Answers whether the stream goes on. */
+  /** Lists a stream's groups. Returns whether the stream stays open. */
   list({ request_id, body }: ExtensionMessage): boolean {
     let request: GroupListRequest;
     try {
@@ -113,7 +113,7 @@ export class GroupRequests {
     return true;
   }
 
-  /** Serves one request. Answers whether the stream goes on. */
+  /** Serves one request. Returns whether the stream stays open. */
   serve(request: GroupRequest, row: Row): boolean {
     if (request.tenant_id !== this.#client.tenant) return this.#end(REFUSAL.tenantMismatch);
     const target = this.#targetOf(request);
@@ -166,7 +166,7 @@ export class GroupRequests {
     return row.waits ? work : confirmed(shard, work);
   }
 
-  /** Most requests are acks, many in a turn: each costs one promise. */
+  /** The fast path for plain acks, the most frequent request: one promise each. */
   #ack(
     { group, offset, attempts, token, request_id }: GroupAckMessage,
     { shard, groups }: JournalCall,
@@ -185,7 +185,7 @@ export class GroupRequests {
     }
   }
 
-  /** Where a request goes: a client stream mostly stays with one group. */
+  /** Resolves a request's group and permissions. The last result is cached. */
   #targetOf(request: GroupRequest): Target {
     const { tenant_id, namespace, stream, shard: index, group } = request;
     const last = this.#last;
@@ -254,7 +254,7 @@ export class GroupRequests {
   }
 
   #end(refusal: Refusal): false {
-    this.#answers.say(errorMessage(refusal, this.#client.readsCodes));
+    this.#answers.respond(errorMessage(refusal, this.#client.readsCodes));
     return false;
   }
 

@@ -30,7 +30,7 @@ export function bytesOf(jobs: readonly wire.JobContent[]): number {
   );
 }
 
-/** What the answer to `deno.job_get` counts while it is owed. */
+/** Bytes charged for a pending response to `deno.job_get`. */
 export function getBytes({ wait_ms }: wire.JobGetMessage): number {
   return wait_ms === undefined ? 1024 * 1024 : 0;
 }

@@ -9,7 +9,7 @@ import { get } from "./job_requests.ts";
 const MAX_RESULT_BYTES = 1024 * 1024;
 const ENDED: readonly string[] = ["completed", "dead", "cancelled", "expired"];
 
-/** What a request counts while its answer is owed. */
+/** Bytes charged for a pending response to `deno.job_wait`. */
 export function waitBytes({ offsets, ids }: JobWaitMessage): number {
   return ids.reduce((sum, id) => sum + 1024 + id.length, 1024 * offsets.length);
 }

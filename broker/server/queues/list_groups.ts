@@ -1,5 +1,5 @@
-// Which consumer groups a stream has and where each stands, a page at a time. Rule: a client
-// learns only of groups that it may read.
+// Lists a stream's consumer groups and their positions, in pages. A client sees only the groups
+// that it may read.
 
 import type { GroupListAnswer, GroupListEntry, GroupListRequest } from "@felix/wire";
 import { mayReadGroup } from "../../auth/grants.ts";

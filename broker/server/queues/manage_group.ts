@@ -1,5 +1,4 @@
-// What an operator asks of a consumer group: its dead letters, its position, its end
-// (spec/wire.md §4.7).
+// Administration of a consumer group: dead letters, seek, describe and delete (spec/wire.md §4.7).
 
 import type {
   GroupConfigureMessage,

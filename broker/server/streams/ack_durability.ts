@@ -1,5 +1,5 @@
-// What an ack on a stream is worth at least, as this broker is set up (spec/wire-next.md §5.12).
-// Rule: of all its shards the weakest counts; a real ack may be worth more, never less.
+// The durability that an ack on a stream guarantees (spec/wire-next.md §5.12). This is the minimum
+// over the stream's shards; a particular ack may be stronger.
 
 import type { AckDurability } from "@felix/wire";
 import type { StreamDefinition } from "../../core/mod.ts";
@@ -16,7 +16,7 @@ export function ackDurability(
   };
   const isQuorum = durable && Array.from({ length: shards }, isCounted).every((each) => each);
   return {
-    // What a majority has to have is written first, whatever the settings say.
+    // A quorum ack always follows the write, regardless of the settings.
     ack_at: settings.ackOnCommit || isQuorum ? "write" : "enqueue",
     copies: isQuorum ? "quorum" : "leader",
     ...(durable ? { fsync: settings.fsyncMode } : {}),

@@ -1,4 +1,4 @@
-// What acks promise, by settings and copies (spec/wire-next.md §5.12).
+// The durability of acks, by settings and replicas (spec/wire-next.md §5.12).
 
 import { assertEquals } from "@std/assert";
 import { load } from "../../config/testing/config_fixture.ts";
@@ -32,13 +32,13 @@ function promised(
   return `${ack_at} ${copies} ${fsync}`;
 }
 
-Deno.test("an ack is worth what the settings say", () => {
+Deno.test("ack durability follows the settings", () => {
   assertEquals(promised(), "write leader on_commit");
   assertEquals(promised({ FELIX_ACK_ON_COMMIT: "false" }), "enqueue leader on_commit");
   assertEquals(promised({}, null, false), "write leader undefined");
 });
 
-Deno.test("a majority counts when every shard has one that is asked for", () => {
+Deno.test("acks are quorum acks only if every shard is replicated with quorum consistency", () => {
   const counted = { isQuorum: true, followers: ["b", "c"] };
   const late = { FELIX_ACK_ON_COMMIT: "false" };
   assertEquals(promised(late, clusterOf(counted, counted)), "write quorum on_commit");

@@ -1,20 +1,19 @@
-// The width by which a client says that it routed the keys of its batches (spec/wire.md §4.4).
-// Rule: a batch that was routed by another width than its stream has is not written: the records of
-// a key would lose their order.
+// The shard count with which a client says that it routed its keys (spec/wire.md §4.4). A batch
+// routed with another count than the stream's is refused, because it would break per-key order.
 
 import type { PublishWidthMessage } from "@felix/wire";
 import type { PublishScope } from "./publish_scopes.ts";
 
-/** The last declaration of one client stream; it is about one Felix stream alone. */
+/** The latest declaration on one client stream. It applies to a single Felix stream. */
 export class DeclaredShardCount {
   #declared: PublishWidthMessage | null = null;
 
-  /** Takes a declaration in the place of the one before. */
+  /** Replaces the previous declaration. */
   declare(message: PublishWidthMessage): void {
     this.#declared = message;
   }
 
-  /** Whether keyed batches to a stream were routed by a width that it does not have. */
+  /** Whether keyed batches for `scope` were routed with an outdated shard count or routing. */
   isStale(scope: PublishScope): boolean {
     const declared = this.#declared;
     if (declared?.stream !== scope.name || declared.namespace !== scope.namespace) return false;

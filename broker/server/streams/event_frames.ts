@@ -1,6 +1,5 @@
-// The frames that events travel in (spec/wire.md §5.6). Rule: most are written in place in front of
-// records that lie there already, and shared; whoever wants more than they say gets frames of its
-// own.
+// Encodes event frames (spec/wire.md §5.6). Usually the header is written in place before the
+// records, and all subscribers share the frame. A subscriber that needs extra fields gets its own.
 
 import {
   beginFrame,
@@ -19,10 +18,10 @@ import {
 import { bodyBytes, skipRecords } from "../../core/mod.ts";
 import type { Delivery, Envelope, FrameShape } from "../../core/mod.ts";
 
-/** What puts something between the events of a frame. */
+/** Flags that add a field to each event of a frame. */
 const BETWEEN_EVENTS = FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
 
-/** A batch of no events, which clients pass over (spec/wire.md §5.6). */
+/** An empty batch, which clients ignore (spec/wire.md §5.6). */
 export const NO_EVENTS: Uint8Array = (() => {
   const out = new ByteWriter(16);
   writeFrameHeader(out, FLAG_BINARY_EVENT_BATCH_SHARED, 4);
@@ -31,8 +30,8 @@ export const NO_EVENTS: Uint8Array = (() => {
 })();
 
 /**
- * Encodes an envelope's frame, with or without the offset of its first record: in place in front of
- * its body, unless the other shape has that place. Once per envelope and shape.
+ * Encodes an envelope's frame, with or without the first offset. The header is written in place, or
+ * into a copy if the other shape already uses that space. Runs once per envelope and shape.
  */
 function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
   const { base, bodyStart, count, storage } = envelope;
@@ -42,19 +41,19 @@ function encodeEnvelope(envelope: Envelope, shape: FrameShape): Uint8Array {
   return own.subarray(writeEventHeader(own, bodyStart, own.length - bodyStart, count, offset));
 }
 
-/** What frames tell beside the events. */
+/** The optional fields of event frames. */
 export interface FrameContent {
-  /** The offset of the first one. */
+  /** The offset of the first event. */
   readonly offsets: boolean;
-  /** When each was appended. */
+  /** The append time of each event. */
   readonly times: boolean;
-  /** Who published them, where that is known. */
+  /** The publisher, if known. */
   readonly publishers: boolean;
-  /** Key and headers of each, where one has any. */
+  /** The key and headers of each event, if any. */
   readonly headers: boolean;
 }
 
-/** The frame that the subscribers of an envelope share; `null`: one of its own is due. */
+/** The frame shared by an envelope's subscribers; `null` if this one needs its own. */
 export function sharedFrame(batch: readonly Delivery[], content: FrameContent): Uint8Array | null {
   const { envelope, from } = batch[0]!;
   if (batch.length > 1 || from > 0) return null;
@@ -65,8 +64,8 @@ export function sharedFrame(batch: readonly Delivery[], content: FrameContent): 
 }
 
 /**
- * Appends the events of consecutive deliveries, in one frame for each publisher that is told;
- * `skipped` is told when it is not 0.
+ * Appends the events of consecutive deliveries. If publishers are included, each change of
+ * publisher starts a new frame. A nonzero `skipped` is written into the first frame.
  */
 export function appendEvents(
   out: ByteWriter,
@@ -125,7 +124,7 @@ function appendFrame(
   endFrame(out, start);
 }
 
-/** The deliveries of a batch as far as they lie before offset `end`. */
+/** Truncates deliveries to the events before offset `end`. */
 export function upTo(batch: readonly Delivery[], end: number): readonly Delivery[] {
   return batch.filter(({ base }) => base < end).map((delivery) => {
     const { envelope, bodyStart, base, count } = delivery;
@@ -133,7 +132,7 @@ export function upTo(batch: readonly Delivery[], end: number): readonly Delivery
   });
 }
 
-/** The events of a delivery, each with its time or its block in front, or both. */
+/** Appends a delivery's events, each preceded by its timestamp, its block, or both. */
 function appendEach(out: ByteWriter, delivery: Delivery, flags: number): void {
   const { envelope: { storage, timestampMicros }, bodyStart, blocks } = delivery;
   for (let at = bodyStart, block = 0; at < storage.length;) {

@@ -1,6 +1,6 @@
-// The event stream of one subscription: takes what its queue holds and writes it, in as few frames
-// and writes as the bounds allow. A lone event leaves in the turn that published it; while a write
-// is under way the queue fills, and the next write takes what has gathered. No timer.
+// Writes one subscription's queue to its event stream, in as few frames and writes as the limits
+// allow. A single event is sent in the turn that published it. During a write the queue fills, and
+// the next write takes it all, so batching needs no timer.
 
 import { LogGate } from "@felix/service";
 import { encodeMessage } from "@felix/wire";
@@ -20,15 +20,15 @@ import { errorMessage } from "../refusal.ts";
 import type { Deliverer } from "../output/turn.ts";
 
 /**
- * Shortest delay that a timer is used for. Anything less is one turn of the event loop, which the
- * write before took in any case.
+ * The shortest delay that uses a timer. The previous write already took one event loop turn, which
+ * covers shorter delays.
  */
 const MIN_DELAY_US = 1000;
 
-/** Longest time between two looks after a quiet reader. */
+/** The longest interval between probes of an idle reader. */
 const MAX_QUIET_MS = 30_000;
 
-/** What the client of a subscription is told beside the events. */
+/** The optional fields and messages that a subscription's client supports. */
 export interface EventStreamContent extends FrameContent {
   /** Frames may say how many offsets before their first event hold none. */
   readonly skips: boolean;
@@ -36,13 +36,12 @@ export interface EventStreamContent extends FrameContent {
   readonly lagged: boolean;
 }
 
-/** Which subscription it is. */
 export interface EventStreamOptions extends EventStreamContent {
   /** Id of the subscription. */
   readonly id: bigint;
-  /** The first offset that it is about. */
+  /** The offset at which the subscription starts. */
   readonly start: number;
-  /** An `error` may carry code and retry class. */
+  /** The client that opened the subscription. */
   readonly client: ClientInfo;
   /** Present if the client asked for `log_id`. */
   readonly identity?: LogIdentity | undefined;
@@ -65,13 +64,13 @@ export class EventStream implements Deliverer, Feed {
   /** A page of history is on its way. */
   #fetching = false;
   readonly #quiet = new QuietReader(2, MAX_QUIET_MS);
-  /** Something was written since the last look after the reader. */
+  /** Whether anything was written since the last idle check. */
   #active = false;
   #reportedDrops = 0;
   #dropLog: LogGate | null = null;
-  /** The offset behind the last event that was written, or where the subscription began. */
+  /** The offset after the last event written, or the start offset. */
   #next: number;
-  /** The last write left something behind: the next may wait for more to gather. */
+  /** Whether the last write left a backlog, so the next one may wait for a fuller batch. */
   #behind = false;
   #delay: ReturnType<typeof setTimeout> | undefined;
   #ending = false;
@@ -136,7 +135,7 @@ export class EventStream implements Deliverer, Feed {
     if (!this.#busy) this.#context.turn.deliverLater(this);
   }
 
-  /** Stops at once and gives the queue up. */
+  /** Stops at once and discards the queue. */
   abandon(): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -145,21 +144,21 @@ export class EventStream implements Deliverer, Feed {
     this.#onEnd();
   }
 
-  /** Looks whether a quiet reader is there when it is time; answers whether it did. */
-  lookAfter(nowMs: number): boolean {
+  /** Probes an idle reader if a probe is due, and returns whether it did. */
+  probeIfIdle(nowMs: number): boolean {
     const isDue = this.#quiet.due(nowMs, this.#active || this.#busy);
     this.#active = false;
     return isDue && this.probe() !== null;
   }
 
-  /** Looks whether the reader is there; `null`: a write under way will tell. */
+  /** Writes an empty batch to detect a closed reader; `null` if a write is already in progress. */
   probe(): Promise<void> | null {
     if (this.#busy || this.#ended) return null;
     this.#busy = true;
     return this.#stream.write(NO_EVENTS).then(this.#onWritten, this.#onStopped);
   }
 
-  /** Says in the log that events were dropped, at most once in a while (spec/operations.md §10). */
+  /** Logs dropped events, rate-limited (spec/operations.md §10). */
   reportDrops(subscriptionId: bigint, remoteAddress: string): void {
     const { dropped, queuedEnvelopes } = this.#subscriber;
     if (dropped === this.#reportedDrops) return;
@@ -185,7 +184,7 @@ export class EventStream implements Deliverer, Feed {
     this.#stream.write(bytes).then(this.#onWritten, this.#onStopped);
   }
 
-  /** Nothing is queued: history is on its way, or the stream has come to its end, or it waits. */
+  /** With an empty queue: ends the stream if it is complete or has lagged, and otherwise waits. */
   #idle(): void {
     const { historyFrom, firstDroppedAt, end } = this.#subscriber;
     if (this.#isOver) {
@@ -203,7 +202,7 @@ export class EventStream implements Deliverer, Feed {
     return this.#next >= end || isComplete && queuedEnvelopes === 0 || firstDroppedAt >= end;
   }
 
-  /** The next deliveries that make one frame; none behind the end of the subscription. */
+  /** Takes the deliveries for one frame, up to the subscription's end offset. */
   #take(): readonly Delivery[] {
     const { eventBatchMaxEvents, eventBatchMaxBytes } = this.#context.settings;
     const { end } = this.#subscriber;
@@ -213,7 +212,7 @@ export class EventStream implements Deliverer, Feed {
     const last = batch.at(-1);
     if (last === undefined || last.base + last.count <= end) return batch;
     const cut = upTo(batch, end);
-    // What would come next lies behind the end.
+    // The next event is past the end offset.
     if (cut.length === 0) this.#next = end;
     return cut;
   }
@@ -236,9 +235,12 @@ export class EventStream implements Deliverer, Feed {
     }, (error) => this.#historyLost(error));
   }
 
-  /** Never a bare end, which a client takes for the end of the stream (spec/semantics.md §4.7). */
+  /**
+   * Ends with an explicit message, because a client takes a plain end for the end of the stream
+   * (spec/semantics.md §4.7).
+   */
   #historyLost(error: unknown): void {
-    // A stream that was deleted says so: its log is closed, which is no news.
+    // A deleted stream has its own final message, and its closed log is expected.
     if (this.#ended || this.#ending) return;
     const from = this.#subscriber.historyFrom!;
     const code = error instanceof StorageError ? error.code : "internal";
@@ -316,8 +318,8 @@ export class EventStream implements Deliverer, Feed {
   }
 
   /**
-   * Offsets directly before a batch that hold no event: a leader's records, not the client's. After
-   * a drop nobody can tell them from what was lost.
+   * The number of offsets before a batch that hold control records rather than events. It is 0
+   * after a drop, when they cannot be told from lost events.
    */
   #skippedBefore(batch: readonly Delivery[]): number {
     const { base } = batch[0]!;
@@ -348,7 +350,7 @@ export class EventStream implements Deliverer, Feed {
       await this.#stream.finish();
       this.#context.writers.give(out);
     } catch {
-      // The client stopped reading first; it knows nothing less for it.
+      // The client stopped reading first, which is harmless.
     }
     this.abandon();
   }

@@ -1,4 +1,4 @@
-// What two rooms have to agree on for events to be encoded in place.
+// An envelope's headroom must fit the largest frame header, for in-place encoding.
 
 import { assert } from "@std/assert";
 import { EVENT_HEADROOM_BYTES } from "@felix/wire";

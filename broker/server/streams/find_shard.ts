@@ -1,4 +1,4 @@
-// The shard of a stream that a request names, if its client may use it and this broker serves it.
+// Resolves the shard that a request names, checking permission and ownership.
 
 import { shardForKey } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";
@@ -14,13 +14,13 @@ export interface ShardNames {
   readonly tenant_id: string;
   readonly namespace: string;
   readonly stream: string;
-  /** Absent: the one of `key`. */
+  /** Default: the shard of `key`. */
   readonly shard?: number;
-  /** Absent: the first shard's. */
+  /** Without a shard or a key, shard 0 is used. */
   readonly key?: Uint8Array;
 }
 
-/** Finds the shard for somebody who needs the permission `action`, or says why there is none. */
+/** Returns the shard if the client may perform `action` on it here, or else the refusal. */
 export function findShard(
   context: BrokerContext,
   client: ClientInfo,

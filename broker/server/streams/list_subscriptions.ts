@@ -1,5 +1,5 @@
-// The subscriptions of this broker, a page at a time (spec/wire.md §4.11). Rule: a cursor is a
-// place in the order, so that one which has ended meanwhile makes no other one be missed.
+// Lists this broker's subscriptions in pages (spec/wire.md §4.11). The cursor is a sort key, so a
+// subscription that ends between pages causes no other to be skipped.
 
 import type {
   SubscriptionCursor,

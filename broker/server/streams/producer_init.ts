@@ -1,6 +1,6 @@
-// Ids for idempotent producers (spec/semantics.md §5.1). Rule: an id is random and nothing is kept
-// for it, so it is good on every shard and every broker, and a client learns it exactly in any
-// language: it is below 2^53.
+// Ids for idempotent producers (spec/semantics.md §5.1). They are random and need no state, so they
+// are valid on every shard and broker. They are below 2^53, so every language represents them
+// exactly.
 
 import type { Message, ProducerInitMessage } from "@felix/wire";
 

@@ -1,5 +1,5 @@
-// The answer to one publish as its client can read it: in the form the publish came in, and with a
-// producer's refusals only to clients that know them (spec/wire.md §4.4, §5.5).
+// Encodes the response to a publish in the encoding of the request. `publish_refused` goes only to
+// clients that support idempotent producers (spec/wire.md §4.4, §5.5).
 
 import {
   encodeMessage,
@@ -13,7 +13,7 @@ import type { ClientInfo } from "../negotiation.ts";
 import { ackError, publishErrorMessage } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** An answer that waits for its turn: a publish in the pipeline, or a refusal that needed none. */
+/** A pending response: a publish in the pipeline, or an immediate refusal. */
 export interface Answer {
   /** Offset of the first record on a durable stream; -1: none. */
   readonly offset: number;
@@ -21,7 +21,7 @@ export interface Answer {
   readonly binary: boolean;
   refusal: Refusal | null;
   settled: boolean;
-  /** Whether it is about a producer's batch: those are answered in their order at all times. */
+  /** Whether the publish is idempotent. Those are always answered in order. */
   readonly isIdempotent: boolean;
   /** The broker that wrote the records, when it was another one. */
   readonly writtenBy?: PublishAckOwner | null;
@@ -33,7 +33,7 @@ export function encodeAnswer(answer: Answer, client: ClientInfo, out: ByteWriter
   if (refusal === null) {
     const offset = answer.offset < 0 ? {} : { offset: BigInt(answer.offset) };
     const { writtenBy: owner } = answer;
-    // Who reads it goes there itself from then on.
+    // Naming the owner lets the client publish there directly from now on.
     if (answer.binary && owner && (client.flags & FLAG_BINARY_PUBLISH_ACK_OWNER) !== 0) {
       encodePublishAck(out, { requestId, ...offset, owner });
     } else if (answer.binary) encodePublishAck(out, { requestId, ...offset });

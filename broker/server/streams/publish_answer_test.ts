@@ -1,5 +1,5 @@
-// Answers to publishes, byte for byte as spec/wire.md §5.5 has them: another broker that wrote a
-// batch is named, to clients that read it.
+// Publish acks, byte for byte as in spec/wire.md §5.5. The ack of a forwarded batch names the owner
+// for clients that support it.
 
 import { assertEquals } from "@std/assert";
 import { ByteWriter, FLAG_BINARY_PUBLISH_ACK_OWNER } from "@felix/wire";

@@ -1,4 +1,4 @@
-// A stream that only the client writes: `auth`, then publishes that nobody answers. Anything else
+// Serves a unidirectional client stream: `auth`, then unacknowledged publishes. Any other frame
 // ends it (spec/wire.md §10, last column).
 
 import {
@@ -21,7 +21,6 @@ import { Publisher } from "./publisher.ts";
 /** Flags of a publish that needs no answer. */
 const SERVED_FLAGS = FLAG_BINARY_PUBLISH_BATCH | FLAG_BINARY_PUBLISH_KEYED;
 
-/** Serves one stream that a client opened in one direction. */
 export class PublishOnlySession {
   readonly #context: BrokerContext;
   readonly #connection: ClientConnection;

@@ -1,5 +1,5 @@
-// One publish on its way through the pipeline, as its stream knows it, and what its client is told
-// when it was not written. One object per publish: it is the job, and later the answer.
+// One publish in the pipeline, and the refusals for its outcomes. To save an allocation, one object
+// is first the pipeline's job and then the answer.
 
 import type { PublishAckOwner } from "@felix/wire";
 import type {
@@ -17,13 +17,13 @@ import type { Answer } from "./publish_answer.ts";
 import { REFUSAL, streamNotFound } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** Who is told about a request. */
+/** Receives a request's progress. */
 export interface RequestOwner {
   readonly client: { readonly tenant: string };
   readonly budget: ConnectionBudget;
   /** The pipeline's verdict; once per request. */
   settled(request: PublishRequest, outcome: PublishOutcome): void;
-  /** A request that had to wait has found room. */
+  /** A waiting request was admitted. */
   admitted(): void;
 }
 
@@ -78,7 +78,7 @@ export class PublishRequest implements PublishJob, Answer {
   }
 }
 
-/** Runs a publish that belongs to no client stream's turn. */
+/** Submits a publish outside a client stream's turn, and resolves with its outcome. */
 export function submitAlone(
   context: BrokerContext,
   job: Omit<PublishJob, "tenant" | "settle">,
@@ -91,14 +91,14 @@ export function submitAlone(
   return promise;
 }
 
-/** Why nobody can say what became of a publish. */
+/** Messages for publishes with an unknown outcome. */
 const UNKNOWN_BECAUSE = {
   unacknowledged: "timed out waiting for the publish; its outcome is unknown",
   quorum_timeout: "timed out waiting for a quorum of replicas",
   leadership_lost: "the shard's leader changed; the records may have been written",
 } as const;
 
-/** How an outcome that is no success is said. */
+/** The refusal for an unsuccessful outcome. */
 export function refusalOf(
   outcome: Exclude<PublishOutcome, { kind: "written" }>,
   request: Pick<PublishJob, "shard" | "condition">,

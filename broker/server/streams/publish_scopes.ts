@@ -1,6 +1,6 @@
-// Where a publish goes, remembered per stream of the client: names are decoded and grants checked
-// once per (tenant, namespace, stream), and a frame whose scope bytes equal the last one's costs a
-// comparison of bytes. A stream that is removed or appears later is noticed at the next publish.
+// Caches the targets of a client stream's publishes. Names are decoded and permissions checked once
+// per (tenant, namespace, stream); a frame with the same scope as the previous one costs only a
+// byte comparison. Created and deleted streams are noticed at the next publish.
 
 import type { PublishFrame } from "@felix/wire";
 import { objectPath } from "../../auth/object_path.ts";

@@ -1,7 +1,6 @@
-// The publishes of one stream: decoded, checked, handed to the pipeline, and answered. Every acked
-// publish gets exactly one answer with its request id; with a granted window the answers leave in
-// the order the stream carried the publishes, unless the client takes them as they come
-// (spec/wire.md §8, spec/wire-next.md §6.1).
+// Handles the publishes of one stream: decodes and checks them, submits them to the pipeline, and
+// acks them. Every acked publish gets exactly one response with its request id, in the order that
+// `PublishOrder` sets (spec/wire.md §8, spec/wire-next.md §6.1).
 
 import {
   decodePublish,
@@ -41,15 +40,16 @@ import { PublishScopes } from "./publish_scopes.ts";
 import type { PublishScope } from "./publish_scopes.ts";
 
 /**
- * Bytes that may wait for a shard which its readers hold up. The stream is then read no
- * further: its publisher feels it, where else the broker stored seconds of records.
+ * The most bytes queued for a shard that slow subscribers are blocking. Beyond this the stream is
+ * not read, so the publisher feels the backpressure instead of the broker buffering seconds of
+ * records.
  */
 const HELD_UP_BYTES = 512 * 1024;
 
 /** A publish that waits for a quota checks this often whether its connection has closed. */
 const THROTTLE_CHECK_MS = 250;
 
-/** What became of a publish frame, for the stream that carried it: a refusal is left to say. */
+/** The result of handling a publish frame. The session sends a refusal itself. */
 export type PublishVerdict =
   | "taken"
   | "end"
@@ -70,19 +70,21 @@ export class Publisher {
   /** A publish waits for a quota, and its bytes are still in the read buffer. */
   #isThrottled = false;
   #unanswered = 0;
-  /** Bytes of publishes that may wait, handed to the pipeline and without an outcome. */
+  /** Bytes of unsettled publishes that apply backpressure. */
   #pendingBytes = 0;
-  /** `null` until another broker is to take something. */
+  /** Created by the first forwarded publish. */
   #forwards: PublishForwards | null = null;
   #lastShard: StreamShard | null = null;
   readonly #shardCount = new DeclaredShardCount();
   #waiting = false;
   #capacityWaiter: (() => void) | null = null;
   #answeredWaiters: (() => void)[] = [];
-  /** While a turn runs its end flushes; answers at other times ask for a flush. */
+  /**
+   * Whether the session is handling frames and will flush. Otherwise an answer schedules a flush.
+   */
   inTurn = false;
 
-  /** `outbox` is `null` on a stream that only the client writes: nothing is answered there. */
+  /** `outbox` is `null` on a unidirectional stream, which has no responses. */
   constructor(
     context: BrokerContext,
     client: ClientInfo,
@@ -106,7 +108,7 @@ export class Publisher {
     return this.#unanswered;
   }
 
-  /** Whether the stream must not be read on: too much of it waits already. */
+  /** Whether to stop reading the stream, because too much is pending. */
   get full(): boolean {
     const window = this.client.publishWindow || this.#context.settings.publishWindow || 256;
     return this.#waiting || this.#unanswered >= window || this.#heldUp ||
@@ -132,7 +134,7 @@ export class Publisher {
     }
   }
 
-  /** The client says by which width it routes; who stands alone takes every record anyway. */
+  /** Records the shard count that the client routes by. A standalone broker ignores it. */
   declareShardCount(message: PublishWidthMessage): void {
     if (this.#context.cluster !== null) this.#shardCount.declare(message);
   }
@@ -200,7 +202,7 @@ export class Publisher {
     return "taken";
   }
 
-  /** Its bytes, unless it is shed where others wait: what is shed must not hold up the stream. */
+  /** The bytes that count towards backpressure: 0 for a publish that would be shed instead. */
   #mayWait({ acked, batch }: PublishRequest): number {
     return acked || this.#context.settings.pubIngressWait ? bodyBytes(batch) : 0;
   }
@@ -224,7 +226,7 @@ export class Publisher {
     const body = "body" in publish ? publish.body : publish.records;
     const publisher = publisherOn(this.#context, shard, this.client.principal);
     const batch = { body, count, payloadBytes, blocks, publisher };
-    const refusal = this.#unfit(shard, batch, head.condition !== null);
+    const refusal = this.#refusalFor(shard, batch, head.condition !== null);
     if (refusal !== null) return this.#reject(head, refusal);
     const now = this.#context.nowMs();
     const request = new PublishRequest(this, head, shard, batch, now);
@@ -282,7 +284,7 @@ export class Publisher {
     }
   }
 
-  /** The shard that a publish goes to, or why it goes nowhere. */
+  /** The target shard of a publish, or the refusal. */
   #target(
     scope: PublishScope,
     key: Uint8Array | null,
@@ -300,13 +302,15 @@ export class Publisher {
     return acked && isRedirectedForShutdown(this.#context, this.client) ? REFUSAL.draining : shard;
   }
 
-  #unfit(shard: StreamShard, batch: RecordBatch, isIdempotent: boolean): Refusal | null {
+  #refusalFor(shard: StreamShard, batch: RecordBatch, isIdempotent: boolean): Refusal | null {
     if (isIdempotent && batch.count === 0) return REFUSAL.emptyBatch;
-    const isKept = !batch.blocks || writes(this.#context, "record_headers");
-    return isKept ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
+    const isStorable = !batch.blocks || writes(this.#context, "record_headers");
+    return isStorable ? batchRefusal(shard, batch) : notEnabled(this.#context, "record_headers");
   }
 
-  /** Has the shard's own broker take a publish; false: it is not for others, or cannot be sent. */
+  /**
+   * Forwards a publish to its shard's leader. Returns false if it is local or cannot be forwarded.
+   */
   #forward(request: PublishRequest): boolean {
     const { shard } = request;
     if (!this.#canForward(request)) return false;
@@ -344,7 +348,7 @@ export class Publisher {
     this.#order.expect(answer);
   }
 
-  /** A waiting publish found room (called by the pipeline). */
+  /** Called by the pipeline when a waiting publish is admitted. */
   admitted(): void {
     this.#waiting = false;
     this.#wakeReader();
@@ -373,7 +377,7 @@ export class Publisher {
 
   #refused(request: PublishRequest, outcome: Exclude<PublishOutcome, { kind: "written" }>): void {
     if (outcome.kind === "sequence_refused" && outcome.reason === "sequence_reused") {
-      // To a client that knows no such refusal it is a duplicate; nothing is written either way.
+      // A client that does not support this refusal gets a duplicate's ack. Nothing is written.
       if (!offers(this.client, FEATURE_SEQUENCE_REUSED)) {
         if (outcome.durable && this.#sendsOffsets) request.offset = outcome.offset;
         this.#context.metrics.publish.result("ok", 0);
@@ -390,7 +394,10 @@ export class Publisher {
     this.#tenant.publishedBytes += batch.payloadBytes;
   }
 
-  /** The client has its answer; one that turned out wrong is counted (spec/semantics.md §2.1). */
+  /**
+   * The publish was acked on enqueue, so a later failure can only be counted (spec/semantics.md
+   * §2.1).
+   */
   #afterEnqueueAck(outcome: PublishOutcome): void {
     if (outcome.kind !== "written") {
       const reason = outcome.kind === "refused" ? "not_found" : "internal";

@@ -1,6 +1,6 @@
-// Pages of a stream's records, positions by time and the state of commits (spec/wire.md §4.8,
-// §4.9). Rule: what is answered was the newest when it was asked for, whoever has come to lead the
-// shard since; a read changes nothing, so any refusal may be tried again.
+// Stream reads: pages of records, offsets by time, and committed state (spec/wire.md §4.8, §4.9).
+// Leadership is confirmed before responding, so a result is never stale. Reads have no effects, so
+// any refusal may be retried.
 
 import { FEATURE_HI_HEAD_TRIM } from "@felix/wire";
 import type {
@@ -16,10 +16,9 @@ import { offersHigh } from "../negotiation.ts";
 import type { ClientInfo } from "../negotiation.ts";
 import type { LogCall, Reply } from "../request_types.ts";
 
-/** A request for what a stream holds. */
 export type ReadRequest = StreamReadMessage | OffsetForTimeMessage | StateGetMessage;
 
-/** Payload bytes that its answer may have. */
+/** The most payload bytes in the response. */
 export function readBytes(request: ReadRequest): number {
   if (request.type === "state_get") return MAX_PAGE_BYTES;
   return request.type === "stream_read" ? maxBytesOf(request) : 0;
@@ -72,7 +71,7 @@ function maxBytesOf({ max_bytes }: StreamReadMessage): number {
   return max_bytes === 0n ? MAX_PAGE_BYTES : Math.min(Number(max_bytes), MAX_PAGE_BYTES);
 }
 
-/** The answer to who would begin outside what a shard holds. */
+/** The response to a start offset outside the shard's range. */
 export function cursorError(
   { kind, requested, available }: Exclude<PageResult, { kind: "page" }>,
   { log }: StreamShard,

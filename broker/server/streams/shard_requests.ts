@@ -1,6 +1,5 @@
-// Requests to the log of one shard beside subscriptions and groups (spec/wire.md §4.4, §4.9),
-// answered in the order in which they came. Rule: only the shard's leader serves them; who asks
-// another broker is sent there.
+// Serves requests to a shard's log, other than subscriptions and groups, responding in order
+// (spec/wire.md §4.4, §4.9). Only the leader serves them; other brokers redirect.
 
 import { encodeMessage } from "@felix/wire";
 import type { Message } from "@felix/wire";
@@ -22,7 +21,7 @@ import type { HandlerRow, LogRow, Reply } from "../request_types.ts";
 /** A request to the log of a shard. */
 export type ShardRequest = ReadRequest | WriteRequest;
 
-/** What an owed answer counts beside payloads. */
+/** Bytes charged for a pending response, in addition to payloads. */
 const ANSWER_BYTES = 256;
 
 /** Serves one client stream. */
@@ -47,13 +46,13 @@ export class ShardRequests {
     this.#answers = answers;
   }
 
-  /** Serves one request. Answers whether the stream goes on. */
+  /** Serves one request. Returns whether the stream stays open. */
   serve(request: ShardRequest, row: LogRow<Message> | HandlerRow<Message>): boolean {
     const reply = this.#start(request, row);
     const isTrim = request.type === "trim_before";
     const isForbidden = "code" in reply && reply.code === "forbidden";
     if (isForbidden && (!isTrim || reply === REFUSAL.tenantMismatch)) {
-      this.#answers.say(errorMessage(reply, this.#client.readsCodes));
+      this.#answers.respond(errorMessage(reply, this.#client.readsCodes));
       return false;
     }
     const refused = (refusal: Refusal) => this.#refuse(request, refusal);

@@ -1,6 +1,6 @@
-// Opening a subscription: the subscriber is registered first, so that nothing published from then
-// on is missed; then the event stream with its hello, then the answer, then backlog and live
-// events, in that order and no other (spec/wire.md §1.5, spec/semantics.md §4.5).
+// Opens a subscription. The order matters: register the subscriber so that no publish is missed,
+// open the event stream and write its hello, send the response, then deliver the backlog and live
+// events (spec/wire.md §1.5, spec/semantics.md §4.5).
 
 import {
   encodeMessage,
@@ -29,7 +29,7 @@ import { cursorError } from "./read_requests.ts";
 import { REFUSAL } from "../refusal.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** Serves a request that nothing comes behind on its stream. */
+/** Serves the final request of a stream. */
 export type Serve<Request> = (
   context: BrokerContext,
   connection: ClientConnection,
@@ -127,7 +127,7 @@ function shardFor(
   return contentFor(client, shard, request).offsets ? shard : REFUSAL.endWithoutOffsets;
 }
 
-/** What the client of a subscription reads beside the events; most of it only logs tell. */
+/** The optional fields that the client supports. Most need a durable stream. */
 function contentFor(
   client: ClientInfo,
   { log }: StreamShard,
@@ -141,7 +141,7 @@ function contentFor(
     times: reads(FLAG_EVENT_BATCH_TIMESTAMPS),
     publishers: (client.flags & FLAG_EVENT_BATCH_PUBLISHER) !== 0,
     headers: client.readsHeaders,
-    // Who waits for an end has to know that it did not get there.
+    // A subscriber with an end offset must learn if it stops short of it.
     lagged: offsets && (end !== undefined || offers(client, FEATURE_SUBSCRIPTION_LAGGED)),
   };
 }
@@ -156,7 +156,10 @@ function refuse(
   encodeRedirect(refusal, client, outbox.writer);
 }
 
-/** Why a subscription ends whose shard is gone from here, and where it goes on. */
+/**
+ * The final message of a subscription whose shard left this broker: the reason, and where to
+ * resume.
+ */
 function lastMessage(
   { cluster }: BrokerContext,
   client: ClientInfo,

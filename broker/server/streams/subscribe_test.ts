@@ -1,5 +1,5 @@
-// What stays in memory of a subscription that waits: its event stream, and nothing of the stream
-// that asked for it. Thousands of them may wait on one broker.
+// An idle subscription retains its event stream, but not its request stream. A broker may have
+// thousands of them.
 
 import { assert } from "@std/assert";
 import { setFlagsFromString } from "node:v8";
@@ -46,7 +46,7 @@ function sendStream(): SendStream {
   return { write: () => Promise.resolve(), finish: () => Promise.resolve(), reset: () => {} };
 }
 
-/** Serves one request and answers its stream, held no more, and what goes on feeding the client. */
+/** Serves one request. Returns a weak reference to its stream, and the feed that outlives it. */
 async function serve(
   request: (connection: ClientConnection, outbox: Outbox) => Promise<void>,
 ): Promise<{ stream: WeakRef<SendStream>; subscriptions: Map<bigint, Feed> }> {

@@ -1,11 +1,11 @@
-// What an operator is told of the subscriptions of connections (spec/wire.md §4.11). Rule: it is
-// put together when somebody asks; delivery keeps nothing up to date for it.
+// Describes subscriptions for operators (spec/wire.md §4.11). It is computed on request, so
+// delivery pays nothing for it.
 
 import type { SubscriptionInfo } from "@felix/wire";
 import type { ClientConnection } from "../connection.ts";
 import { EventStream } from "./event_stream.ts";
 
-/** Every subscription to a stream, in no order; watches of caches are none. */
+/** Every stream subscription, in no particular order. Cache watches are excluded. */
 export function* subscriptionsOf(
   connections: Iterable<ClientConnection>,
   nowMs: number,

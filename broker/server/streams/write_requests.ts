@@ -1,6 +1,6 @@
-// Writes that depend on where a shard ends: conditional publishes, commits and trims (spec/wire.md
-// §4.4, §4.8, §4.9). Rule: they travel on a stream of their own, outside order and window of
-// other publishes, and go to no other broker.
+// Writes that depend on a shard's end offset: conditional publishes, commits and trims
+// (spec/wire.md §4.4, §4.8, §4.9). They bypass the order and window of other publishes, and are
+// never forwarded.
 
 import { encodeCommitBody, encodeTrimBody } from "@felix/storage";
 import type { CommitMessage, Message, PublishIfMessage, TrimBeforeMessage } from "@felix/wire";
@@ -22,7 +22,7 @@ const MAX_TRIM_HEADER_BYTES = 64 * 1024;
 /** A request for such a write. */
 export type WriteRequest = PublishIfMessage | CommitMessage | TrimBeforeMessage;
 
-/** Bytes that it holds. */
+/** The payload bytes of a request. */
 export function writeBytes(request: WriteRequest): number {
   if (request.type === "trim_before") return request.headers?.length ?? 0;
   if (request.type === "publish_if") {
@@ -71,7 +71,7 @@ export async function answerWrite(request: WriteRequest, call: LogCall): Reply {
   return { type, request_id: request.request_id, offset: BigInt(outcome.offset) };
 }
 
-/** What a request asks the log to hold, or why it cannot be asked. */
+/** The records and condition of a request, or the refusal if it is invalid. */
 function writeOf(
   context: BrokerContext,
   request: WriteRequest,
@@ -98,7 +98,7 @@ function writeOf(
   if (writeBytes(request) > MAX_TRIM_HEADER_BYTES) {
     return { code: "limit_exceeded", message: "the headers of a trim are larger than 64 KiB" };
   }
-  // No shard ends further out, so such a trim is refused for its offset.
+  // No shard reaches this offset, so a larger trim fails its offset check.
   const before = Math.min(Number(request.before), Number.MAX_SAFE_INTEGER);
   const payloads = [encodeTrimBody({ before, headers: request.headers ?? null })];
   return { payloads, condition: { kind: "trim", expected, before } };
@@ -131,7 +131,7 @@ async function notWritten(
 ): Promise<Message | Refusal> {
   const refusal = refusalOf(outcome, { shard }, context);
   if (outcome.kind !== "offset_refused") return refusal;
-  // Where the shard ends is for its leader to say.
+  // Only a confirmed leader may report the shard's end offset.
   const { refused, message } = refusal;
   const answer = { type: "publish_refused", request_id, reason: refused!, message } as const;
   return await confirmed(shard, Promise.resolve(answer));

@@ -215,7 +215,7 @@ export class Group {
     }
     this.#waiting.changed();
     return released === "spent"
-      ? this.#operate(() => this.#setAside(state, [offset], report.reason))
+      ? this.#operate(() => this.#writeDeadLetters(state, [offset], report.reason))
       : state.commitWithLetter(offset);
   }
 
@@ -279,7 +279,7 @@ export class Group {
     const claim = tracker.held.get(offset);
     tracker.bury(offset);
     if (claim?.state !== "buried") state.failed(offset, tracker.attemptsOf(offset), claim, detail);
-    await this.#operate(() => this.#setAside(state, [offset], reason));
+    await this.#operate(() => this.#writeDeadLetters(state, [offset], reason));
   }
 
   /** The offsets of the dead letters, ascending. */
@@ -586,7 +586,7 @@ export class Group {
       if (claimed.capped) counters.capped++;
       const spent = policy.spend(claimed.claims.length);
       try {
-        if (claimed.exhausted.length > 0) await this.#setAside(state, claimed.exhausted);
+        if (claimed.exhausted.length > 0) await this.#writeDeadLetters(state, claimed.exhausted);
         const committed = state.commit();
         const records = await this.#read(state, claimed);
         if (spent !== null) spent.count -= claimed.claims.length - records.length;
@@ -673,11 +673,11 @@ export class Group {
     const spent = state?.tracker.takeSpent() ?? [];
     if (spent.length === 0) return;
     // If the write fails, the records are owed again; the next poll retries and reports the error.
-    this.#operate(() => this.#setAside(state!, spent)).catch(() => this.#waiting.changed());
+    this.#operate(() => this.#writeDeadLetters(state!, spent)).catch(() => this.#waiting.changed());
   }
 
   /** Writes buried records down as dead letters, then finishes them. */
-  async #setAside(
+  async #writeDeadLetters(
     state: GroupProgress,
     offsets: readonly number[],
     reason?: string,

@@ -183,7 +183,7 @@ export class GroupTracker {
 
   /** Whether a poll might get something. */
   hasWork(tail: number): boolean {
-    if (this.#room <= 0) return false;
+    if (this.#freeSlots <= 0) return false;
     if (this.#lost.next !== undefined) return true;
     if (this.#lanes === null) {
       return !this.#owed.empty || (this.#highWater < tail && this.#takesNew);
@@ -268,7 +268,7 @@ export class GroupTracker {
     this.#lost.add(offset);
   }
 
-  get #room(): number {
+  get #freeSlots(): number {
     return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.inFlight + this.#delayed;
   }
 
@@ -362,7 +362,8 @@ export class GroupTracker {
       give(offset, attempts);
     }
     // Records that are being dead-lettered do not count against the limit.
-    const hasCapacity = (): boolean => claims.length < max && this.#room + exhausted.length > 0;
+    const hasCapacity = (): boolean =>
+      claims.length < max && this.#freeSlots + exhausted.length > 0;
     while (hasCapacity()) {
       const lost = this.#lost.next;
       const offset = lost ?? this.#next(tail);
@@ -528,7 +529,7 @@ export class GroupTracker {
     token = 0,
   ): "owed" | "stale" | "spent" {
     const held = this.#held.get(offset);
-    const isCurrent = stands(held, attempts, token, nowMs) || wasLostBy(held, token) ||
+    const isCurrent = isCurrentClaim(held, attempts, token, nowMs) || wasLostBy(held, token) ||
       this.#isInherited(offset, attempts);
     if (attempts !== 0 && !isCurrent) return "stale";
     if (held?.state === "buried") return "owed";
@@ -557,7 +558,7 @@ export class GroupTracker {
   /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
   extend(offset: number, attempts: number, extendMs: number, nowMs: number, token = 0): boolean {
     const held = this.#held.get(offset);
-    if (!stands(held, attempts, token, nowMs)) return false;
+    if (!isCurrentClaim(held, attempts, token, nowMs)) return false;
     held!.untilMs = nowMs + extendMs;
     this.#lapsesAt(offset, held!);
     return true;
@@ -695,7 +696,12 @@ function isClaim(held: Held, attempts: number, token: number): boolean {
 }
 
 /** Whether a delivery holds a record now. A worker's does until another may have got the record. */
-function stands(held: Held | undefined, attempts: number, token: number, nowMs: number): boolean {
+function isCurrentClaim(
+  held: Held | undefined,
+  attempts: number,
+  token: number,
+  nowMs: number,
+): boolean {
   if (held === undefined || !isClaim(held, attempts, token)) return false;
   return token !== 0 || held.untilMs > nowMs;
 }

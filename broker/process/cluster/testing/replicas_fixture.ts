@@ -7,8 +7,8 @@ import type { CatalogShard, ListedCatalog } from "../../../catalog/catalog.ts";
 import { load } from "../../../config/testing/config_fixture.ts";
 import { ClusterMap } from "../../../cluster/metadata/cluster_map.ts";
 import type {
-  CacheOfControlPlane,
-  ListedByControlPlane,
+  ControlPlaneCache,
+  ControlPlaneStream,
 } from "../../../cluster/metadata/cluster_map.ts";
 import { assignmentOf, QUORUM_STREAM } from "../../../cluster/testing/cluster_fixture.ts";
 import { makeParts } from "../../assemble.ts";
@@ -28,7 +28,7 @@ export const SHARD = {
 /** The shard of the cache. */
 export const CACHE_SHARD = { ...SHARD, kind: "cache", name: "prices" } as const;
 /** The cache, whose copies are counted. */
-export const QUORUM_CACHE: CacheOfControlPlane = {
+export const QUORUM_CACHE: ControlPlaneCache = {
   tenant_id: "t1",
   namespace: "ns",
   cache: "prices",
@@ -55,7 +55,7 @@ export interface Broker {
 /** Brokers that hear of everything when the test says so. */
 export class Brokers {
   /** What there is beside the stream. */
-  caches: readonly CacheOfControlPlane[] = [];
+  caches: readonly ControlPlaneCache[] = [];
   /** Nobody hears anybody. */
   isSilent = false;
   /** Whether what a leader asks of `node` about a log is lost. */
@@ -96,7 +96,7 @@ export class Brokers {
   /** What the control plane says, on its way through a broker as `ClusterMember` takes it. */
   async tell(
     assigned: Assigned,
-    streams: readonly ListedByControlPlane[] = [QUORUM_STREAM],
+    streams: readonly ControlPlaneStream[] = [QUORUM_STREAM],
   ): Promise<void> {
     const stores = Object.fromEntries(NODES.map((node) => [node, `disk of ${node}`]));
     for (const { map, catalog, copies } of this.#all.values()) {
