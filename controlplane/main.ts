@@ -10,9 +10,10 @@ import {
   ProcessRequests,
   resolveSettings,
   settingsIn,
+  Supervisor,
 } from "@felix/service";
 import { resolve } from "@std/path";
-import { LocalProcesses } from "./local/local_group.ts";
+import { runMembers } from "./local/local_group.ts";
 import { holdState, openLocalGroup, variablesOf } from "./local/local_members.ts";
 import { parseCommand, USAGE } from "./local/local_arguments.ts";
 import type { Command } from "./local/local_arguments.ts";
@@ -92,25 +93,24 @@ async function runGroup({ state, members }: Local): Promise<number> {
   const directory = resolve(state);
   const group = openLocalGroup(directory, members);
   holdState(directory);
-  const processes = new LocalProcesses({
-    group,
-    directory,
-    err,
-    changed: () => access?.refresh(),
-  });
-  let access: OperatorAccess | null = null;
-  access = new OperatorAccess({
+  const pids = new Map<number, number>();
+  const access = new OperatorAccess({
     group,
     scheme: "http",
     directory,
-    pids: processes.pids,
+    pids,
     reached: greet,
     err,
   });
   const told = resolveSettings(settingsIn(PROCESS_SETTINGS), { read });
   const requests = new ProcessRequests(told.boolean("FELIX_STOP_WITH_STDIN"));
-  requests.handle({ stop: () => processes.stop(), reload: () => processes.reload() });
-  const code = await processes.run();
+  const supervisor = new Supervisor();
+  requests.handle(supervisor.actions);
+  const started = (id: number, pid: number): void => {
+    pids.set(id, pid);
+    access.refresh();
+  };
+  const code = await runMembers(supervisor, { group, directory, started, err });
   requests.close();
   access.close();
   return code;

@@ -16,8 +16,9 @@ export * from "./metrics/histogram.ts";
 export { MetricsPage } from "./metrics/metrics_page.ts";
 export { EXIT } from "./process/exit.ts";
 export { exitOnInternalErrors } from "./process/internal_errors.ts";
-export { ProcessRequests } from "./process/process_requests.ts";
+export { onSignals, ProcessRequests } from "./process/process_requests.ts";
 export type { RequestActions } from "./process/process_requests.ts";
+export { Child, Supervisor } from "./process/supervisor.ts";
 export { boundedText } from "./rights/bounded_text.ts";
 export {
   ALL_BROKER_ACTIONS,

@@ -3,16 +3,16 @@
 // stream that every broker has a copy of.
 
 import { serveLocalConsole } from "@felix/console";
+import { onSignals, Supervisor } from "@felix/service";
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "@std/path";
 import { brokerArguments, configDirectories, webSettings } from "./child.ts";
-import { keepBroker } from "./cluster_broker.ts";
+import { ClusterFailed, keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 import { createCatalog } from "./cluster_catalog.ts";
 import { certifyBrokers } from "./cluster_certificates.ts";
 import { removeIfThere, replaceFile } from "../process/files.ts";
 import { programArguments } from "../process/program.ts";
-import { ClusterFailed, ClusterProcesses } from "./cluster_processes.ts";
 import type { DevOptions } from "./dev_arguments.ts";
 import { felixCommand, nextLinkLine } from "./greeting.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
@@ -34,8 +34,8 @@ export interface ClusterOutput {
 
 /** Runs until it is told to stop; resolves with the exit code. @throws {ClusterFailed} */
 export async function runCluster(options: DevOptions, output: ClusterOutput): Promise<number> {
-  const processes = new ClusterProcesses();
-  const ignore = processes.stopOnSignals();
+  const processes = new Supervisor();
+  const ignore = onSignals({ SIGINT: () => processes.stop(), SIGTERM: () => processes.stop() });
   const devFile = join(options.state, "dev.json");
   // One of an earlier run that was cut off names processes that are gone.
   removeIfThere(devFile);
@@ -43,7 +43,7 @@ export async function runCluster(options: DevOptions, output: ClusterOutput): Pr
     await startCluster(options, output, devFile, processes);
     return await processes.ended;
   } catch (error) {
-    if (!processes.isStopping) throw error;
+    if (!processes.stopping.aborted) throw error;
     const code = await processes.ended;
     if (code !== 0) output.err(`dev: ${error instanceof Error ? error.message : error}\n`);
     return code;
@@ -60,7 +60,7 @@ async function startCluster(
   options: DevOptions,
   { out, err }: ClusterOutput,
   devFile: string,
-  processes: ClusterProcesses,
+  processes: Supervisor,
 ): Promise<void> {
   const planes = await startControlPlanes(options.state, processes);
   const { caFile, plans } = await planBrokers(options, planes);
@@ -116,7 +116,7 @@ async function startCluster(
 /** In the place where `felix` looks for them. @throws {ClusterFailed} they have ended */
 async function startControlPlanes(
   directory: string,
-  processes: ClusterProcesses,
+  processes: Supervisor,
 ): Promise<ControlPlaneFile> {
   const state = join(directory, "controlplane");
   const file = join(state, "controlplane.json");

@@ -1,13 +1,18 @@
 // One broker of a development cluster. Rules: one that dies is started again, on the ports that it
 // had; one that has never served ends the whole launch with its exit code.
 
+import type { Child, Supervisor } from "@felix/service";
 import { removeIfThere } from "../process/files.ts";
-import { ClusterFailed } from "./cluster_processes.ts";
-import type { ClusterProcess, ClusterProcesses } from "./cluster_processes.ts";
 import type { RunningBrokerInfo } from "./greeting.ts";
 
 /** How long a broker stays away: long enough to see what the others do without it. */
 const AWAY_MS = 10_000;
+
+/** A part of the cluster exited before it was ready, or refused a request. */
+export class ClusterFailed extends Error {
+  override readonly name = "ClusterFailed";
+  readonly code = "cluster_failed";
+}
 
 /** How a broker is started. */
 export interface BrokerPlan {
@@ -48,7 +53,7 @@ export interface BrokerWatch {
  */
 export async function keepBroker(
   plan: BrokerPlan,
-  processes: ClusterProcesses,
+  processes: Supervisor,
   watch: BrokerWatch,
 ): Promise<RunningBroker> {
   const child = startBroker(plan, processes);
@@ -64,26 +69,26 @@ export async function keepBroker(
 
 async function restartBroker(
   plan: BrokerPlan,
-  first: ClusterProcess,
-  processes: ClusterProcesses,
+  first: Child,
+  processes: Supervisor,
   { say, isBack, awayMs = AWAY_MS }: BrokerWatch,
 ): Promise<void> {
   for (let child = first;;) {
     const { code, signal } = await child.status;
-    if (processes.isStopping) return;
+    if (processes.stopping.aborted) return;
     const how = signal === null ? `exit code ${code}` : signal;
     say(`${plan.id} exited (${how}); restarting in ${awayMs / 1000} s`);
-    await processes.rest(awayMs);
-    if (processes.isStopping) return;
+    await processes.pause(awayMs);
+    if (processes.stopping.aborted) return;
     child = startBroker(plan, processes);
     const running = await servingBroker(plan, child);
-    if (running === null || processes.isStopping) continue;
+    if (running === null || processes.stopping.aborted) continue;
     say(`${plan.id} is back`);
     isBack(running);
   }
 }
 
-function startBroker({ args, env, file }: BrokerPlan, processes: ClusterProcesses): ClusterProcess {
+function startBroker({ args, env, file }: BrokerPlan, processes: Supervisor): Child {
   // One of an earlier life that was cut off names a process that is gone.
   removeIfThere(file);
   return processes.start(args, env);
@@ -92,12 +97,18 @@ function startBroker({ args, env, file }: BrokerPlan, processes: ClusterProcesse
 /** `null`: it has ended before it served. */
 async function servingBroker(
   { id, file }: BrokerPlan,
-  child: ClusterProcess,
+  child: Child,
 ): Promise<RunningBroker | null> {
   const said = await child.read<RunningBrokerInfo>(file);
   if (said === null) return null;
   const { broker: addr, metrics, webSocket } = said;
-  return { id, addr, ...(webSocket === undefined ? {} : { webSocket }), metrics, pid: child.pid };
+  return {
+    id,
+    addr,
+    ...(webSocket === undefined ? {} : { webSocket }),
+    metrics,
+    pid: child.process.pid,
+  };
 }
 
 /** Settings that keep a broker where it is. */

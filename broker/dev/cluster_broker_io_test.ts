@@ -2,10 +2,10 @@
 // when it dies.
 
 import { assertEquals, assertNotEquals, assertRejects } from "@std/assert";
+import { Supervisor } from "@felix/service";
 import { eventually } from "../process/testing/broker_process.ts";
-import { keepBroker } from "./cluster_broker.ts";
+import { ClusterFailed, keepBroker } from "./cluster_broker.ts";
 import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
-import { ClusterFailed, ClusterProcesses } from "./cluster_processes.ts";
 
 const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
@@ -26,7 +26,7 @@ function plan(id: string, code: string): BrokerPlan {
 const unwatched = { say: () => {}, isBack: () => {} };
 
 Deno.test("a broker that dies is back where it was, and the others go on", async () => {
-  const processes = new ClusterProcesses();
+  const processes = new Supervisor();
   const said: string[] = [];
   const back: RunningBroker[] = [];
   const watch = {
@@ -49,7 +49,7 @@ Deno.test("a broker that dies is back where it was, and the others go on", async
 });
 
 Deno.test("nothing is started again once all are to stop", async () => {
-  const processes = new ClusterProcesses();
+  const processes = new Supervisor();
   const said: string[] = [];
   const watch = { ...unwatched, say: (line: string) => void said.push(line) };
   const { pid } = await keepBroker(plan("b1", SERVES), processes, watch);
@@ -61,7 +61,7 @@ Deno.test("nothing is started again once all are to stop", async () => {
 });
 
 Deno.test("a broker that never serves ends the launch with its code", async () => {
-  const processes = new ClusterProcesses();
+  const processes = new Supervisor();
   const other = plan("b2", "for await (const _ of Deno.stdin.readable);");
   const all = [plan("b1", "Deno.exit(7)"), other];
   const starts = all.map((each) => keepBroker(each, processes, unwatched));

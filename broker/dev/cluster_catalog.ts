@@ -1,6 +1,6 @@
 // The streams and caches of a development cluster, made through its control plane.
 
-import { ClusterFailed } from "./cluster_processes.ts";
+import { ClusterFailed } from "./cluster_broker.ts";
 import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
 
 const POLL_MS = 50;

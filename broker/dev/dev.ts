@@ -2,8 +2,9 @@
 // the state directory, runs the production entry as a child process with narrow permissions, says
 // how to reach it, passes signals on and exits as it does. The child ends when this process ends.
 
-import { ConfigError, lineWriter, unknownVariables } from "@felix/service";
+import { Child, ConfigError, lineWriter, onSignals, unknownVariables } from "@felix/service";
 import { join, resolve } from "@std/path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { CatalogError } from "../catalog/catalog_file.ts";
 import { serveAdmin } from "./admin_server.ts";
 import { previousAlpnPort, rememberAlpnPort } from "./alpn_port.ts";
@@ -98,36 +99,30 @@ async function runChild(
   catalog: DevCatalog,
   consoleLink: string,
 ): Promise<number> {
-  const child = new Deno.Command(Deno.execPath(), {
-    args: [...plan.args],
-    env: { ...plan.env },
-    clearEnv: true,
-    // Held open for as long as this process lives: the child stops when it closes.
-    stdin: "piped",
-    stdout: "inherit",
-    stderr: "inherit",
-  }).spawn();
-  const ignore = forwardSignals(child, () => void catalog.inTurn(() => refreshCatalog(catalog)));
-  if (/^(1|true|yes)$/i.test(Deno.env.get("FELIX_STOP_WITH_STDIN") ?? "")) {
-    Deno.stdin.readable.pipeTo(child.stdin).catch(() => {});
-  }
-  let exited = false;
-  const status = child.status.then((result) => {
-    exited = true;
-    return result;
+  const child = new Child(plan.args, plan.env, { clearEnv: true });
+  const ignore = onSignals({
+    SIGINT: () => child.signal("SIGINT"),
+    SIGTERM: () => child.signal("SIGTERM"),
+    SIGHUP: () => void catalog.inTurn(() => refreshCatalog(catalog)),
   });
-  const started = serving(state, child.pid, () => exited);
+  if (/^(1|true|yes)$/i.test(Deno.env.get("FELIX_STOP_WITH_STDIN") ?? "")) {
+    Deno.stdin.readable.pipeTo(child.process.stdin).catch(() => {});
+  }
+  const started = child.read<RunningBrokerInfo>(
+    state.devFile,
+    ({ pid }) => pid === child.process.pid,
+  );
   catalog.reloadBroker = async () => {
     await started;
     // The broker rewrites its file once it has applied the catalog.
     const before = fileVersion(state.devFile);
-    send(child, "SIGHUP");
-    while (!exited && fileVersion(state.devFile) === before) await pause();
+    child.signal("SIGHUP");
+    while (!child.hasExited && fileVersion(state.devFile) === before) await sleep(POLL_MS);
   };
   const running = await started;
   if (running?.alpnBroker !== undefined) rememberAlpnPort(state.directory, running.alpnBroker);
   if (running !== null) stdout(greeting(running, state, consoleLink, felixCommand()));
-  const { code } = await status;
+  const { code } = await child.status;
   ignore();
   if (running === null && code === 1) {
     const hint = "--port 0 and --metrics-port 0 take free ports";
@@ -175,46 +170,6 @@ async function refreshCatalog(catalog: DevCatalog): Promise<void> {
     stderr(`dev: ${error.message}\n`);
   }
   await catalog.reloadBroker();
-}
-
-/** What the broker says of itself once it serves; `null` when it ended before that. */
-async function serving(
-  state: DevelopmentState,
-  pid: number,
-  exited: () => boolean,
-): Promise<RunningBrokerInfo | null> {
-  while (!exited()) {
-    try {
-      const info = JSON.parse(await Deno.readTextFile(state.devFile));
-      if (info.pid === pid) return info;
-    } catch {
-      // Not there yet.
-    }
-    await pause();
-  }
-  return null;
-}
-
-function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, POLL_MS));
-}
-
-function send(child: Deno.ChildProcess, signal: Deno.Signal): void {
-  try {
-    child.kill(signal);
-  } catch {
-    // It has ended.
-  }
-}
-
-function forwardSignals(child: Deno.ChildProcess, refresh: () => void): () => void {
-  const handlers: [Deno.Signal, () => void][] = [
-    ["SIGINT", () => send(child, "SIGINT")],
-    ["SIGTERM", () => send(child, "SIGTERM")],
-    ["SIGHUP", refresh],
-  ];
-  for (const [signal, handler] of handlers) Deno.addSignalListener(signal, handler);
-  return () => handlers.forEach(([signal, handler]) => Deno.removeSignalListener(signal, handler));
 }
 
 if (import.meta.main) {

@@ -3,7 +3,7 @@
 // either ends by itself the other is stopped, and restarting is left to the service manager.
 
 import { BUILD_PERMISSIONS } from "@felix/console";
-import { EXIT, ProcessRequests } from "@felix/service";
+import { EXIT, ProcessRequests, Supervisor } from "@felix/service";
 import { rmSync } from "node:fs";
 import { get } from "node:http";
 import { join } from "@std/path";
@@ -18,81 +18,38 @@ const POLL_MS = 100;
 const REMIND_MS = 10_000;
 const PERMISSIONS = ["net", "read", "write", "env"].map((name) => `--allow-${name}`);
 
-class Child {
-  /** Resolves to the exit code. */
-  readonly ended: Promise<number>;
-  readonly #process: Deno.ChildProcess;
-
-  constructor(program: "broker" | "controlplane", env: Readonly<Record<string, string>>) {
-    const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS];
-    if (program === "controlplane") flags.push(...BUILD_PERMISSIONS);
-    else flags.push("--allow-sys=statfs");
-    this.#process = new Deno.Command(Deno.execPath(), {
-      args: ["run", ...flags, ...programArguments(program)],
-      env: { ...env, FELIX_STOP_WITH_STDIN: "true" },
-      // A Ctrl-C must not reach both at once. They stop when this pipe closes.
-      detached: true,
-      stdin: "piped",
-      stdout: "inherit",
-      stderr: "inherit",
-    }).spawn();
-    // SIGTERM kills a process that has not installed its handlers yet, which is no failure.
-    this.ended = this.#process.status.then(({ code, signal }) => signal === "SIGTERM" ? 0 : code);
-  }
-
-  get pid(): number {
-    return this.#process.pid;
-  }
-
-  signal(signal: Deno.Signal): void {
-    try {
-      this.#process.kill(signal);
-    } catch {
-      // It has ended.
-    }
-  }
-}
-
-/** Runs until it is told to stop or a child ends; resolves to the exit code. */
+/** Runs until a stop request or the exit of a child; resolves to the exit code. */
 export async function supervise(
   machine: Machine,
   env: Readonly<Record<string, string>>,
   say: (line: string) => void,
 ): Promise<number> {
   const requests = new ProcessRequests(/^(1|true|yes)$/i.test(env["FELIX_STOP_WITH_STDIN"] ?? ""));
-  const stopping = new AbortController();
-  const stopped = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
-  /** In the order in which they stop. */
-  const children: Child[] = [];
-  let code = 0;
+  const supervisor = new Supervisor(true);
+  const { stopping } = supervisor;
   const start = (program: "broker" | "controlplane", variables: Record<string, string>) => {
-    const child = new Child(program, variables);
-    children.unshift(child);
-    say(`started the ${program}, pid ${child.pid}`);
-    void child.ended.then((ended) => {
-      if (!stopping.signal.aborted) say(`the ${program} exited with code ${ended}; see its log`);
-      code ||= stopping.signal.aborted ? ended : ended || 1;
-      stopping.abort();
+    const own = program === "controlplane" ? BUILD_PERMISSIONS : ["--allow-sys=statfs"];
+    const flags = ["--quiet", "--no-prompt", "--unstable-net", ...PERMISSIONS, ...own];
+    const child = supervisor.start(["run", ...flags, ...programArguments(program)], variables);
+    say(`started the ${program}, pid ${child.process.pid}`);
+    void child.status.then(({ code }) => {
+      if (!stopping.aborted) say(`the ${program} exited with code ${code}; see its log`);
+      supervisor.stop(code || 1);
     });
   };
   const member = memberVariables(machine, env);
-  requests.handle({
-    // A repeated request hurries the child that is draining.
-    stop: () => stopping.signal.aborted ? children[0]?.signal("SIGTERM") : stopping.abort(),
-    reload: () => children.forEach((child) => child.signal("SIGHUP")),
-  });
+  requests.handle(supervisor.actions);
   const stopIfRemoved = async (): Promise<void> => {
-    const reason = await whyRemoved(machine, stopping.signal);
-    if (reason === null || stopping.signal.aborted) return;
+    if (stopping.aborted) return;
+    const reason = await whyRemoved(machine, stopping);
+    if (reason === null || stopping.aborted) return;
     say(reason);
-    code = EXIT.configuration;
-    stopping.abort();
+    supervisor.stop(EXIT.configuration);
   };
   await stopIfRemoved();
   const removalCheck = setInterval(stopIfRemoved, REMOVAL_CHECK_MS);
-  if (!stopping.signal.aborted) start("controlplane", member);
-  const ready = (bind: string, waiting: string) =>
-    untilReady(bind, stopping.signal, () => say(waiting));
+  if (!stopping.aborted) start("controlplane", member);
+  const ready = (bind: string, waiting: string) => untilReady(bind, stopping, () => say(waiting));
   const others = machine.cluster.machines.map(({ host }) => host)
     .filter((host) => host !== ownHost(machine.cluster)).join(", ");
   // Later starts do not wait: a broker serves what it knows without a control plane.
@@ -102,7 +59,7 @@ export async function supervise(
     }: a first start needs every server`;
     if (await ready(member["FELIX_CONTROLPLANE_METRICS_BIND"]!, waiting)) endFounding(machine, say);
   }
-  if (!stopping.signal.aborted) {
+  if (!stopping.aborted) {
     const broker = brokerVariables(machine, env);
     start("broker", broker);
     const waiting = `not ready yet; \`felix cluster status\` says why`;
@@ -110,12 +67,8 @@ export async function supervise(
       say(`${broker["FELIX_NODE_ID"]} serves clients at ${broker["FELIX_CLIENT_ADVERTISE_ADDR"]}`);
     }
   }
-  await stopped;
+  const code = await supervisor.ended;
   clearInterval(removalCheck);
-  for (; children.length > 0; children.shift()) {
-    children[0]!.signal("SIGTERM");
-    await children[0]!.ended;
-  }
   requests.close();
   say("stopped");
   return code;

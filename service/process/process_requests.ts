@@ -27,29 +27,36 @@ export function oncePerRequest(
   };
 }
 
+/** Installs signal handlers; returns a function that removes them. */
+export function onSignals(handlers: Partial<Record<Deno.Signal, () => void>>): () => void {
+  const entries = Object.entries(handlers) as [Deno.Signal, () => void][];
+  const installed = entries.filter(([signal, handler]) => {
+    try {
+      Deno.addSignalListener(signal, handler);
+      return true;
+    } catch {
+      // Not every system has every signal.
+      return false;
+    }
+  });
+  return () => installed.forEach(([signal, handler]) => Deno.removeSignalListener(signal, handler));
+}
+
 /** Requests to this process from its start on: what comes before it can be done is done then. */
 export class ProcessRequests {
   readonly #told = new AbortController();
-  readonly #handlers: (readonly [Deno.Signal, () => void])[];
+  /** Stops listening. */
+  readonly close: () => void;
   #cause: string | null = null;
   #actions: RequestActions | null = null;
 
   /** Listens at once. */
   constructor(stopWithStdin: boolean) {
     const stop = oncePerRequest((cause) => this.#stop(cause));
-    const handlers = [
-      ["SIGINT", () => stop("SIGINT")],
-      ["SIGTERM", () => stop("SIGTERM")],
-      ["SIGHUP", () => this.#actions?.reload()],
-    ] as const;
-    this.#handlers = handlers.filter(([signal, handler]) => {
-      try {
-        Deno.addSignalListener(signal, handler);
-        return true;
-      } catch {
-        // Not every system has every signal.
-        return false;
-      }
+    this.close = onSignals({
+      SIGINT: () => stop("SIGINT"),
+      SIGTERM: () => stop("SIGTERM"),
+      SIGHUP: () => this.#actions?.reload(),
     });
     if (stopWithStdin) void stdinEnded().then(() => stop("standard input ended"));
   }
@@ -63,11 +70,6 @@ export class ProcessRequests {
   handle(actions: RequestActions): void {
     this.#actions = actions;
     if (this.#cause !== null) actions.stop(this.#cause);
-  }
-
-  /** Stops listening. */
-  close(): void {
-    for (const [signal, handler] of this.#handlers) Deno.removeSignalListener(signal, handler);
   }
 
   #stop(cause: string): void {

@@ -1,0 +1,118 @@
+// Runs servers as child processes of a launcher; the launcher decides about restarts. Rule: no
+// child outlives its launcher. Each stops when its standard input closes, even after a SIGKILL.
+
+import { setTimeout as sleep } from "node:timers/promises";
+
+const POLL_MS = 20;
+/** Exit code of a process that SIGTERM killed before it had installed its handlers. */
+const SIGTERM_CODE = 143;
+
+type Variables = Readonly<Record<string, string>>;
+
+/** A server process that shares this process's standard output and error. */
+export class Child {
+  readonly process: Deno.ChildProcess;
+  /** Resolves when the process has exited. */
+  readonly status: Promise<Deno.CommandStatus>;
+  hasExited = false;
+
+  /** Starts `deno` with `args`. */
+  constructor(args: readonly string[], env: Variables, options: Deno.CommandOptions = {}) {
+    this.process = new Deno.Command(Deno.execPath(), {
+      ...options,
+      args: [...args],
+      env: { ...env, FELIX_STOP_WITH_STDIN: "true" },
+      stdin: "piped",
+    }).spawn();
+    this.status = this.process.status.then(async (status) => {
+      this.hasExited = true;
+      await this.process.stdin.close().catch(() => {});
+      return status;
+    });
+  }
+
+  /** Sends a signal, unless the process has exited. */
+  signal(signal: Deno.Signal): void {
+    try {
+      this.process.kill(signal);
+    } catch {
+      // It has exited.
+    }
+  }
+
+  /** Waits for the JSON file that the server writes once it is ready; `null` if it exits first. */
+  async read<Contents>(path: string, isCurrent = (_: Contents) => true): Promise<Contents | null> {
+    while (!this.hasExited) {
+      const contents = await Deno.readTextFile(path).then(JSON.parse).catch(() => null);
+      if (contents !== null && isCurrent(contents)) return contents;
+      await sleep(POLL_MS);
+    }
+    return null;
+  }
+}
+
+/** A child was to be started during shutdown. */
+class ShuttingDown extends Error {
+  override readonly name = "ShuttingDown";
+  readonly code = "shutting_down";
+}
+
+/** Children that stop together: all at once, or with `inOrder` one by one, the newest first. */
+export class Supervisor {
+  readonly #end = Promise.withResolvers<number>();
+  readonly #stop = new AbortController();
+  /** Resolves after `stop`, when all children have exited, to the first nonzero exit code. */
+  readonly ended = this.#end.promise;
+  /** Aborted by `stop`. */
+  readonly stopping = this.#stop.signal;
+  /** The running children, the newest first. */
+  #children: Child[] = [];
+  #code = 0;
+
+  constructor(readonly inOrder = false) {}
+
+  /** Starts `deno` with `args`. @throws {ShuttingDown} after `stop` */
+  start(args: readonly string[], env: Variables): Child {
+    if (this.stopping.aborted) throw new ShuttingDown("the launcher is shutting down");
+    // Detached, a child does not receive the terminal's Ctrl-C before its turn.
+    const child = new Child(args, env, { detached: this.inOrder });
+    this.#children.unshift(child);
+    void child.status.then(({ code }) => {
+      this.#children = this.#children.filter((other) => other !== child);
+      if (this.stopping.aborted && code !== SIGTERM_CODE) this.#code ||= code;
+    });
+    return child;
+  }
+
+  /** Stops the children, once. `code` is the exit code of the failure that caused it, if any. */
+  stop(code = 0): void {
+    if (this.stopping.aborted) return;
+    this.#code = code;
+    this.#stop.abort();
+    void this.#stopChildren();
+  }
+
+  async #stopChildren(): Promise<void> {
+    for (const child of this.#children) {
+      child.signal("SIGTERM");
+      if (this.inOrder) await child.status;
+    }
+    await Promise.all(this.#children.map(({ status }) => status));
+    this.#end.resolve(this.#code);
+  }
+
+  /** Actions for `ProcessRequests`. A repeated stop request hurries the children that drain. */
+  readonly actions = {
+    stop: (): void => {
+      if (!this.stopping.aborted) return this.stop();
+      const draining = this.inOrder ? this.#children.slice(0, 1) : this.#children;
+      for (const child of draining) child.signal("SIGTERM");
+    },
+    reload: (): void => this.#children.forEach((child) => child.signal("SIGHUP")),
+  };
+
+  /** Waits `ms`; resolves early, to false, on `stop`. */
+  pause(ms: number): Promise<boolean> {
+    return sleep(ms, true, { signal: this.stopping }).catch(() => false);
+  }
+}
