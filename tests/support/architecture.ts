@@ -3,7 +3,7 @@
 
 import { importCircles, resolveRelative } from "./import_circles.ts";
 import { isForTests, type RepositoryFile } from "./repository.ts";
-import { lineOf, moduleReferences, scanSource } from "./source_text.ts";
+import { moduleReferences } from "./source_text.ts";
 
 /** What one room may import besides its own files. */
 export interface RoomRule {
@@ -69,40 +69,12 @@ const PARTS = Object.keys(ROOM_RULES).filter((room) => room.includes("/"));
 /** What a test beside a file may use on top of its room. */
 const TEST_PACKAGES = ["@std/assert", "@std/path", "node:", "fast-check", "@moq/qmux"];
 
-/** What takes time, chance and I/O from outside, so that a simulation can drive it. */
-const PURE = [
-  "wire/",
-  "broker/core/",
-  "broker/replication/",
-  "broker/peers/protocol/",
-  "raft/core/",
-  "raft/machine/",
-  "raft/snapshot/",
-  "raft/replica",
-  "controlplane/state/",
-  "controlplane/placement/",
-];
-
 /** What test support may use behind doors, to do in its own process what entries do in theirs. */
 const ENTRY_PARTS = ["broker/dev/", "client/cli/", "raft/command/"];
 
 /** These assemble servers in one process, as their entry points do. */
 const SIMULATED_SERVERS =
   /^tests\/(simulation\/cluster\/(broker|control_plane)|support\/memory_broker)\.ts$/;
-
-const IMPURE = new RegExp(
-  [
-    /\bDeno\s*\./,
-    /\bfetch\s*\(/,
-    /\bset(?:Timeout|Interval|Immediate)\b/,
-    /\bDate\s*\.\s*now\b/,
-    /\bnew Date\b/,
-    /\bperformance\s*\./,
-    /\bMath\s*\.\s*random\b/,
-    /\bcrypto\s*\./,
-  ].map((pattern) => pattern.source).join("|"),
-  "g",
-);
 
 /** Doors by name, as `@felix/wire` or `@felix/broker/config`, from the rooms' `deno.json`. */
 export function declaredDoors(files: readonly RepositoryFile[]): Set<string> {
@@ -184,26 +156,21 @@ export function judgeReference(
   return judgePackage(from, specifier);
 }
 
-function impurities({ path, text }: RepositoryFile): string[] {
-  if (!PURE.some((start) => path.startsWith(start)) || isForTests(path)) return [];
-  return [...scanSource(text).code.matchAll(IMPURE)].map((match) =>
-    `${path}:${lineOf(text, match.index)}: ${roomOf(path)} uses ${match[0].replace(/\W+$/, "")}: ` +
-    "time, chance and I/O come in as arguments"
-  );
-}
-
 /** Checks every arrow between rooms and files; answers one sentence per fault. */
 export function checkArchitecture(files: readonly RepositoryFile[]): string[] {
   const doors = declaredDoors(files);
   const faults: string[] = [];
+  const imports = new Map<string, string[]>();
   for (const file of files) {
     if (!/\.tsx?$/.test(file.path)) continue;
-    for (const { specifier, line } of moduleReferences(file.text)) {
+    const local: string[] = [];
+    if (!isForTests(file.path)) imports.set(file.path, local);
+    for (const { specifier, line } of moduleReferences(file)) {
+      if (specifier.startsWith(".")) local.push(resolveRelative(file.path, specifier));
       const fault = judgeReference(file.path, specifier, doors);
       if (fault !== null) faults.push(`${file.path}:${line}: ${fault}`);
     }
-    faults.push(...impurities(file));
   }
-  faults.push(...importCircles(files));
+  faults.push(...importCircles(imports));
   return faults;
 }

@@ -112,12 +112,10 @@ Deno.test("a whole file is judged line by line, workers and dynamic imports incl
     'import { a } from "./a.ts";',
     'const b = await import("@felix/transport");',
     'new Worker(new URL("../broker/server/worker.ts", import.meta.url));',
-    "const now = Date.now(); // Date.now() in a comment is nobody's business",
   ].join("\n");
   assertEquals(checkArchitecture([...manifests, { path: "wire/x.ts", text }]), [
     "wire/x.ts:3: wire must not know transport",
     "wire/x.ts:4: deep import of broker/server/worker.ts; use the room's door",
-    "wire/x.ts:5: wire uses Date.now: time, chance and I/O come in as arguments",
   ]);
 });
 

@@ -1,10 +1,6 @@
 // Finds files that import each other in a circle, types included: none of them can be read, tested
 // or moved without all the others. Relative imports only; rooms have no circles by their plan.
 
-import { isForTests } from "./repository.ts";
-import type { RepositoryFile } from "./repository.ts";
-import { moduleReferences } from "./source_text.ts";
-
 /** Path of `specifier` as `from` means it. */
 export function resolveRelative(from: string, specifier: string): string {
   const parts = from.split("/").slice(0, -1);
@@ -15,14 +11,8 @@ export function resolveRelative(from: string, specifier: string): string {
   return parts.join("/");
 }
 
-/** Each group of files that reach each other, as one sentence. */
-export function importCircles(files: readonly RepositoryFile[]): string[] {
-  const imports = new Map(
-    files.filter(({ path }) => /\.tsx?$/.test(path) && !isForTests(path)).map(({ path, text }) => {
-      const local = moduleReferences(text).filter(({ specifier }) => specifier.startsWith("."));
-      return [path, local.map(({ specifier }) => resolveRelative(path, specifier))];
-    }),
-  );
+/** One sentence for each group of files that reach each other; `imports` maps paths to paths. */
+export function importCircles(imports: ReadonlyMap<string, readonly string[]>): string[] {
   return groupsOf(imports).map((group) => `import each other in a circle: ${group.join(", ")}`);
 }
 

@@ -1,6 +1,8 @@
 // What a door re-exports: follows `export … from` through a room's files and answers, per file,
 // which of its names are public. A pure function of the files.
 
+import { resolveRelative } from "./import_circles.ts";
+
 /** Public names of one file. */
 export interface PublicNames {
   /** Path of the file that declares them. */
@@ -10,15 +12,6 @@ export interface PublicNames {
 }
 
 const REEXPORT = /export +(?:type +)?(\*|\{[^}]*\}) +from +"(\.[^"]+)"/g;
-
-function join(from: string, specifier: string): string {
-  const parts = from.split("/").slice(0, -1);
-  for (const part of specifier.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== ".") parts.push(part);
-  }
-  return parts.join("/");
-}
 
 function namesIn(list: string): Set<string> {
   const names = list.replace(/[{}]/g, "").split(",").map((entry) =>
@@ -34,7 +27,7 @@ export function resolveReexports(door: string, files: ReadonlyMap<string, string
     found.push({ path, names: wanted });
     if (depth > 8) return;
     for (const [, list, specifier] of (files.get(path) ?? "").matchAll(REEXPORT)) {
-      const target = join(path, specifier!);
+      const target = resolveRelative(path, specifier!);
       if (list === "*") visit(target, wanted, depth + 1);
       else {
         const names = namesIn(list!);

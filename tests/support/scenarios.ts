@@ -3,7 +3,7 @@
 // `CA1-CA3` or `ID1 to ID6`; every other one is in the list of those not built, with a reason.
 
 import type { RepositoryFile } from "./repository.ts";
-import { scanSource } from "./source_text.ts";
+import { stringLiterals } from "./source_text.ts";
 
 /**
  * Scenarios of a kind: `ST` streams, `ID` producers and commits, `CA` caches and counters, `QU`
@@ -50,8 +50,7 @@ export function scenariosIn(name: string): string[] {
 /** Scenarios in the names of the tests of `files`. */
 export function testedScenarios(files: readonly RepositoryFile[]): Set<string> {
   const tests = files.filter(({ path }) => path.endsWith("_test.ts"));
-  const names = tests.flatMap(({ text }) => scanSource(text).strings.map(({ value }) => value));
-  return new Set(names.flatMap(scenariosIn));
+  return new Set(tests.flatMap(stringLiterals).flatMap(scenariosIn));
 }
 
 /**

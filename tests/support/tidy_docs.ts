@@ -1,9 +1,9 @@
-// The rule that a room's public symbols are documented: whatever its door re-exports has a JSDoc
-// block right above its declaration. A pure function of the files.
+// Checks that every symbol that a package's `mod.ts` re-exports has a JSDoc block directly above
+// its declaration.
 
 import { resolveReexports } from "./reexports.ts";
 import type { RepositoryFile } from "./repository.ts";
-import { lineOf, scanSource } from "./source_text.ts";
+import { lineOf, visit } from "./source_text.ts";
 
 /** A declaration at the top level of a file. */
 interface Declaration {
@@ -12,34 +12,36 @@ interface Declaration {
   readonly documented: boolean;
 }
 
-const DECLARATION = new RegExp(
-  "^export +(?:declare +)?(?:abstract +)?(?:async +)?" +
-    "(?:class|function\\*?|const|let|interface|type|enum) +(\\w+)",
-  "gm",
-);
-
 /** Exported declarations of a file, with whether a JSDoc block ends right above them. */
 export function exportedDeclarations(text: string): Declaration[] {
-  const { code, comments } = scanSource(text);
-  const found = [...code.matchAll(DECLARATION)].map((match) => {
-    const block = comments.findLast(({ start }) => start < match.index);
-    const end = block === undefined ? 0 : block.start + block.text.length;
-    const documented = block !== undefined && block.text.startsWith("/**") &&
-      code.slice(end, match.index).trim() === "";
-    return { name: match[1]!, line: lineOf(text, match.index), documented };
-  });
+  const found: Declaration[] = [];
+  visit({ path: "file.ts", text }, ({ sourceCode }) => ({
+    "Program > ExportNamedDeclaration"(
+      { declaration, range: [start] }: Deno.lint.ExportNamedDeclaration,
+    ) {
+      if (!declaration) return;
+      const { id } = declaration.type === "VariableDeclaration"
+        ? declaration.declarations[0]!
+        : declaration;
+      if (id?.type !== "Identifier") return;
+      const above = sourceCode.getAllComments().findLast(({ range }) => range[0] < start);
+      const documented = above !== undefined && text.startsWith("/**", above.range[0]) &&
+        text.slice(above.range[1], start).trim() === "";
+      found.push({ name: id.name, line: lineOf(text, start), documented });
+    },
+  }));
   // One documented overload documents them all.
   const names = new Set(found.filter((entry) => entry.documented).map((entry) => entry.name));
   return found.map((entry) => ({ ...entry, documented: names.has(entry.name) }));
 }
 
-/** Public symbols of every room without docs, one sentence each. */
+/** Public symbols of every package without docs, one sentence each. */
 export function checkPublicDocs(files: readonly RepositoryFile[]): string[] {
   const byPath = new Map(files.map((file) => [file.path, file.text]));
-  const doors = files.filter(({ path }) => /^[a-z]+\/mod\.ts$/.test(path));
+  const entryPoints = files.filter(({ path }) => /^[a-z]+\/mod\.ts$/.test(path));
   const faults = new Set<string>();
-  for (const door of doors) {
-    for (const { path, names } of resolveReexports(door.path, byPath)) {
+  for (const entryPoint of entryPoints) {
+    for (const { path, names } of resolveReexports(entryPoint.path, byPath)) {
       for (const { name, line, documented } of exportedDeclarations(byPath.get(path) ?? "")) {
         const isPublic = names === "all" || names.has(name);
         if (isPublic && !documented) faults.add(`${path}:${line}: ${name} has no docs`);
@@ -47,17 +49,4 @@ export function checkPublicDocs(files: readonly RepositoryFile[]): string[] {
     }
   }
   return [...faults];
-}
-
-/** A door re-exports and does nothing else: anything but imports and exports is a fault. */
-export function checkDoors(files: readonly RepositoryFile[]): string[] {
-  return files.filter(({ path }) => /^[a-z]+\/(?:[a-z]+\/)*mod\.ts$/.test(path)).flatMap((file) => {
-    const { code } = scanSource(file.text);
-    const rest = code
-      .replace(/export +(?:type +)?(?:\*(?: +as +\w+)?|\{[^}]*\}) +from +"[^"]*";/g, "")
-      .replace(/import +(?:type +)?\{[^}]*\} +from +"[^"]*";/g, "")
-      .replace(/export +(?:type +)?\{[^}]*\};/g, "")
-      .trim();
-    return rest === "" ? [] : [`${file.path}: a door only re-exports, found: ${rest.slice(0, 40)}`];
-  });
 }

@@ -2,25 +2,23 @@
 // breaks none of them.
 
 import { assertEquals } from "@std/assert";
-import { repositoryFiles } from "./repository.ts";
-import { checkDoors, checkPublicDocs, exportedDeclarations } from "./tidy_docs.ts";
-import {
-  checkColumns,
-  checkConsole,
-  checkMachineText,
-  checkMarkers,
-  checkOpening,
-  checkRoomHabits,
-  checkSkips,
-  TIDY_RULES,
-  type TidyRule,
-} from "./tidy.ts";
+import { fileURLToPath } from "node:url";
+import plugin from "./lint_plugin.ts";
+import { REPOSITORY_ROOT, repositoryFiles } from "./repository.ts";
+import { lineOf } from "./source_text.ts";
+import { checkPublicDocs, exportedDeclarations } from "./tidy_docs.ts";
+import { checkColumns, checkMachineText, checkOpening, TIDY_RULES, type TidyRule } from "./tidy.ts";
 
 const opening = "// What it owns\n// and the rule it keeps.\n\n";
 
 function check(rule: TidyRule, path: string, text: string): string[] {
   return rule({ path, text });
 }
+
+/** The faults that the lint plugin reports. */
+const lint: TidyRule = ({ path, text }) =>
+  Deno.lint.runPlugin(plugin, fileURLToPath(new URL(path, REPOSITORY_ROOT)), text)
+    .map(({ range, message }) => `${path}:${lineOf(text, range[0])}: ${message}`);
 
 Deno.test("lines of 100 columns pass, one more does not", () => {
   assertEquals(check(checkColumns, "wire/a.ts", `${"é".repeat(100)}\n`), []);
@@ -43,31 +41,32 @@ Deno.test("a file opens with one to six lines of comment", () => {
 
 Deno.test("leftover markers are found in comments, not in strings or code", () => {
   const marker = ["TO", "DO"].join("");
-  assertEquals(check(checkMarkers, "a.ts", `const a = "${marker}";\n`), []);
-  assertEquals(check(checkMarkers, "a.ts", `let a;\n/*\n * ${marker}: later\n */\n`), [
+  assertEquals(check(lint, "a.ts", `const a = "${marker}";\n`), []);
+  assertEquals(check(lint, "a.ts", `let a;\n/*\n * ${marker}: later\n */\n`), [
     `a.ts:3: leftover marker ${marker}`,
   ]);
 });
 
 Deno.test("a test is never singled out, and skipped only with a reason", () => {
-  assertEquals(check(checkSkips, "a_test.ts", 'Deno.test.only("a", () => {});\n'), [
+  assertEquals(check(lint, "a_test.ts", 'Deno.test.only("a", () => {});\n'), [
     "a_test.ts:1: a test is singled out with `only`",
   ]);
-  assertEquals(check(checkSkips, "a_test.ts", "Deno.test({\n  ignore: true,\n});\n"), [
+  assertEquals(check(lint, "a_test.ts", "Deno.test({\n  ignore: true,\n});\n"), [
     "a_test.ts:2: a test is skipped without a reason",
   ]);
+  assertEquals(check(lint, "a_test.ts", "Deno.test({ only: true });\nit.skip();").length, 2);
   const reasoned = "Deno.test({\n  // No UDP here.\n  ignore: !udp,\n});\n";
-  assertEquals(check(checkSkips, "a_test.ts", reasoned), []);
+  assertEquals(check(lint, "a_test.ts", reasoned), []);
 });
 
 Deno.test("console belongs to entry points", () => {
   const text = "console.log(1);\n";
-  assertEquals(check(checkConsole, "broker/server/a.ts", text), [
+  assertEquals(check(lint, "broker/server/a.ts", text), [
     "broker/server/a.ts:1: console.log outside an entry point",
   ]);
-  assertEquals(check(checkConsole, "broker/server/a.ts", "// console.log(1)\n"), []);
+  assertEquals(check(lint, "broker/server/a.ts", "// console.log(1)\n"), []);
   for (const path of ["broker/main.ts", "client/cli/a.ts", "examples/a.ts", "tests/bench/a.ts"]) {
-    assertEquals(check(checkConsole, path, text), []);
+    assertEquals(check(lint, path, text), []);
   }
 });
 
@@ -81,17 +80,17 @@ Deno.test("text that holds on one machine only is refused", () => {
   assertEquals(check(checkMachineText, "docs/a.md", "/var/lib/felix ./work/a tests/work/b\n"), []);
 });
 
-Deno.test("rooms have no default exports and no bare errors", () => {
-  assertEquals(check(checkRoomHabits, "wire/a.ts", 'throw new Error("no");\n'), [
+Deno.test("packages have no default exports and no bare errors", () => {
+  assertEquals(check(lint, "wire/a.ts", 'throw new Error("no");\n'), [
     "wire/a.ts:1: bare Error; a failure has a typed class",
   ]);
-  assertEquals(check(checkRoomHabits, "wire/a.ts", "export default 1;\n"), [
+  assertEquals(check(lint, "wire/a.ts", "export default 1;\n"), [
     "wire/a.ts:1: default export",
   ]);
-  assertEquals(check(checkRoomHabits, "wire/a_test.ts", 'throw new Error("no");\n'), []);
+  assertEquals(check(lint, "wire/a_test.ts", 'throw new Error("no");\n'), []);
 });
 
-Deno.test("a public symbol has docs, wherever the door finds it", () => {
+Deno.test("a public symbol has docs, wherever the entry point finds it", () => {
   const files = [
     { path: "wire/mod.ts", text: 'export * from "./a.ts";\nexport { d } from "./b.ts";\n' },
     { path: "wire/a.ts", text: "/** Yes. */\nexport const a = 1;\n\nexport const b = 2;\n" },
@@ -108,12 +107,24 @@ Deno.test("one documented overload documents a function", () => {
   assertEquals(exportedDeclarations(text).every((entry) => entry.documented), true);
 });
 
-Deno.test("a door only re-exports", () => {
+Deno.test("an entry point only re-exports", () => {
   const good = '// Door.\nexport type { A } from "./a.ts";\nexport * from "./b.ts";\n';
-  assertEquals(checkDoors([{ path: "wire/mod.ts", text: good }]), []);
-  assertEquals(checkDoors([{ path: "wire/mod.ts", text: "export const a = 1;\n" }]), [
-    "wire/mod.ts: a door only re-exports, found: export const a = 1;",
+  assertEquals(check(lint, "wire/mod.ts", good), []);
+  assertEquals(check(lint, "wire/mod.ts", "export const a = 1;\n"), [
+    "wire/mod.ts:1: an entry point only re-exports",
   ]);
+});
+
+Deno.test("pure code uses no clock, randomness or I/O", () => {
+  assertEquals(check(lint, "wire/a.ts", "// Not Date.now() in a comment.\nDate.now();"), [
+    "wire/a.ts:2: Date.now: pass in time, randomness and I/O as arguments",
+  ]);
+  const calls = ["Deno.exit", "fetch", "setTimeout", "new Date", "performance.now", "Math.random"];
+  for (const text of [...calls.map((call) => `${call}();`), "self.crypto?.a;", "let a: Deno.A;"]) {
+    const counts = ["wire/a.ts", "wire/a_test.ts", "client/a.ts"]
+      .map((path) => check(lint, path, text).length);
+    assertEquals(counts, [1, 0, 0], text);
+  }
 });
 
 for (const rule of TIDY_RULES) {
@@ -126,6 +137,8 @@ Deno.test("every public symbol of this repository has docs", async () => {
   assertEquals(checkPublicDocs(await repositoryFiles()), []);
 });
 
-Deno.test("every door of this repository only re-exports", async () => {
-  assertEquals(checkDoors(await repositoryFiles()), []);
+Deno.test("a deno-lint-ignore comment does not exempt a file from the plugin", async () => {
+  const files = (await repositoryFiles())
+    .filter(({ path, text }) => /\.tsx?$/.test(path) && text.includes("deno-lint-ignore"));
+  assertEquals(files.flatMap(lint), []);
 });
