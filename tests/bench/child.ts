@@ -31,6 +31,12 @@ const TICKS_PER_SECOND = 100;
 /** Names the peers' packages, which the repository's own configuration leaves out. */
 const CONFIG = new URL("bench.json", import.meta.url).pathname;
 
+/** Arguments of `deno` that run a TypeScript module of this folder. */
+export function moduleArguments(module: string, args: readonly string[]): string[] {
+  const flags = ["run", "--quiet", "--no-check", "--unstable-net", "-A", `--config=${CONFIG}`];
+  return [...flags, new URL(module, import.meta.url).pathname, ...args];
+}
+
 /** One child process. */
 export class Child implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
@@ -55,9 +61,7 @@ export class Child implements AsyncDisposable {
 
   /** Starts a TypeScript module of this folder under the running Deno. */
   static module(module: string, args: readonly string[] = []): Child {
-    const file = new URL(module, import.meta.url).pathname;
-    const flags = ["run", "--quiet", "--no-check", "--unstable-net", "-A", `--config=${CONFIG}`];
-    return new Child({ command: Deno.execPath(), args: [...flags, file, ...args] });
+    return new Child({ command: Deno.execPath(), args: moduleArguments(module, args) });
   }
 
   /** Process id. */

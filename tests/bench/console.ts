@@ -1,6 +1,6 @@
 // Measures the web console against its targets, in real Chromium: the time to open 10,000 streams
 // and a million keys, and what five open tabs cost a broker. It prints figures and never fails on
-// one. Run it on a quiet machine: `deno run -A tests/bench/console.ts`.
+// one. Run it on a quiet machine: `deno task bench console`.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import type { Browser, Page } from "playwright-core";

@@ -1,13 +1,14 @@
-// `deno task bench`: measures rows and prints each beside its ceiling and its peers. Exit code 0
-// when every row of ours has figures, 1 when one lost something or failed, 2 for a bad command
-// line. Time never decides: ratios are printed and read by people.
+// `deno task bench`: measures rows and prints each beside its ceiling and its peers.
+// `deno task bench NAME` runs one of the other benchmarks instead.
 
+import { onSignals } from "@felix/service";
 import { print } from "../support/print.ts";
-import { ChildFailed } from "./child.ts";
+import { ChildFailed, moduleArguments } from "./child.ts";
 import { describeMachine } from "./machine.ts";
 import { measureRow, type RowResult, type WithSession } from "./measure.ts";
-import { type Options, parseOptions, UsageError } from "./options.ts";
-import { jsonLine, markdownPage, tableHead, tableRow } from "./report.ts";
+import { BENCHMARKS, type Options, parseOptions } from "./options.ts";
+import { jsonLine, markdownPage, TABLE, tableRow } from "./report.ts";
+import { runBenchmark } from "./runner.ts";
 import { type Certificates, makeCertificates, Session } from "./session.ts";
 
 /** One session for everything in a smoke run, one for each measurement otherwise. */
@@ -15,7 +16,7 @@ class Sessions implements AsyncDisposable {
   readonly #keep: boolean;
   readonly #certificates: Certificates;
   #current: Session | null = null;
-  /** Whether the run was told to stop. */
+  /** Whether the run was stopped. */
   stopped = false;
 
   constructor(keep: boolean, certificates: Certificates) {
@@ -47,24 +48,17 @@ class Sessions implements AsyncDisposable {
   }
 }
 
-/** Servers do not end with this process: a run that is told to stop takes them along. */
-function stopOnSignal(sessions: Sessions): void {
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    Deno.addSignalListener(signal, () => void sessions[Symbol.asyncDispose]());
-  }
-}
-
-async function measureRows(options: Options): Promise<RowResult[]> {
+async function measureRows(options: Options, stop: AbortSignal): Promise<RowResult[]> {
   await using resources = new AsyncDisposableStack();
   const folder = await Deno.makeTempDir({ prefix: "felix-bench-" });
   resources.defer(() => Deno.remove(folder, { recursive: true }));
   const sessions = resources.use(new Sessions(options.smoke, await makeCertificates(folder)));
-  stopOnSignal(sessions);
-  if (!options.json) print(tableHead());
+  stop.addEventListener("abort", () => void sessions[Symbol.asyncDispose]());
+  if (!options.json) print(TABLE.head);
   const results: RowResult[] = [];
   for (const row of options.rows) {
     const result = await measureRow(row, options.trials, sessions.with);
-    if (sessions.stopped) break;
+    if (stop.aborted) break;
     results.push(result);
     print(options.json ? jsonLine(result) : tableRow(result));
   }
@@ -76,19 +70,12 @@ function failed(result: RowResult): boolean {
   return result.void !== undefined && !result.void.startsWith("not installed");
 }
 
-async function main(): Promise<number> {
-  let options: Options;
-  try {
-    options = parseOptions(Deno.args);
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    print(error.message);
-    return 2;
-  }
+async function run(stop: AbortSignal): Promise<boolean> {
+  const options = parseOptions(Deno.args);
   // Inherited by the processes that generate load.
   Deno.env.set("TEST_TRANSPORT", options.transport);
-  const results = await measureRows(options);
-  if (results.length < options.rows.length) return 1;
+  const results = await measureRows(options, stop);
+  if (results.length < options.rows.length) return false;
   if (options.write !== null) {
     const date = new Date().toISOString().slice(0, 10);
     const run = { trials: options.trials, date };
@@ -99,7 +86,14 @@ async function main(): Promise<number> {
   if (voided.length > 0 && !options.json) {
     print(`\nvoid: ${voided.map(({ row }) => row).join(", ")}`);
   }
-  return voided.length > 0 ? 1 : 0;
+  return voided.length === 0;
 }
 
-if (import.meta.main) Deno.exit(await main());
+const [name = "", ...rest] = Deno.args;
+const module = BENCHMARKS.get(name);
+if (module === undefined) await runBenchmark(run);
+else {
+  const child = new Deno.Command(Deno.execPath(), { args: moduleArguments(module, rest) }).spawn();
+  onSignals({ SIGINT: () => child.kill("SIGINT"), SIGTERM: () => child.kill("SIGTERM") });
+  Deno.exit((await child.status).code);
+}

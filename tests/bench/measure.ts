@@ -1,9 +1,9 @@
 // One row against all its contenders, a number of times, interleaved so that what else the machine
 // does hits all of them alike. Rule: a run that lost anything has no figures, only the loss.
 
-import { stripVTControlCharacters } from "node:util";
 import type { Cell, LoadResult } from "./cell.ts";
 import type { Contender, Row } from "./rows.ts";
+import { Turns } from "./runner.ts";
 import { type LoadKind, NotInstalled, type Session } from "./session.ts";
 import { median, spread } from "./statistics.ts";
 
@@ -56,30 +56,16 @@ export async function measureRow(
   trials: number,
   withSession: WithSession,
 ): Promise<RowResult> {
-  const contenders: Contender[] = [row.ours, ...row.beside];
-  const taken = new Map<Contender, Trial[]>();
-  const voids = new Map<Contender, string>();
-  for (let trial = 0; trial < trials; trial++) {
-    for (const contender of contenders) {
-      if (voids.has(contender)) continue;
-      try {
-        const result = await withSession((session) => measureOnce(session, contender, row.cell));
-        taken.set(contender, [...taken.get(contender) ?? [], result]);
-      } catch (error) {
-        const missing = error instanceof NotInstalled ? "not installed: " : "";
-        voids.set(contender, missing + reasonOf(error));
-      }
-    }
-  }
-  const figures = (contender: Contender): Figures =>
-    summarize(taken.get(contender) ?? [], voids.get(contender));
-  return assemble(row, figures);
-}
-
-/** The first line of what went wrong, without colours. */
-function reasonOf(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
-  return stripVTControlCharacters(text).split("\n")[0] ?? "";
+  const turns = new Turns<Contender>([row.ours, ...row.beside]);
+  const trialsOf = await turns.run(
+    trials,
+    (contender) =>
+      withSession((session) => measureOnce(session, contender, row.cell)).catch((error) => {
+        if (error instanceof NotInstalled) error.message = `not installed: ${error.message}`;
+        throw error;
+      }),
+  );
+  return assemble(row, (each) => summarize(trialsOf(each), turns.failures.get(each)));
 }
 
 function assemble(row: Row, figures: (contender: Contender) => Figures): RowResult {
@@ -161,8 +147,7 @@ export function summarize(trials: readonly Trial[], why?: string): Figures {
     const nothing = { rate: null, p50_ms: null, p99_ms: null, core_us_per_record: null };
     return { ...nothing, spread: 1, trials: 0, void: why ?? "not measured" };
   }
-  const middle = (pick: (trial: Trial) => number | null | undefined): number | null =>
-    median(trials.map(pick).filter((value): value is number => typeof value === "number"));
+  const middle = (pick: (trial: Trial) => number | null | undefined) => median(trials.map(pick));
   const server = middle((trial) => trial.core_us_per_record?.server);
   const client = middle((trial) => trial.core_us_per_record?.client);
   return {

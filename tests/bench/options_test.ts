@@ -1,8 +1,9 @@
 // The command line of the benchmark and the names of its rows.
 
 import { assert, assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { parseOptions, UsageError } from "./options.ts";
+import { BENCHMARKS, parseOptions } from "./options.ts";
 import { FULL, isPeer, rows } from "./rows.ts";
+import { UsageError } from "./runner.ts";
 
 const names = (...args: string[]): string[] => parseOptions(args).rows.map(({ name }) => name);
 
@@ -69,5 +70,12 @@ Deno.test("what is not understood is refused with the rows or the usage", () => 
   for (const args of [["nonsense"], ["--nonsense"], ["--trials", "0"], ["--write"]]) {
     const error = assertThrows(() => parseOptions(args), UsageError);
     assertStringIncludes(String(error), args[0] === "nonsense" ? "ingest-256x64" : "deno task");
+  }
+});
+
+Deno.test("every named benchmark exists, and its name hides no row", () => {
+  for (const [name, module] of BENCHMARKS) {
+    assert(Deno.statSync(new URL(module, import.meta.url)).isFile, name);
+    assertThrows(() => parseOptions([name]), UsageError);
   }
 });

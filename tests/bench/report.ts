@@ -4,6 +4,7 @@
 import type { Machine } from "./machine.ts";
 import type { Figures, RowResult } from "./measure.ts";
 import { type Contender, isPeer } from "./rows.ts";
+import { table } from "./runner.ts";
 
 /** A rate with thousands separated by commas; memory in KiB. */
 export function formatRate(rate: number | null, unit: string): string {
@@ -23,47 +24,47 @@ function formatCore(figures: Figures): string {
   return core === null ? "-" : `${core.server.toFixed(2)} + ${core.client.toFixed(2)}`;
 }
 
-function formatRatio(value: number | null | undefined): string {
+/** A ratio, such as `1.50x`. */
+export function formatRatio(value: number | null | undefined): string {
   return value === null || value === undefined ? "-" : `${value.toFixed(2)}x`;
 }
 
-/** Everything a row is printed beside, ours first. */
-function contenders(result: RowResult): [string, Figures][] {
-  return [[result.contender, result], ...Object.entries(result.beside)];
-}
+/** The last two columns are our figure divided by that line's. */
+export const TABLE = table([
+  ["row", 26],
+  ["", 23],
+  ["rate", 14],
+  ["p50 ms", 9],
+  ["p99 ms", 9],
+  ["core us s + c", 16],
+  ["spread", 7],
+  ["rate", 9],
+  ["p50", 9],
+]);
 
-const WIDTHS = [26, 23, 14, 9, 9, 16, 7, 9, 9];
-const HEADINGS = ["row", "", "rate", "p50 ms", "p99 ms", "core us s + c", "spread", "rate", "p50"];
-
-function line(cells: readonly string[]): string {
-  return cells.map((cell, index) => {
-    const width = WIDTHS[index] ?? 10;
-    return index < 2 ? cell.padEnd(width) : cell.padStart(width);
-  }).join(" ").trimEnd();
-}
-
-/** The table's first lines; the last two columns are ours divided by that line's. */
-export function tableHead(): string {
-  return `${line(HEADINGS)}\n${line(WIDTHS.map((width) => "-".repeat(width)))}`;
-}
-
-/** A row's lines of the table. */
-export function tableRow(result: RowResult): string {
-  return contenders(result).map(([name, figures], index) => {
-    const label = index === 0 ? result.row : "";
-    if (figures.void !== undefined) return `${line([label, name])} ${figures.void}`;
-    const ratios = result.ratios[name];
-    return line([
-      label,
-      name,
+/** The lines of a row, ours first: a name with its cells, or with the reason why it has none. */
+function linesOf(result: RowResult): [string, string[] | string][] {
+  const all: [string, Figures][] = [[result.contender, result], ...Object.entries(result.beside)];
+  return all.map(([name, figures], index) => [
+    name,
+    figures.void ?? [
       formatRate(figures.rate, result.unit),
       formatMs(figures.p50_ms),
       formatMs(figures.p99_ms),
       formatCore(figures),
       figures.spread.toFixed(2),
-      index === 0 ? "" : formatRatio(ratios?.rate),
-      index === 0 ? "" : formatRatio(ratios?.p50),
-    ]);
+      index === 0 ? "" : formatRatio(result.ratios[name]?.rate),
+      index === 0 ? "" : formatRatio(result.ratios[name]?.p50),
+    ],
+  ]);
+}
+
+/** A row's lines of the table. */
+export function tableRow(result: RowResult): string {
+  return linesOf(result).map(([name, cells], index) => {
+    const start = [index === 0 ? result.row : "", name];
+    if (typeof cells === "string") return `${TABLE.line(start)} ${cells}`;
+    return TABLE.line([...start, ...cells]);
   }).join("\n");
 }
 
@@ -133,21 +134,11 @@ export function markdownPage(
 }
 
 function markdownRows(result: RowResult): string[] {
-  return contenders(result).map(([name, figures], index) => {
+  return linesOf(result).map(([name, cells], index) => {
     const label = index === 0 ? `\`${result.row}\` (${result.unit})` : "";
-    if (figures.void !== undefined) {
-      return `| ${label} | ${name} | ${figures.void.split("\n")[0]} | | | | | | |`;
-    }
-    const ratios = result.ratios[name];
-    const cells = [
-      formatRate(figures.rate, result.unit),
-      formatMs(figures.p50_ms),
-      formatMs(figures.p99_ms),
-      formatCore(figures),
-      figures.spread.toFixed(2),
-      index === 0 ? "" : formatRatio(ratios?.rate),
-      index === 0 ? "" : formatRatio(ratios?.p50),
-    ];
-    return `| ${label} | ${name} | ${cells.join(" | ")} |`;
+    const text = typeof cells === "string"
+      ? `${cells.split("\n")[0]} | | | | | |`
+      : cells.join(" | ");
+    return `| ${label} | ${name} | ${text} |`;
   });
 }

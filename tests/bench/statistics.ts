@@ -7,9 +7,9 @@ export function percentile(sorted: Float64Array | readonly number[], p: number):
   return sorted[Math.round((sorted.length - 1) * p)] ?? null;
 }
 
-/** The middle value of `values`; of two middle ones the lower. */
-export function median(values: readonly number[]): number | null {
-  const sorted = [...values].sort((a, b) => a - b);
+/** The middle of the `values` that are present; of two middle ones the lower. */
+export function median(values: readonly (number | null | undefined)[]): number | null {
+  const sorted = values.filter((value) => typeof value === "number").sort((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;
 }
 

@@ -12,6 +12,7 @@ import { parseCopiesOptions } from "../copies/rows.ts";
 import { copiesTableHead, copiesTableRow } from "../copies/table.ts";
 import { measureRow, type WithSession } from "../measure.ts";
 import { type Contender, FULL, rows, SMOKE } from "../rows.ts";
+import { runBenchmark } from "../runner.ts";
 import { makeCertificates, Session } from "../session.ts";
 import { type Comparison, markdownTable, PAIRINGS, plot } from "./comparison.ts";
 
@@ -19,7 +20,6 @@ const TRIALS = 3;
 const { values: { smoke = false, plot: plotFile } } = parseArgs({
   options: { smoke: { type: "boolean" }, plot: { type: "string" } },
 });
-const stop = new AbortController();
 let isWhole = true;
 
 /** For the load processes that are started from now on. */
@@ -27,11 +27,11 @@ function useTransport(transport: "quic" | "tcp"): void {
   Deno.env.set("TEST_TRANSPORT", transport);
 }
 
-async function compareInMemory(): Promise<Comparison[]> {
+async function compareInMemory(stop: AbortSignal): Promise<Comparison[]> {
   await using folder = await temporaryFolder("felix-bench-");
   const certificates = await makeCertificates(folder.path);
   const withSession: WithSession = async (use) => {
-    stop.signal.throwIfAborted();
+    stop.throwIfAborted();
     await using session = new Session(certificates);
     return await use(session);
   };
@@ -58,7 +58,7 @@ async function compareInMemory(): Promise<Comparison[]> {
   return comparisons;
 }
 
-async function compareDurable(): Promise<Comparison[]> {
+async function compareDurable(stop: AbortSignal): Promise<Comparison[]> {
   await using resources = new AsyncDisposableStack();
   const loaded: copies.Loaded[] = [];
   for (const transport of ["tcp", "quic"] as const) {
@@ -72,7 +72,7 @@ async function compareDurable(): Promise<Comparison[]> {
   const options = parseCopiesOptions(smoke ? ["--smoke"] : []);
   const results: copies.CopiesResult[] = [];
   for (const row of options.rows) {
-    const ofRow = await copies.measureRow(row, loaded, options, stop.signal);
+    const ofRow = await copies.measureRow(row, loaded, options, stop);
     print(copiesTableRow(ofRow));
     results.push(...ofRow);
   }
@@ -93,12 +93,11 @@ async function compareDurable(): Promise<Comparison[]> {
   });
 }
 
-for (const signal of ["SIGINT", "SIGTERM"] as const) {
-  Deno.addSignalListener(signal, () => stop.abort());
-}
-const comparisons = await compareInMemory();
-if (!stop.signal.aborted) comparisons.push(...await compareDurable());
-if (stop.signal.aborted) Deno.exit(1);
-print(`\n${markdownTable(comparisons)}`);
-if (plotFile !== undefined) await Deno.writeTextFile(plotFile, plot(comparisons));
-Deno.exit(isWhole ? 0 : 1);
+await runBenchmark(async (stop) => {
+  const comparisons = await compareInMemory(stop);
+  if (!stop.aborted) comparisons.push(...await compareDurable(stop));
+  if (stop.aborted) return false;
+  print(`\n${markdownTable(comparisons)}`);
+  if (plotFile !== undefined) await Deno.writeTextFile(plotFile, plot(comparisons));
+  return isWhole;
+});

@@ -4,9 +4,10 @@
 
 import type { LoadResult } from "../cell.ts";
 import { Child, cpuMicroseconds } from "../child.ts";
+import { type RunOptions, Turns } from "../runner.ts";
 import { median } from "../statistics.ts";
 import type { Contender } from "./contender.ts";
-import type { CopiesOptions, CopiesRow } from "./rows.ts";
+import type { CopiesRow } from "./rows.ts";
 
 /** What came out of one round. */
 export interface Round {
@@ -72,39 +73,24 @@ async function measureOnce({ contender, load }: Loaded): Promise<Round> {
 export async function measureRow(
   { name, cell, warmUps }: CopiesRow,
   loaded: readonly Loaded[],
-  { rounds }: Pick<CopiesOptions, "rounds">,
+  { trials }: RunOptions<CopiesRow>,
   stop: AbortSignal,
 ): Promise<CopiesResult[]> {
-  const runs = loaded.map((): Round[] => []);
-  const reasons = new Map<number, string>();
-  const attempt = async (run: (each: Loaded, index: number) => Promise<unknown>): Promise<void> => {
-    for (const [index, each] of loaded.entries()) {
-      if (stop.aborted || reasons.has(index)) continue;
-      try {
-        await run(each, index);
-      } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        reasons.set(index, reason.split("\n")[0]!);
-      }
-    }
-  };
-  await attempt(async ({ contender, load }) => {
+  const turns = new Turns(loaded, stop);
+  await turns.run(1, async ({ contender, load }) => {
     await load.ask({ op: "prepare", cell, target: await contender.target() });
     // Go needs no warm-up, and the Kafka load does its own.
     const isJavaScript = typeof contender.load === "string";
     for (let round = 0; isJavaScript && round < warmUps; round++) await load.ask({ op: "run" });
   });
-  for (let round = 0; round < rounds; round++) {
-    await attempt(async (each, index) => runs[index]!.push(await measureOnce(each)));
-  }
-  await attempt(({ load }) => load.ask({ op: "finish" }));
-  return loaded.map(({ contender }, index) => {
-    const reason = reasons.get(index);
-    const head = { row: name, contender: contender.name };
-    return reason === undefined
-      ? { ...head, rounds: runs[index]! }
-      : { ...head, rounds: [], void: reason };
-  });
+  const roundsOf = await turns.run(trials, measureOnce);
+  await turns.run(1, ({ load }) => load.ask({ op: "finish" }));
+  return loaded.map((each) => ({
+    row: name,
+    contender: each.contender.name,
+    rounds: roundsOf(each),
+    ...turns.voidOf(each),
+  }));
 }
 
 /** The median over the rounds of what `pick` finds in them. */
@@ -112,7 +98,7 @@ export function middle(
   { rounds }: CopiesResult,
   pick: (round: Round) => number | null,
 ): number | null {
-  return median(rounds.map(pick).filter((value) => value !== null));
+  return median(rounds.map(pick));
 }
 
 /** The median over the rounds of `one` divided by `other`; `null` where a figure is missing. */

@@ -1,8 +1,7 @@
 // What `deno task bench-copies` measures and with what it is called: rows, their length, options.
 
-import { parseArgs } from "node:util";
 import type { AckedCell } from "../cell.ts";
-import { UsageError } from "../options.ts";
+import { readCommandLine, type RunOptions } from "../runner.ts";
 
 /** One row of the table: the same thing asked of everybody. */
 export interface CopiesRow {
@@ -10,14 +9,6 @@ export interface CopiesRow {
   readonly cell: AckedCell;
   /** Unmeasured rounds before it, in which JavaScript is compiled. */
   readonly warmUps: number;
-}
-
-/** How to run. */
-export interface CopiesOptions {
-  readonly rows: readonly CopiesRow[];
-  readonly rounds: number;
-  readonly json: boolean;
-  readonly transport: "quic" | "tcp";
 }
 
 /** Shown with every usage error. */
@@ -44,37 +35,12 @@ const ROWS = [
 ];
 
 /** Reads the command line. @throws {UsageError} */
-export function parseCopiesOptions(args: readonly string[]): CopiesOptions {
-  const flag = { type: "boolean", default: false } as const;
-  try {
-    const { values, positionals } = parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        smoke: flag,
-        json: flag,
-        rounds: { type: "string" },
-        transport: { type: "string" },
-      },
-    });
-    const { smoke, json, transport = "quic" } = values;
-    if (transport !== "quic" && transport !== "tcp") {
-      throw new UsageError(`--transport is quic or tcp, not ${transport}`);
-    }
-    const rounds = Number(values.rounds ?? (smoke ? 1 : 5));
-    if (!Number.isInteger(rounds) || rounds < 1) throw new UsageError(`no count: ${values.rounds}`);
-    const unknown = positionals.find((name) => !ROWS.some((row) => row.name.startsWith(name)));
-    if (unknown !== undefined) throw new UsageError(`no row ${unknown}`);
-    const isWanted = ({ name }: { name: string }): boolean =>
-      positionals.length === 0 || positionals.some((start) => name.startsWith(start));
-    const durationMs = smoke ? SMOKE_ROUND_MS : ROUND_MS;
-    const rows = ROWS.filter(isWanted).map(({ name, cell, warmUps }): CopiesRow => ({
+export function parseCopiesOptions(args: readonly string[]): RunOptions<CopiesRow> {
+  const rows = (smoke: boolean) =>
+    ROWS.map(({ name, cell, warmUps }): CopiesRow => ({
       name,
-      cell: { kind: "acked", ...cell, durationMs },
+      cell: { kind: "acked", ...cell, durationMs: smoke ? SMOKE_ROUND_MS : ROUND_MS },
       warmUps: smoke ? 0 : warmUps,
     }));
-    return { rows, rounds, json, transport };
-  } catch (error) {
-    throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
-  }
+  return readCommandLine(args, { usage: USAGE, rows, trials: ["rounds", 5], transport: "quic" });
 }

@@ -1,7 +1,7 @@
 // The command line of the copies bench, and its ratios.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { UsageError } from "../options.ts";
+import { UsageError } from "../runner.ts";
 import { type CopiesResult, middle, ratio, type Round } from "./measure.ts";
 import { parseCopiesOptions } from "./rows.ts";
 

@@ -1,36 +1,28 @@
 // The figures of the copies bench as a table, or as JSON lines. Rule: what two figures are compared
 // for stands beside what each has on disk when it acknowledges.
 
-import { formatMs, formatRate } from "../report.ts";
+import { formatMs, formatRate, formatRatio } from "../report.ts";
+import { table } from "../runner.ts";
 import type { Contender } from "./contender.ts";
 import { type CopiesResult, middle, ratio, type Round } from "./measure.ts";
 
-const WIDTHS = [19, 21, 10, 11, 9, 8, 7, 8, 8, 8, 11];
-const HEADINGS = [
-  "row",
-  "",
-  "records/s",
-  "/ jetstream",
-  "/ synced",
-  "/ kafka",
-  "/ bare",
-  "p50 ms",
-  "p99 ms",
-  "p99.9 ms",
-  "leader s/M",
-];
+const ROW_WIDTH = 19;
+const { head, line } = table([
+  ["row", ROW_WIDTH],
+  ["", 21],
+  ["records/s", 10],
+  ["/ jetstream", 11],
+  ["/ synced", 9],
+  ["/ kafka", 8],
+  ["/ bare", 7],
+  ["p50 ms", 8],
+  ["p99 ms", 8],
+  ["p99.9 ms", 8],
+  ["leader s/M", 11],
+]);
 
 const rateOf = ({ rate }: Round): number => rate;
 const leaderOf = ({ leaderMicros }: Round): number | null => leaderMicros;
-
-function line(cells: readonly string[]): string {
-  return cells.map((cell, index) => {
-    const width = WIDTHS[index]!;
-    return index < 2 ? cell.padEnd(width) : cell.padStart(width);
-  }).join(" ").trimEnd();
-}
-
-const times = (value: number | null): string => value === null ? "-" : `${value.toFixed(2)}x`;
 
 /** What the figures mean, and the table's first lines. */
 export function copiesTableHead(contenders: readonly Contender[]): string {
@@ -42,8 +34,7 @@ export function copiesTableHead(contenders: readonly Contender[]): string {
     "/ synced: JetStream with fsync; / kafka (with fsync) and / bare: with as many replicas",
     "leader s/M: CPU seconds of the leader's process for a million records",
     "",
-    line(HEADINGS),
-    line(WIDTHS.map((width) => "-".repeat(width))),
+    head,
   ].join("\n");
 }
 
@@ -63,7 +54,7 @@ function bareFor(contender: string): string {
 /** What a copied record costs the leader, in records without copies. */
 function copying(results: readonly CopiesResult[], name: string): string {
   const copied = named(results, name);
-  return times(copied ? ratio(copied, named(results, `${name}, one copy`), leaderOf) : null);
+  return formatRatio(copied ? ratio(copied, named(results, `${name}, one copy`), leaderOf) : null);
 }
 
 /** The lines of one row. */
@@ -72,7 +63,7 @@ export function copiesTableRow(results: readonly CopiesResult[]): string {
     const start = [index === 0 ? result.row : "", result.contender];
     if (result.void !== undefined) return `${line(start)} ${result.void}`;
     const against = (name: string): string =>
-      result.contender === name ? "" : times(ratio(result, named(results, name), rateOf));
+      result.contender === name ? "" : formatRatio(ratio(result, named(results, name), rateOf));
     return line([
       ...start,
       formatRate(middle(result, rateOf), "records"),
@@ -88,7 +79,7 @@ export function copiesTableRow(results: readonly CopiesResult[]): string {
   });
   const text = `leader's CPU for a record with copies / without: ${copying(results, "felix")}` +
     ` (bare: ${copying(results, "bare")})`;
-  return [...lines, `${" ".repeat(WIDTHS[0]! + 1)}${text}`].join("\n");
+  return [...lines, `${" ".repeat(ROW_WIDTH + 1)}${text}`].join("\n");
 }
 
 /** One JSON object for each contender of a row. */

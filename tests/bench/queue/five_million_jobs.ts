@@ -1,6 +1,6 @@
 // Five million jobs through one queue with a short retention, one in a thousand of them dead:
 // the broker's disk, memory and restart time after each million.
-//   deno run -A tests/bench/queue/five_million_jobs.ts
+//   deno task bench five-million-jobs
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { connectTo } from "../../support/dev_client.ts";

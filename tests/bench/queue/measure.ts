@@ -3,6 +3,7 @@
 // has no figures, only the reason.
 
 import { Child } from "../child.ts";
+import { Turns } from "../runner.ts";
 import { median } from "../statistics.ts";
 import type { Contender } from "./contenders.ts";
 import type { QueueFigures, QueueMeasure, QueueTask } from "./task.ts";
@@ -56,37 +57,20 @@ export async function measureRow(
   trials: number,
   stop: AbortSignal,
 ): Promise<QueueResult[]> {
-  const runs = asked.map((): QueueFigures[] => []);
-  const reasons = new Map<number, string>();
-  for (let trial = 0; trial < trials; trial++) {
-    for (const [index, { contender, measure }] of asked.entries()) {
-      if (stop.aborted || reasons.has(index)) continue;
-      try {
-        runs[index]!.push(await measureOnce(contender, measure, stop));
-      } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        reasons.set(index, reason.split("\n")[0]!);
-      }
-    }
-  }
-  return asked.map(({ contender, measure: { jobs } }, index) => {
-    const head = { row, queue: contender.name, synced: contender.synced, jobs };
-    const reason = reasons.get(index);
-    return reason === undefined
-      ? { ...head, ...summarize(runs[index]!) }
-      : { ...head, ...summarize([]), void: reason };
+  const turns = new Turns(asked, stop);
+  const runsOf = await turns.run(trials, (each) => measureOnce(each.contender, each.measure, stop));
+  return asked.map((each) => {
+    const runs = runsOf(each);
+    return {
+      row,
+      queue: each.contender.name,
+      synced: each.contender.synced,
+      jobs: each.measure.jobs,
+      rate: median(runs.map(({ rate }) => rate)),
+      p50_ms: median(runs.map(({ p50Ms }) => p50Ms)),
+      p99_ms: median(runs.map(({ p99Ms }) => p99Ms)),
+      repeated: runs.reduce((sum, { repeated }) => sum + repeated, 0),
+      ...turns.voidOf(each),
+    };
   });
-}
-
-function summarize(
-  runs: readonly QueueFigures[],
-): Omit<QueueResult, "row" | "queue" | "synced" | "jobs"> {
-  const middle = (pick: (run: QueueFigures) => number | null): number | null =>
-    median(runs.map(pick).filter((value) => value !== null));
-  return {
-    rate: middle(({ rate }) => rate),
-    p50_ms: middle(({ p50Ms }) => p50Ms),
-    p99_ms: middle(({ p99Ms }) => p99Ms),
-    repeated: runs.reduce((sum, { repeated }) => sum + repeated, 0),
-  };
 }

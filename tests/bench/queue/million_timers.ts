@@ -1,5 +1,5 @@
 // What a million waiting timers cost a broker: memory, and the time from its start to a result.
-//   deno run -A tests/bench/queue/million_timers.ts
+//   deno task bench million-timers
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
 import { connectTo } from "../../support/dev_client.ts";

@@ -1,7 +1,6 @@
 // What `deno task bench-queue` measures and with what it is called: rows, their volumes, options.
 
-import { parseArgs } from "node:util";
-import { UsageError } from "../options.ts";
+import { readCommandLine, type RunOptions } from "../runner.ts";
 import type { Contender } from "./contenders.ts";
 import type { QueueMeasure } from "./task.ts";
 
@@ -14,12 +13,7 @@ export interface QueueRow {
 }
 
 /** How to run. */
-export interface QueueOptions {
-  readonly rows: readonly QueueRow[];
-  readonly smoke: boolean;
-  readonly json: boolean;
-  readonly trials: number;
-  readonly transport: "quic" | "tcp";
+export interface QueueOptions extends RunOptions<QueueRow> {
   /** Only queues whose name has one of these in it. */
   readonly queues: readonly string[];
 }
@@ -61,32 +55,14 @@ const SMOKE_LATENCY_JOBS = 4;
 
 /** Reads the command line. @throws {UsageError} */
 export function parseQueueOptions(args: readonly string[]): QueueOptions {
-  const flag = { type: "boolean", default: false } as const;
-  try {
-    const { values, positionals } = parseArgs({
-      args: [...args],
-      allowPositionals: true,
-      options: {
-        smoke: flag,
-        json: flag,
-        trials: { type: "string", default: "1" },
-        queue: { type: "string", default: "" },
-        transport: { type: "string", default: "tcp" },
-      },
-    });
-    const trials = Number(values.trials);
-    if (!Number.isInteger(trials) || trials < 1) throw new UsageError(`no count: ${values.trials}`);
-    const unknown = positionals.find((name) => !ROWS.some((row) => row.name.startsWith(name)));
-    if (unknown !== undefined) throw new UsageError(`no row ${unknown}`);
-    const isWanted = ({ name }: QueueRow): boolean =>
-      positionals.length === 0 || positionals.some((start) => name.startsWith(start));
-    const { smoke, json, queue, transport } = values;
-    if (transport !== "tcp" && transport !== "quic") throw new UsageError(`no ${transport}`);
-    const queues = queue.split(",");
-    return { rows: ROWS.filter(isWanted), smoke, json, trials, transport, queues };
-  } catch (error) {
-    throw new UsageError(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
-  }
+  const { values, ...options } = readCommandLine(args, {
+    usage: USAGE,
+    rows: () => ROWS,
+    trials: ["trials", 1],
+    transport: "tcp",
+    options: { queue: { type: "string" } },
+  });
+  return { ...options, queues: String(values["queue"] ?? "").split(",") };
 }
 
 /** What `row` asks of `contender`. */

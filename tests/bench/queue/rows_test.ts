@@ -1,7 +1,7 @@
 // The command line of the queue bench.
 
 import { assertEquals, assertThrows } from "@std/assert";
-import { UsageError } from "../options.ts";
+import { UsageError } from "../runner.ts";
 import { parseQueueOptions } from "./rows.ts";
 
 const names = (...args: string[]): string[] => parseQueueOptions(args).rows.map(({ name }) => name);

@@ -3,22 +3,17 @@
 // the line.
 
 import { formatMs, formatRate } from "../report.ts";
+import { table } from "../runner.ts";
 import type { QueueResult } from "./measure.ts";
 
-const WIDTHS = [9, 46, 7, 9, 9, 9, 9, 9];
-
-function line(cells: readonly string[]): string {
-  return cells.map((cell, index) => {
-    const width = WIDTHS[index]!;
-    return index < 2 ? cell.padEnd(width) : cell.padStart(width);
-  }).join(" ").trimEnd();
-}
-
-/** The table's first lines. */
-export function queueTableHead(): string {
-  const headings = ["row", "", "jobs", "jobs/s", "p50 ms", "p99 ms", "worker /", "polls /"];
-  return `${line(headings)}\n${line(WIDTHS.map((width) => "-".repeat(width)))}`;
-}
+/** The columns. */
+export const QUEUE_TABLE = table([
+  ["row", 9],
+  ["", 46],
+  ["jobs", 7],
+  ...["jobs/s", "p50 ms", "p99 ms", "worker /", "polls /"].map((name) => [name, 9] as const),
+]);
+const { line } = QUEUE_TABLE;
 
 /** Ours divided by `result`: jobs a second, or the median where there is no rate. */
 function ratio(ours: QueueResult | undefined, result: QueueResult): string {
