@@ -3,7 +3,7 @@
 
 import { assert, assertEquals } from "@std/assert";
 import type { FelixClient } from "@felix/client";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster } from "./cluster.ts";
 import { poll, sleep } from "../support/poll.ts";
 
 /** Often enough that records fall into every moment of a change, and little work for a machine. */
@@ -85,17 +85,17 @@ async function shardsAreSpread(cluster: Cluster): Promise<void> {
 
 /** Something bad for one control plane; it is back, or coming back, when this resolves. */
 const STRIKES: Readonly<Record<string, (cluster: Cluster, id: number) => Promise<void>>> = {
-  killed: (cluster, id) => Promise.resolve(Deno.kill(cluster.controlPlane(id).pid, "SIGKILL")),
+  killed: (cluster, id) => Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGKILL")),
   "restarted in order": (cluster, id) =>
-    Promise.resolve(Deno.kill(cluster.controlPlane(id).pid, "SIGTERM")),
+    Promise.resolve(Deno.kill(cluster.member(id).pid, "SIGTERM")),
   "frozen over several elections": async (cluster, id) => {
-    const { pid } = cluster.controlPlane(id);
+    const { pid } = cluster.member(id);
     Deno.kill(pid, "SIGSTOP");
     await sleep(4000);
     Deno.kill(pid, "SIGCONT");
   },
   "without its volume": async (cluster, id) => {
-    Deno.kill(cluster.controlPlane(id).pid, "SIGKILL");
+    Deno.kill(cluster.member(id).pid, "SIGKILL");
     await cluster.wipe(id);
   },
 };
@@ -152,7 +152,7 @@ Deno.test("traffic goes on without control planes, and brokers start without the
   await using client = await cluster.connect();
   const traffic = new Traffic(client, "wide");
   await traffic.flows();
-  await cluster.stopControlPlanes();
+  await cluster.controlPlane.stop();
   for (const at of [0, 1]) {
     const isOver = async () => await cluster.metric(at, "felix_broker_membership_live") === 0;
     await poll(isOver, { what: `the end of broker ${at}'s lease` });
@@ -166,7 +166,7 @@ Deno.test("traffic goes on without control planes, and brokers start without the
   assertEquals(await readAll(later, "wide", acknowledged.length), acknowledged.toSorted());
   const offline = new Traffic(later, "wide");
   await offline.flows();
-  await cluster.startControlPlanes();
+  await cluster.controlPlane.restart();
   await cluster.createStream("made-later", 2);
   await offline.flows();
   await offline.stop();

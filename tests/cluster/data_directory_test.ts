@@ -2,7 +2,7 @@
 
 import { assertEquals } from "@std/assert";
 import { shardForKey } from "@felix/wire";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster } from "./cluster.ts";
 import { poll } from "../support/poll.ts";
 
 /** A key of each of two shards. */

@@ -10,9 +10,15 @@ import type { TemporaryFolder } from "../support/temporary_folder.ts";
 
 /** Long for a member that runs. */
 const SILENCE_MS = 500;
+const START_MS = 60_000;
 
 interface AccessFile {
-  readonly members: readonly { readonly id: number; readonly api: string; readonly pid: number }[];
+  readonly members: readonly {
+    readonly id: number;
+    readonly api: string;
+    readonly metrics: string;
+    readonly pid: number;
+  }[];
   readonly tokenFile: string;
   readonly clientTokenFile: string;
 }
@@ -67,7 +73,12 @@ export class LocalControlPlane implements AsyncDisposable {
       JSON.parse(await Deno.readTextFile(`${state}/controlplane.json`));
     try {
       const what = "the control plane's address";
-      return new LocalControlPlane(options, process, folder, await poll(read, { what }));
+      return new LocalControlPlane(
+        options,
+        process,
+        folder,
+        await poll(read, { what, deadlineMs: START_MS }),
+      );
     } catch (error) {
       await process.kill();
       await folder[Symbol.asyncDispose]();
@@ -106,17 +117,22 @@ export class LocalControlPlane implements AsyncDisposable {
     return this.api;
   }
 
-  /** Stops a group, and starts it again with this checkout's code. */
-  async restart(): Promise<void> {
+  /** Stops all members. */
+  async stop(): Promise<void> {
     await this.#process.stop();
-    await Deno.remove(`${this.#state}/controlplane.json`).catch(() => {});
+  }
+
+  /** Stops a group if it runs, and starts it again with this checkout's code. */
+  async restart(): Promise<void> {
+    await this.stop();
+    await Deno.remove(`${this.state}/controlplane.json`).catch(() => {});
     this.#process = new ServerProcess(this.#options);
-    await poll(() => this.#members(), { what: "the restarted control plane" });
+    await poll(() => this.members, { what: "the restarted control plane", deadlineMs: START_MS });
   }
 
   /** Freezes every member. */
   async suspend(): Promise<void> {
-    for (const { pid } of await this.#members()) {
+    for (const { pid } of this.members) {
       this.#suspended.add(pid);
       Deno.kill(pid, "SIGSTOP");
     }
@@ -133,18 +149,19 @@ export class LocalControlPlane implements AsyncDisposable {
     const headers = { authorization: `Bearer ${await this.token()}` };
     const response = await fetch(`${this.api}/v1/system/raft`, { headers });
     const { leader } = await response.json();
-    const member = (await this.#members()).find(({ id }) => id === leader);
+    const member = this.members.find(({ id }) => id === leader);
     if (member === undefined) throw new ServerFailed(`no member leads: ${leader}`);
     Deno.kill(member.pid, "SIGKILL");
   }
 
-  /** With the processes that they have now. */
-  async #members(): Promise<AccessFile["members"]> {
-    this.#access = JSON.parse(await Deno.readTextFile(`${this.#state}/controlplane.json`));
+  /** The members, with their current process ids. */
+  get members(): AccessFile["members"] {
+    this.#access = JSON.parse(Deno.readTextFileSync(`${this.state}/controlplane.json`));
     return this.#access.members;
   }
 
-  get #state(): string {
+  /** The state directory of all members. */
+  get state(): string {
     return `${this.directory}/.felix/controlplane`;
   }
 

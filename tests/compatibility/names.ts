@@ -2,7 +2,7 @@
 // taken from where it counts, or from a page that other tests hold to that place.
 
 import { configFromEnv } from "@felix/client";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster } from "../cluster/cluster.ts";
 import { REPOSITORY_ROOT } from "../support/repository.ts";
 
 /** What belongs to a name: the key of a variable, the flags of a command, the type of a metric. */

@@ -4,7 +4,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { PATIENT } from "../cluster/replication/default_timing.ts";
 import { ReplicatedCluster } from "../cluster/replication/replicated_cluster.ts";
-import { Cluster, NAMESPACE, TENANT } from "../support/cluster.ts";
+import { Cluster, NAMESPACE, TENANT } from "../cluster/cluster.ts";
 import { poll } from "../support/poll.ts";
 import { DevBroker } from "../support/servers.ts";
 import { base64, PythonDriver, textOf } from "./python_driver.ts";
@@ -14,7 +14,7 @@ Deno.test("the published client finds the shards of every broker", async () => {
   await using cluster = await Cluster.start();
   await cluster.createStream("wide", 4);
   await cluster.createCache("wide", 4);
-  const { token, caFile } = cluster;
+  const [token, caFile] = [await cluster.controlPlane.clientToken(), cluster.caFile];
   const address = cluster.addresses(0)[0]!;
   await usesEveryShard({ address, tenant: TENANT, token, ca_file: caFile }, NAMESPACE, 4);
 });

@@ -3,6 +3,7 @@
 
 import { ensureDevelopmentCertificates } from "@felix/transport";
 import type { DevelopmentCertificates } from "@felix/transport";
+import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
 import { REPOSITORY_ROOT } from "./repository.ts";
 import { temporaryFolder } from "./temporary_folder.ts";
 
@@ -55,4 +56,20 @@ export async function provideCertificates(folder: string) {
   await Deno.writeTextFile(files.certFile, cert);
   await Deno.writeTextFile(files.keyFile, key, { mode: 0o600 });
   return files;
+}
+
+/** Writes a new CA and a certificate for each broker; returns the variables of each, by id. */
+export async function provideBrokerCertificates(folder: string, ids: readonly string[]) {
+  const authority = await createCertificateAuthority("Brokers of a test");
+  await Deno.writeTextFile(`${folder}/brokers.pem`, authority.cert);
+  for (const id of ids) {
+    const { cert, key } = await issueCertificate(authority, { names: [id] });
+    await Deno.writeTextFile(`${folder}/${id}.pem`, cert);
+    await Deno.writeTextFile(`${folder}/${id}.key`, key, { mode: 0o600 });
+  }
+  return (id: string) => ({
+    FELIX_INTERNAL_TLS_CERT: `${folder}/${id}.pem`,
+    FELIX_INTERNAL_TLS_KEY: `${folder}/${id}.key`,
+    FELIX_INTERNAL_TLS_CA: `${folder}/brokers.pem`,
+  });
 }

@@ -3,7 +3,7 @@
 // how long it takes to make, what it weighs, and how long a broker needs to catch up with it.
 // deno-lint-ignore-file no-console -- a command that prints its figures
 
-import { Cluster, NAMESPACE, TENANT } from "../../support/cluster.ts";
+import { Cluster, NAMESPACE, TENANT } from "../../cluster/cluster.ts";
 import { metricIn } from "../../support/servers.ts";
 import { poll } from "../../support/poll.ts";
 import { Samples } from "../statistics.ts";
@@ -41,7 +41,7 @@ async function changes(cluster: Cluster, inFlight: number): Promise<string> {
 
 /** MiB of memory that the control planes have, each. */
 async function memory(cluster: Cluster): Promise<string> {
-  const pids = cluster.controlPlanes.map(({ pid }) => pid).join(",");
+  const pids = cluster.controlPlane.members.map(({ pid }) => pid).join(",");
   const { stdout } = await new Deno.Command("ps", { args: ["-o", "rss=", "-p", pids] }).output();
   const sizes = new TextDecoder().decode(stdout).trim().split(/\s+/);
   return `${sizes.map((size) => Math.round(Number(size) / 1024)).join(", ")} MiB`;
@@ -49,7 +49,7 @@ async function memory(cluster: Cluster): Promise<string> {
 
 /** Has a member write down the whole state: as large as a snapshot, and as long to make. */
 async function exported(cluster: Cluster): Promise<string> {
-  const directory = cluster.planesDirectory;
+  const directory = cluster.controlPlane.state;
   const { members, peerToken } = JSON.parse(await Deno.readTextFile(`${directory}/members.json`));
   const peers = members.map(({ id, raft }: { readonly id: number; readonly raft: number }) =>
     `${id}=127.0.0.1:${raft}`
@@ -89,7 +89,7 @@ await Promise.all(Array.from({ length: 4 }, async () => {
 }));
 row(`${STREAMS} streams made`, seconds(begun));
 const placed = async () => {
-  const { metrics } = cluster.controlPlane(1);
+  const { metrics } = cluster.member(1);
   const page = await (await fetch(`${metrics}/metrics`)).text();
   return metricIn(page, "felix_shard_assignments") >= metricIn(page, "felix_streams_total");
 };

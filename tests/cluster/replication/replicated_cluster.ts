@@ -4,8 +4,7 @@
 
 import { connect } from "@felix/client";
 import type { ConnectOptions, FelixClient } from "@felix/client";
-import { createCertificateAuthority, issueCertificate } from "@felix/transport/certificates";
-import { provideCertificates } from "../../support/certificates.ts";
+import { provideBrokerCertificates, provideCertificates } from "../../support/certificates.ts";
 import { freePorts } from "../../support/free_ports.ts";
 import { poll } from "../../support/poll.ts";
 import { TEST_TRANSPORT } from "../../support/test_transport.ts";
@@ -376,26 +375,16 @@ async function planBrokers(
   controlPlane: readonly string[],
   env: Readonly<Record<string, string>>,
 ): Promise<Omit<BrokerPlan, "canBeSlow">[]> {
-  const authority = await createCertificateAuthority("Brokers of a test");
-  await Deno.writeTextFile(`${path}/brokers.pem`, authority.cert);
+  const certificateOf = await provideBrokerCertificates(path, ids);
   const ports = await freePorts(3 * ids.length);
-  return await Promise.all(ids.map(async (id, at) => {
-    const { cert, key } = await issueCertificate(authority, { names: [id] });
-    await Deno.writeTextFile(`${path}/${id}.pem`, cert);
-    await Deno.writeTextFile(`${path}/${id}.key`, key, { mode: 0o600 });
-    return {
-      id,
-      ports: [ports[3 * at]!, ports[3 * at + 1]!, ports[3 * at + 2]!] as const,
-      directory: `${path}/${id}`,
-      partitionFile: `${path}/${id}.cut-off`,
-      controlPlanePorts: controlPlane.map((api) => Number(new URL(api).port)),
-      env,
-      dialsFrom: `127.0.1.${at + 1}`,
-      certificate: {
-        FELIX_INTERNAL_TLS_CERT: `${path}/${id}.pem`,
-        FELIX_INTERNAL_TLS_KEY: `${path}/${id}.key`,
-        FELIX_INTERNAL_TLS_CA: `${path}/brokers.pem`,
-      },
-    };
+  return ids.map((id, at) => ({
+    id,
+    ports: [ports[3 * at]!, ports[3 * at + 1]!, ports[3 * at + 2]!] as const,
+    directory: `${path}/${id}`,
+    partitionFile: `${path}/${id}.cut-off`,
+    controlPlanePorts: controlPlane.map((api) => Number(new URL(api).port)),
+    env,
+    dialsFrom: `127.0.1.${at + 1}`,
+    certificate: certificateOf(id),
   }));
 }
