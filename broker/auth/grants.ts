@@ -1,7 +1,7 @@
 // What a verified token allows, as an interface: the only thing that the server knows of tokens.
 // One rule: a refusal carries a reason out of a fixed list and never a part of the token.
 
-/** Why a token was refused. A log field and a metric label; clients see `auth failed` only. */
+/** Why a token was refused. A log field and a metric label; clients learn only `revoked`. */
 export type AuthRefusal =
   | "bad_algorithm"
   | "bad_claims"
@@ -12,6 +12,7 @@ export type AuthRefusal =
   | "malformed_token"
   | "no_usable_keys"
   | "not_yet_valid"
+  | "revoked"
   | "tenant_mismatch"
   | "token_too_large"
   | "unknown_tenant"
@@ -29,6 +30,7 @@ export const AUTH_REFUSALS: readonly AuthRefusal[] = [
   "malformed_token",
   "no_usable_keys",
   "not_yet_valid",
+  "revoked",
   "tenant_mismatch",
   "token_too_large",
   "unknown_tenant",
@@ -67,6 +69,8 @@ export interface Grants {
   readonly subject: string;
   /** `exp` of the token, in seconds since the epoch. */
   readonly expiresAtSeconds: number;
+  /** Ids of the credentials that the token was made from (`cids`); absent: none. */
+  readonly credentialIds?: readonly string[] | undefined;
   /** Whether shards and subscriptions of every tenant may be inspected; absent: they may not. */
   readonly viewsCluster?: boolean;
   /** Whether every tenant's logs may be backed up and restored; absent: they may not. */
@@ -83,6 +87,8 @@ export interface Grants {
    * (spec/auth.md §9.2).
    */
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean;
+  /** Whether `group.read` itself is granted on a group, by the rule of `allowsGroup`. */
+  readsGroup?(stream: string, group: string): boolean;
   /**
    * The keys of a cache, named as `t1/ns/sessions`, that grants of `action` name: each a key, or a
    * prefix with `*` behind it. Absent: grants are over whole caches.
@@ -93,6 +99,12 @@ export interface Grants {
    * cache: who may do nothing there does not learn that it exists (spec/auth.md §9.2).
    */
   sees(kind: "stream" | "cache", name: string): boolean;
+}
+
+/** Whether a group and its jobs may be inspected, which `group.consume` includes. */
+export function mayReadGroup(grants: Grants, stream: string, group: string): boolean {
+  return grants.allowsGroup("group.consume", stream, group) ||
+    (grants.readsGroup?.(stream, group) ?? false);
 }
 
 /** Turns a tenant and a token into grants. */

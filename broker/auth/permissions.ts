@@ -24,6 +24,7 @@ export interface GrantClaims {
   readonly subject: string;
   readonly expiresAtSeconds: number;
   readonly permissions: readonly string[];
+  readonly credentialIds?: readonly string[];
 }
 
 /** Grants, and how many permissions meant nothing to this broker. */
@@ -55,6 +56,7 @@ export class TokenGrants implements Grants {
   readonly tenant: string;
   readonly subject: string;
   readonly expiresAtSeconds: number;
+  readonly credentialIds: readonly string[] | undefined;
   readonly viewsCluster: boolean;
   readonly managesCluster: boolean;
   readonly #patterns: ReadonlyMap<string, ObjectPatterns>;
@@ -64,6 +66,7 @@ export class TokenGrants implements Grants {
     this.tenant = claims.tenant;
     this.subject = claims.subject;
     this.expiresAtSeconds = claims.expiresAtSeconds;
+    this.credentialIds = claims.credentialIds;
     this.viewsCluster = claims.permissions.includes(VIEW_CLUSTER);
     this.managesCluster = claims.permissions.includes(MANAGE_CLUSTER);
     this.#patterns = patterns;
@@ -79,11 +82,19 @@ export class TokenGrants implements Grants {
   }
 
   allowsGroup(action: "group.consume" | "group.manage", stream: string, group: string): boolean {
+    return this.#allowsGroup([action, IMPLIED_ACTIONS[action]], stream, group);
+  }
+
+  readsGroup(stream: string, group: string): boolean {
+    return this.#allowsGroup(["group.read"], stream, group);
+  }
+
+  /** `actions`: an action, then any that implies it. */
+  #allowsGroup(actions: readonly [string, ...string[]], stream: string, group: string): boolean {
+    const [action] = actions;
     const groups = groupsOf(stream);
     if (this.allows(action, groups + group)) return true;
-    const namesGroups = [action, IMPLIED_ACTIONS[action]].some((each) =>
-      this.#patterns.get(each)?.reachesInto(groups)
-    );
+    const namesGroups = actions.some((each) => this.#patterns.get(each)?.reachesInto(groups));
     return !namesGroups && this.allows(action, `stream:${stream}`);
   }
 

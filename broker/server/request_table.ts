@@ -27,6 +27,7 @@ const WRITE = {
   bytes: writeBytes,
   handle: answerWrite,
 } as const;
+const INSPECT = { owner: "journal", permissions: ["group.read"], createsNoGroup: true } as const;
 const CONSUME = { owner: "journal", permissions: ["group.consume"] } as const;
 const MANAGE = { owner: "journal", permissions: ["group.manage"] } as const;
 const PRODUCE = {
@@ -35,7 +36,6 @@ const PRODUCE = {
   feature: "deno_jobs",
 } as const;
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
-const INSPECT = { ...CONSUME, createsNoGroup: true } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
 
 const REQUESTS: RequestTable = {

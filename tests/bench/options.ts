@@ -8,6 +8,7 @@ export const BENCHMARKS: ReadonlyMap<string, string> = new Map([
   ...["queue", "copies", "compare", "raft", "peers", "controlplane", "runtimes", "workers"]
     .map((name) => [name, `${name}/main.ts`] as const),
   ["backup", "backup.ts"],
+  ["chat", "chat/main.ts"],
   ["console", "console.ts"],
   ["noisy-tenant", "noisy_tenant.ts"],
   ["slow-neighbour", "slow_neighbour.ts"],
