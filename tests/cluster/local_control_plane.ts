@@ -131,7 +131,7 @@ export class LocalControlPlane implements AsyncDisposable {
   }
 
   /** Freezes every member. */
-  async suspend(): Promise<void> {
+  suspend(): void {
     for (const { pid } of this.members) {
       this.#suspended.add(pid);
       Deno.kill(pid, "SIGSTOP");

@@ -157,7 +157,7 @@ const restart = ({ target }: Scene): Promise<void> => target.kill();
 
 /** Silence for so long that every lease would have lapsed that hangs on the control plane. */
 async function stopControlPlane({ cluster }: Scene): Promise<void> {
-  await cluster.controlPlane.suspend();
+  cluster.controlPlane.suspend();
   await sleep(2 * EXPIRY_MS);
 }
 
