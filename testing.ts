@@ -18,7 +18,8 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "@std/path";
+// Node loads this file without an import map.
+import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 
