@@ -22,7 +22,9 @@ const FILES = [
 /** Members of an interface as `name?: type`, in order. */
 type Members = string[];
 
-const source = FILES.map((file) => Deno.readTextFileSync(new URL(file, import.meta.url))).join("");
+const source = FILES.map((file) =>
+  Deno.readTextFileSync(new URL(`messages/${file}`, import.meta.url))
+).join("");
 const interfaces = new Map<string, Members>();
 for (const [, name, body] of source.matchAll(/^export interface (\w+) \{\n([\s\S]*?)^\}/gm)) {
   const members = [...body!.matchAll(/^ {2}readonly (\w+\??: [^;]+);$/gm)].map((match) =>

@@ -210,7 +210,7 @@ Deno.test("a retention limit that a stream does not set defaults to the broker's
   await store.close();
 });
 
-Deno.test("retention applies from a log's first record, also for a shard placed later", async () => {
+Deno.test("retention applies from a log's first record, also if placed later", async () => {
   const here = new Set([0]);
   const disk = new SimulatedDisk();
   const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 0, owner: "test" });

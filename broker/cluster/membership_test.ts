@@ -51,7 +51,7 @@ const registered = (incarnation: number): Reply => [200, {
 }];
 const beat = (lifecycle: string): Reply => [200, { ...TERMS, lifecycle }];
 
-Deno.test("membership: it registers once the control plane responds, and beats at the given interval", async () => {
+Deno.test("membership: it retries registration, then beats at the given interval", async () => {
   const { asked, counters, run, membership } = play(["away", registered(7), beat("live"), "away"]);
   await run();
   assertEquals(asked.map((line) => line.split(" ").slice(0, 2).join(" ")), [
@@ -66,7 +66,7 @@ Deno.test("membership: it registers once the control plane responds, and beats a
   assertEquals(membership.heartbeatAgeMs, 1000, "the last one was not answered");
 });
 
-Deno.test("membership: an unreachable leader is reported at once, and in later heartbeats", async () => {
+Deno.test("membership: an unreachable leader is reported at once and repeatedly", async () => {
   const { asked, run, membership } = play([registered(7), beat("live"), beat("live"), "away"]);
   membership.suspect(["b2"]);
   await run();

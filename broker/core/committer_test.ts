@@ -119,7 +119,7 @@ Deno.test("a resent batch is answered when the original is committed", async () 
   assertEquals(outcomes, [written, written]);
 });
 
-Deno.test("after a lost leadership the outcome is unknown, and readers do not see the records", async () => {
+Deno.test("a lost leadership gives an unknown outcome and delivers nothing", async () => {
   const { committer, shard, outcomes, publish } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -142,7 +142,7 @@ Deno.test("a write that fails with an earlier one ignores its own timeout", asyn
   assertEquals(outcomes, Array(2).fill({ kind: "unknown", code: "leadership_lost" }));
 });
 
-Deno.test("a record that commits after its timeout is delivered, but was not acknowledged", async () => {
+Deno.test("a record that commits after its timeout is delivered without an ack", async () => {
   const { committer, shard, outcomes, publish, pipeline } = await open();
   const subscriber = subscribed(shard);
   publish("a");
@@ -158,7 +158,7 @@ Deno.test("a record that commits after its timeout is delivered, but was not ack
   assertEquals([outcomes.length, drain(subscriber)], [1, ["0:a"]]);
 });
 
-Deno.test("while the shard is stalled nothing is written, and queued publishes are refused", async () => {
+Deno.test("a stalled shard writes nothing and refuses queued publishes", async () => {
   const { committer, log, shard, outcomes, publish } = await open();
   // One more than may be in flight waits in the queue.
   for (let at = 0; at < 33; at++) publish(`${at}`);

@@ -1,5 +1,5 @@
 // The numbers that a broker process counts, as plain members bumped in place by whoever does the
-// work. Nothing here formats or allocates; `exporter.ts` reads the object when somebody scrapes.
+// work. Nothing here formats or allocates; `families.ts` reads the object at each scrape.
 // Labels are members of fixed records, so a label value is bounded by its type.
 
 import { groupCounters, noDeliveries, PublishCounters } from "../core/mod.ts";

@@ -49,7 +49,7 @@ Deno.test("driver: an unreplicated shard, or another broker's, is left alone", a
   await assertRejects(() => a!.write([record("x")]), NotLeadingError);
 });
 
-Deno.test("driver: a replica in another data directory is neither opened nor reported", async () => {
+Deno.test("driver: a replica in another data directory is not opened or reported", async () => {
   const [brokers, a, b] = await three();
   await brokers.assign({ stores: { a: "disk of a", b: "the one before", c: "disk of c" } });
   assertEquals([a!.done, b!.done], [["open"], []]);
@@ -126,7 +126,7 @@ Deno.test("driver: a leader that cannot open its log names itself", async () => 
   assertEquals(a!.report?.offsets["a"], 0, "which takes its word back");
 });
 
-Deno.test("driver: a leader whose history is lost reports itself while others are unreachable", async () => {
+Deno.test("driver: a leader with lost history reports it while peers are down", async () => {
   const [brokers, a] = await three();
   await brokers.assign({});
   await a!.write([record("x")]);

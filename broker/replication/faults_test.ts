@@ -46,7 +46,7 @@ async function three(isQuorum = true) {
   return { brokers, pass, a, b, c };
 }
 
-Deno.test("faults: a lagging replica leads only with a majority, and has every record [FO14 FO16]", async () => {
+Deno.test("faults: a lagging replica catches up before it leads [FO14 FO16]", async () => {
   const { brokers, pass, a, b } = await three();
   await pass("b");
   await write(a, "y");
@@ -121,7 +121,7 @@ Deno.test("faults: a batch that meets a fence is in its answer, or is refused [F
   assertEquals([...seen], ["refused 1", "refused 2", "stored 2"]);
 });
 
-Deno.test("faults: a follower resumes from its position: restarted, empty or ahead [SH1]", async () => {
+Deno.test("faults: a follower resumes when restarted, empty or ahead [SH1]", async () => {
   const { brokers, pass, a, c } = await three();
   let expected = "x";
   for (const disk of [c.disk.afterCrash({ names: "lost", data: "lost" }), undefined]) {
@@ -219,7 +219,7 @@ Deno.test("faults: a follower that cannot sync does not count [CD6]", async () =
   assertEquals(isAcknowledged, true);
 });
 
-Deno.test("faults: a follower whose fsync failed does not count before its log is reopened [CD6]", async () => {
+Deno.test("faults: a follower whose fsync failed counts only once reopened [CD6]", async () => {
   const { a, c } = await three();
   await logOf(a).append(recordOf("y"));
   const request = { kind: "records", batch: await new ReplicaLog(logOf(a)).read(1, 99) } as const;
@@ -229,7 +229,7 @@ Deno.test("faults: a follower whose fsync failed does not count before its log i
   assertEquals([...await Promise.all([ask(), ask()]), await ask()], Array(3).fill("refused"));
 });
 
-Deno.test("faults: a follower does not count for records that it holds but has not fsynced [CD6]", async () => {
+Deno.test("faults: a follower counts only for records that it has fsynced [CD6]", async () => {
   const { a, c } = await three();
   // Like a leader that is replaced while its disk is slow.
   await logOf(c).stage(RecordRun.of(recordOf("y")));

@@ -140,7 +140,7 @@ Deno.test("a shard does not begin to be served while a generation start is appen
   assert(await serves(7000, true));
 });
 
-Deno.test("a shard whose first generation commits during a generation start is not served yet", async () => {
+Deno.test("a shard is not served while a second generation start is pending", async () => {
   const { brokers, a } = await open();
   await a.write(RECORD);
   brokers.intercept = (_, __, { kind }) => kind === "records" ? null : undefined;

@@ -17,10 +17,10 @@ async function keptWhenOnly(told: "a" | "b", joining = "c"): Promise<number> {
   return started.a.leader!.committed("stream");
 }
 
-Deno.test("a changed set: writes continue, whether leader or follower learns of it first", async () => {
+Deno.test("a changed set: writes continue whichever replica learns of it first", async () => {
   assertEquals([await keptWhenOnly("a"), await keptWhenOnly("b")], [1, 1]);
 });
 
-Deno.test("a changed set: a learner does not count for a leader with an older assignment", async () => {
+Deno.test("a changed set: a learner does not count under an older assignment", async () => {
   assertEquals(await keptWhenOnly("b", "b"), 0);
 });

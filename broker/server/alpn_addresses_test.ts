@@ -44,3 +44,11 @@ Deno.test("revocations apply on the ALPN port", () => {
   const context = atDistance(contextOf({ isRevoked: (id) => id === "a" }), 1);
   assertEquals(context.cluster!.isRevoked!("a"), true);
 });
+
+Deno.test("the ALPN port sees when the broker's metadata stops being stale", () => {
+  const cluster = { isStale: true };
+  const context = atDistance(contextOf(cluster), 1);
+  assertEquals(context.cluster!.isStale, true);
+  cluster.isStale = false;
+  assertEquals(context.cluster!.isStale, false);
+});

@@ -40,6 +40,7 @@ export interface BrokerOptions extends ListenerOptions {
   readonly clock?: { readonly nowMs: () => number; readonly isTrusted: () => boolean };
 }
 
+/** A broker that is accepting clients. */
 export interface RunningBroker {
   /** Bound client address as `host:port`. */
   readonly address: string;

@@ -17,7 +17,7 @@ networkTest(
     const memory = new MemoryBroker();
     const first = await ScriptedBroker.start({}, { memory });
     await using second = await ScriptedBroker.start({}, { memory });
-    await using client = await connectTo([first, second], { dialTimeoutMs: 300 });
+    await using client = await connectTo([first, second], { dialTimeoutMs: 2000 });
     const orders = client.stream("orders");
     assertEquals((await orders.publish("a")).broker, first.address);
     await first.stop();

@@ -37,7 +37,7 @@ Deno.test("control plane: a request that one instance fails goes to the next", a
   assertEquals([away.status, asked.slice(4)], [null, ["b/z", "a/z"]]);
 });
 
-Deno.test("keys: from any instance that responds, then for a limited time from the cache", async () => {
+Deno.test("keys: from any instance, then for a limited time from the cache", async () => {
   const hosts: Record<string, number | null> = { a: null, b: 200 };
   let saved: string | null = null;
   let nowMs = 0;
@@ -86,12 +86,12 @@ Deno.test("keys: an instance that hangs leaves time for the next one", async () 
       init!.signal!.addEventListener("abort", () => reject(init!.signal!.reason));
     });
   };
-  const options = { urls: URLS, fetch: hanging, memory: null, keepMs: 0, wallMs: () => 0 };
+  const options = { urls: URLS, fetch: hanging, memory: null, maxAgeMs: 0, wallMs: () => 0 };
   const keys = keyFailover(options)("http://a/jwks.json", { signal: AbortSignal.timeout(5000) });
   assertEquals(await (await keys).json(), { from: "b" });
 });
 
-Deno.test("control plane: a timeout beyond the runtime's timer limit does not fire at once", async () => {
+Deno.test("control plane: a timeout beyond the timer limit does not fire at once", async () => {
   const waits: boolean[] = [];
   const slow = async (_input: URL | RequestInfo, init?: RequestInit): Promise<Response> => {
     await new Promise((resolve) => setTimeout(resolve, 20));

@@ -125,7 +125,7 @@ Deno.test("credential: a refusal logs the remedy, and a timeout is not a refusal
   assertStringIncludes(refused!.hint!, "felix token exchange ID-TOKEN --save FILE");
 });
 
-Deno.test("credential: a renewed token is not used before its refresh token is stored", async () => {
+Deno.test("credential: a renewed token is used only after it is stored", async () => {
   const { state, asked, credential } = world(tokenUntil(0));
   state.isDiskFull = true;
   assertEquals(await credential.renewIfDue(), false);

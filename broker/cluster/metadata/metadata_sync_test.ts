@@ -150,7 +150,7 @@ Deno.test("member: a refused stream is tried again with each change", async () =
   assertEquals(applied, [["s"], ["s", "a"], ["s", "b"], ["s"], ["c"]]);
 });
 
-Deno.test("member: what a later snapshot lacks, or has in another incarnation, is replaced", async () => {
+Deno.test("member: a later snapshot removes missing and recreated entries", async () => {
   const { start, state } = world();
   state.answers["streams"] = ["gone", "anew", "same"].map(inMemory);
   const { map, catalog } = await start();

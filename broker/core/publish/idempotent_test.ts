@@ -146,7 +146,7 @@ Deno.test("ID10: of a batch half in the log the missing part is appended", async
   assertEquals(await again.send(7, 2, "too far"), "sequence_gap 1");
 });
 
-Deno.test("ID10: a partial batch that other records follow no longer counts as stored", async () => {
+Deno.test("ID10: a partial batch followed by other records is not a duplicate", async () => {
   const first = await durable();
   const tag = { producerId: 7n, sequence: 0n, length: 2 };
   await first.log!.append([{ payload: new TextEncoder().encode("half"), tag }]);

@@ -33,7 +33,7 @@ Deno.test("the same definition returns the same stream, and names do not collide
   assertEquals(registry.list(), [stream, other]);
 });
 
-Deno.test("another shard count, routing or durability is refused, and so is an invalid definition", () => {
+Deno.test("a changed shard count, routing or durability is refused, as is a bad definition", () => {
   const registry = new StreamRegistry();
   registry.register(definition);
   assertEquals(refusal(registry, { shards: 3 }), "definition_changed");

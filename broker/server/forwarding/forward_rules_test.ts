@@ -38,7 +38,7 @@ function said(step: ForwardStep): string {
 const after = (answer: ForwardAnswer, attempts = 1, isRead = false, leftMs = LEFT_MS): string =>
   said(stepAfter(answer, Array(attempts).fill(B), isRead, leftMs));
 
-Deno.test("forward: a request that had no effect is retried with backoff, three attempts in all", () => {
+Deno.test("forward: a request without effect gets three attempts, with backoff", () => {
   const passing = [refused("stale_route"), refused("unavailable"), refused("overload")];
   for (const answer of [...passing, { kind: "unsent" } as const]) {
     assertEquals([after(answer, 1), after(answer, 2)], ["in 5 ms", "in 10 ms"]);

@@ -63,7 +63,7 @@ export class PublishForwards {
     this.#context.metrics.publish.result("forwarded", 0);
     const appliesBackpressure = acked || this.#context.settings.pubIngressWait;
     if (appliesBackpressure) this.#waitingBytes += bytesOf(request);
-    const waiting = { request, body: body.slice(), isPatient: appliesBackpressure };
+    const waiting = { request, body: body.slice(), appliesBackpressure: appliesBackpressure };
     const lane = this.#lanes.get(shard);
     if (lane !== undefined) return void lane.push(waiting);
     const own = [waiting];

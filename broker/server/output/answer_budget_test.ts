@@ -28,7 +28,7 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 10; turn++) await Promise.resolve();
 }
 
-Deno.test("pending response bytes are charged and released across a connection's streams", async () => {
+Deno.test("pending response bytes are counted across a connection's streams", async () => {
   const budget = new AnswerBudget(1000);
   const pool = new WriterPool();
   const streams = [new SlowStream(), new SlowStream()];

@@ -2,7 +2,7 @@
 // (spec/operations.md §16.2, §16.3). Rule: a recovery changes nothing without `--yes`.
 
 import { randomBytes } from "node:crypto";
-import { join } from "@std/path";
+import { join } from "node:path";
 import { formatAddress } from "../../internal/address.ts";
 import { FelixError } from "../../errors/felix_error.ts";
 import { credentialsText } from "../../token/credentials.ts";
