@@ -108,7 +108,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {
-  const union = Deno.readTextFileSync(new URL("messages.ts", import.meta.url))
+  const union = Deno.readTextFileSync(new URL("messages/messages.ts", import.meta.url))
     .split("export type Message =")[1]!.split(";")[0]!;
   const named = [...union.matchAll(/\w+Message/g)].map(([name]) => name).sort();
   const tables = [...SCHEMAS.keys()].map(pascal).sort();
