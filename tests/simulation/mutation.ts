@@ -28,6 +28,8 @@ const TESTS = ["cluster", "conformance", "history", "simulation", "support"].map
 );
 /** Seeds within which the simulation has to notice. */
 const SEEDS = 2000;
+/** Seeds of a cluster scenario. With one, any change of timing could let a mutant survive. */
+const SCENARIO_SEEDS = 3;
 
 /** Whether the scenarios, or with a profile its seeds, fail on the sources of a folder. */
 async function isNoticed(
@@ -36,7 +38,9 @@ async function isNoticed(
   folder: string,
   seeds = SEEDS,
 ): Promise<boolean> {
-  const selection = subject === "cluster" ? ["--scenario"] : ["--seeds", `${seeds}`, "--profile"];
+  const selection = subject === "cluster"
+    ? ["--seeds", `${SCENARIO_SEEDS}`, "--scenario"]
+    : ["--seeds", `${seeds}`, "--profile"];
   const args = profile === null
     ? ["test", "--no-check", "--allow-read", PLACES[subject].scenarios]
     : ["run", "--no-check", "--allow-read", "--allow-env", "tests/simulation/main.ts"]
