@@ -156,9 +156,9 @@ export class DurableGroups {
   hold(shard: StreamShard, maxMs: number): void {
     this.release(shard);
     const { promise: waited, resolve } = Promise.withResolvers<void>();
-    const callOff = this.#options.groups.after(maxMs, resolve);
+    const cancel = this.#options.groups.after(maxMs, resolve);
     const end = (): void => {
-      callOff();
+      cancel();
       resolve();
     };
     this.#holds.set(shard, { waited, end });

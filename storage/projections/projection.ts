@@ -46,8 +46,8 @@ export class Projection {
   }
 
   /**
-   * Reads the rest, unless it has. From now on nobody else appends, and `committer` says when
-   * writes are kept, the log itself where it has no copies. @throws {StorageError}
+   * Reads any unread records and becomes the only writer. `committer` decides when writes are
+   * committed; by default the local log does. @throws {StorageError}
    */
   async begin(committer: LogCommitter = localCommitter(this.#log)): Promise<void> {
     if (!this.#isBegun) {

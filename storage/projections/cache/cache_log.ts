@@ -93,7 +93,7 @@ export class CacheLog implements CacheIndex, Compactable {
 
   /**
    * Builds the index of an open log, to which nobody else appends. `CorruptionError` when a record
-   * is no cache record. `replayed` is told each change on the way. `committer` commits its writes.
+   * is no cache record. `replayed` receives each replayed change. `committer` commits its writes.
    */
   static async open(
     log: SegmentLog,
