@@ -11,6 +11,7 @@ import type { BaseOptions } from "./base_app.ts";
 import { addCredentialRoutes, brokerAddresses } from "./routes/credential_routes.ts";
 import { docsPage } from "./docs_page.ts";
 import type { ApiDocument } from "./docs_page.ts";
+import { refuseWhileBehind } from "./readiness.ts";
 import { addFeedRoutes } from "./routes/feed_routes.ts";
 import { addFleetRoutes } from "./routes/fleet_routes.ts";
 import { addIssuerRoutes } from "./routes/issuer_routes.ts";
@@ -38,6 +39,8 @@ export interface AppOptions extends ApiContext, BaseOptions {
 export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   const app = createBaseApp(options);
   addSystemRoutes(app, options);
+  addDocuments(app, options.version);
+  app.use("/v1/*", refuseWhileBehind(options.store));
   // Their paths are literals where others have a name: the first that fits answers.
   addFeedRoutes(app, options);
   addAssignmentRoute(app, options);
@@ -57,7 +60,6 @@ export function createApp(options: AppOptions): OpenAPIHono<ApiVariables> {
   addKeyRoutes(app, options);
   addIssuerRoutes(app, options);
   addRbacRoutes(app, options);
-  addDocuments(app, options.version);
   addConsole(app, options);
   return app;
 }

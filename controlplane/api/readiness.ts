@@ -1,6 +1,7 @@
 // Whether this instance may be asked (spec/controlplane.md §12): the same answer for the API and
 // for the listener that probes use.
 
+import type { MiddlewareHandler } from "@hono/hono";
 import type { ApiContext } from "./api_context.ts";
 import { ApiError } from "./errors.ts";
 
@@ -10,4 +11,15 @@ export function whyNotReady(
 ): ApiError | null {
   if (draining.aborted) return new ApiError(503, "draining", "this instance is shutting down");
   return store.notReady === null ? null : new ApiError(503, "not_ready", store.notReady);
+}
+
+/**
+ * Sends callers to another instance while this one misses the leader's writes: its state may lack a
+ * revocation for as long as its disk is full. Without a leader, no instance has newer state.
+ */
+export function refuseWhileBehind(store: ApiContext["store"]): MiddlewareHandler {
+  return async (_, next) => {
+    if (!store.isBehind) return await next();
+    throw new ApiError(503, "not_ready", `${store.notReady}; use another control plane`);
+  };
 }

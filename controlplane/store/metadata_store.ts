@@ -21,6 +21,8 @@ export interface MetadataStore {
   askLeader(question: Uint8Array): Promise<Uint8Array>;
   /** Why this instance must not be asked yet; `null` when it may. */
   readonly notReady: string | null;
+  /** Whether this instance is not ready although another one leads; absent: never. */
+  readonly isBehind?: boolean;
   /** What an operator wants to know of the consensus; `null`: there is none. */
   readonly consensus: MemberStatus | null;
   /** Id of the Raft group; absent: there is none. */

@@ -116,6 +116,10 @@ export class RaftStore implements MetadataStore {
     return this.#member.notReady ?? (isUnseeded ? "the cluster is being initialized" : null);
   }
 
+  get isBehind(): boolean {
+    return this.#member.isBehind;
+  }
+
   get consensus(): MemberStatus {
     return this.#member.status;
   }

@@ -30,7 +30,7 @@ import { ReplicaLoop } from "./replica_loop.ts";
 import { answerRequest } from "./routes.ts";
 import { nextAdmissionStep } from "./self_admission.ts";
 import type { MemberOptions } from "./settings.ts";
-import { statusOf, whyNotReady } from "./status.ts";
+import { isBehindLeader, statusOf, whyNotReady } from "./status.ts";
 import type { MemberStatus } from "./status.ts";
 
 /** An attempt to write or to read waits this long for one member. */
@@ -152,6 +152,11 @@ export class RaftMember {
   /** Why the member must not be asked yet; `null` when it may (spec/raft.md §11.1). */
   get notReady(): string | null {
     return this.#closed ? "draining" : whyNotReady(this.#options.settings, this.#loop);
+  }
+
+  /** Whether the member is not ready although another one leads, and so has newer state. */
+  get isBehind(): boolean {
+    return isBehindLeader(this.#options.settings, this.#loop);
   }
 
   /**

@@ -224,6 +224,7 @@ Deno.test("raft member: a follower whose disk is full holds up no write", async 
   await members[leader - 1]!.write(put("a", "b"));
   await poll(() => follower.running!.notReady === "the disk is full", { what: "a full disk" });
   await members[leader - 1]!.write(put("c", "d"));
+  assertEquals(members.map(({ isBehind }) => isBehind), [1, 2, 3].map((id) => id === follower.id));
   follower.disk.capacityBytes = Infinity;
   await poll(() => follower.machine.get("c") === "d", { what: "the follower's return" });
   assertEquals(follower.failure, null);

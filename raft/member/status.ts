@@ -90,8 +90,7 @@ export function whyNotReady(
 ): string | null {
   if (loop === null) return "the member does not know its group yet";
   const { replica, diskIsFull } = loop;
-  const { leader, commit, leaderCommit, log, rejoin, role, nowMs, leaderHeardMs } =
-    replica.core.state;
+  const { leader, commit, leaderCommit, log, rejoin, role } = replica.core.state;
   const { voters, learners } = log.configuration;
   if (diskIsFull) return "the disk is full";
   if (replica.halted) return "a command needs a newer build";
@@ -100,9 +99,17 @@ export function whyNotReady(
   if (![...voters, ...learners].some(({ id }) => id === memberId)) return "removed from the group";
   const committed = role === "leader" ? commit : Math.max(commit, leaderCommit ?? Infinity);
   if (committed - replica.applied > readyMaxLag) return "the member lags behind";
-  const silentMs = nowMs - leaderHeardMs;
-  if (role !== "leader" && silentMs > 2 * timing.electionMaxMs) {
-    return "the leader is not responding";
-  }
+  if (role !== "leader" && !hearsLeader(timing, loop)) return "the leader is not responding";
   return null;
+}
+
+/** Whether the group has a live leader whose writes this member does not keep up with. */
+export function isBehindLeader(settings: MemberSettings, loop: ReplicaLoop | null): boolean {
+  return loop !== null && hearsLeader(settings.timing, loop) &&
+    whyNotReady(settings, loop) !== null;
+}
+
+function hearsLeader({ electionMaxMs }: MemberSettings["timing"], loop: ReplicaLoop): boolean {
+  const { role, leader, nowMs, leaderHeardMs } = loop.replica.core.state;
+  return role !== "leader" && leader !== 0 && nowMs - leaderHeardMs <= 2 * electionMaxMs;
 }

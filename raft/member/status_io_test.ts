@@ -11,9 +11,10 @@ Deno.test("raft member: not ready when the leader's first message is a snapshot"
   await Promise.all(group.all.map(({ id }) => group.stop(id)));
   const timing = { heartbeatMs: 100, electionMinMs: 20_000, electionMaxMs: 40_000 };
   const member = await group.start(1, { timing });
+  assertEquals([member.notReady, member.isBehind], ["no leader is known", false]);
   const term = member.status.term + 1;
   const chunk = { index: 100, indexTerm: term, totalBytes: 2, offset: 0, data: new Uint8Array(1) };
   member.loop!.receive({ kind: "snapshot_request", from: 2, to: 1, term, ...chunk });
   await poll(() => member.status.leader === 2, { what: "the leader" });
-  assertEquals(member.notReady, "the member lags behind");
+  assertEquals([member.notReady, member.isBehind], ["the member lags behind", true]);
 });

@@ -95,6 +95,23 @@ Deno.test("a member without a majority accepts known secrets, and refuses none",
   assertEquals((await exchange("newer", secret)).body.code, "cannot_verify");
 });
 
+Deno.test("a member that misses the leader's writes honours no secret or token", async () => {
+  const store = new MemoryStore(() => NOW * 1000);
+  const { api, create, exchange } = await open(store);
+  const { secret } = (await create("shop", [PUBLISH])).body;
+  const operator = await api.token("ops", "node.view:cluster:*");
+  const statuses = async () => [
+    (await exchange("shop", secret)).status,
+    (await create("other", [PUBLISH])).status,
+    (await api.ask("GET /v1/nodes", operator)).status,
+    (await api.ask("GET /v1/system/info", operator)).status,
+  ];
+  Object.assign(store, { notReady: "the disk is full", isBehind: true });
+  assertEquals(await statuses(), [503, 503, 503, 200]);
+  Object.assign(store, { notReady: null, isBehind: false });
+  assertEquals(await statuses(), [200, 201, 200, 200]);
+});
+
 Deno.test("the last administrator is deleted neither by itself nor with its tenant", async () => {
   const { api, create } = await open();
   const manage = "rbac.policy.manage:cluster:*";
