@@ -57,6 +57,7 @@ import { startTimeout } from "./internal/timeout.ts";
 import { refreshingToken } from "./token/refreshing_token.ts";
 import { staticToken } from "./token/token_provider.ts";
 import type { TokenProvider } from "./token/token_provider.ts";
+import { TokenRequests } from "./token/token_requests.ts";
 import { createUserToken } from "./token/user_token.ts";
 import type { CreateTokenOptions } from "./token/user_token.ts";
 import type { BrokerInfo, CallOptions, ConnectionInfo, ShardOwner } from "./types.ts";
@@ -69,7 +70,7 @@ const DISCOVERY_MS = 60_000;
 class Core implements ClientCore {
   readonly clock: TurnClock = new TurnClock();
   readonly random = Math.random;
-  readonly tokenWaits = new Set<() => void>();
+  readonly tokenRequests: TokenRequests;
   closed = false;
   #requestId = 0;
 
@@ -78,7 +79,9 @@ class Core implements ClientCore {
     readonly counters: Counters,
     readonly hooks: HookRunner,
     readonly tokens: TokenProvider,
-  ) {}
+  ) {
+    this.tokenRequests = new TokenRequests(tokens);
+  }
 
   nextRequestId(): number {
     return ++this.#requestId;
@@ -426,7 +429,7 @@ export class Client implements FelixClient {
     this.#subscriptions.close();
     this.#watches.close();
     this.#controlPlane?.close();
-    for (const cancel of this.#core.tokenWaits) cancel();
+    this.#core.tokenRequests.close();
     await this.#fleet.close();
   }
 

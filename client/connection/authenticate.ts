@@ -14,8 +14,9 @@ import { errorFromRefusal } from "../errors/broker_failure.ts";
 import { AuthError, ConnectionError, ProtocolError } from "../errors/classes.ts";
 import type { FelixError } from "../errors/felix_error.ts";
 import type { Negotiated } from "../config/features.ts";
-import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
 import { remainingMs, tokenLife } from "../token/token_life.ts";
+import { awaitingToken } from "../token/token_requests.ts";
 import type { Channel, ChannelUser } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { refusalOf } from "./refusal.ts";
@@ -24,8 +25,6 @@ import { refusalOf } from "./refusal.ts";
 const MAX_AUTH_BYTES = 65_536;
 /** Minimum time between two looks for a newer token for one stream. */
 const RENEW_MS = 5000;
-/** How long a provider may take. */
-const TOKEN_TIMEOUT_MS = 30_000;
 const EXPIRED = "the token has expired by the broker's clock, and its provider has no newer one";
 
 /** What a broker that answers with a plain `ok` is taken to be (spec/wire.md §3.2). */
@@ -178,13 +177,13 @@ async function authenticateWithRenewal(
   open: () => Promise<Channel>,
   more: number,
 ): Promise<Channel> {
-  for (let token = await askForToken(core), isRenewed = false;; isRenewed = true) {
+  for (let token = await core.tokenRequests.get(), isRenewed = false;; isRenewed = true) {
     try {
       return await authenticateOnce(core, open, token, more);
     } catch (error) {
       if (!(error instanceof AuthError) || error.code !== "unauthenticated") throw error;
       core.tokens.invalidate?.(token);
-      const other = isRenewed ? token : await askForToken(core);
+      const other = isRenewed ? token : await core.tokenRequests.get();
       if (other === token) {
         throw isOverdue(core, token, error) ? awaitingToken(EXPIRED, error) : error;
       }
@@ -201,42 +200,11 @@ function isOverdue({ tokens }: ClientCore, token: string, refusal: AuthError): b
     (tokenLife(token)?.expiresMs ?? Infinity) < Date.now();
 }
 
-/** No usable token yet, which is no refusal: the next attempt asks again. */
-export function awaitingToken(message: string, cause: unknown): AuthError {
-  const detail = { reason: "token_unavailable" };
-  const init = { message, operation: "connect", detail, retryable: true, cause };
-  return new AuthError("unauthenticated", init);
-}
-
 /** Supersedes a stream whose token has expired, before the broker's leeway ends and cuts it off. */
 export function renewIfExpired(core: ClientCore, channel: Channel, nowMs: number): void {
   const { credential } = channel;
   if (credential === null || nowMs < credential.renewAtMs || !channel.usable) return;
   credential.renewAtMs = nowMs + RENEW_MS;
-  askForToken(core).then((token) => channel.isSuperseded ||= token !== credential.token, () => {});
-}
-
-/** A provider ends the client's readers and workers only by throwing an `AuthError` itself. */
-async function askForToken(core: ClientCore): Promise<string> {
-  const late = new AbortController();
-  // Node 20 has no `Promise.withResolvers`.
-  let reject: (reason: unknown) => void;
-  const timedOut = new Promise<never>((_, rejectIt) => reject = rejectIt);
-  const cancel = (): void => {
-    late.abort(new Error(core.closed ? "the client is closed" : "it did not respond in time"));
-    reject(late.signal.reason);
-  };
-  const stopTimer = backgroundTimeout(cancel, TOKEN_TIMEOUT_MS);
-  core.tokenWaits.add(cancel);
-  try {
-    const token = await Promise.race([core.tokens.token({ signal: late.signal }), timedOut]);
-    if (typeof token === "string") return token;
-    throw new TypeError("a token is a string");
-  } catch (cause) {
-    if (cause instanceof AuthError && !cause.retryable) throw cause;
-    throw awaitingToken("the token provider gave no token", cause);
-  } finally {
-    stopTimer();
-    core.tokenWaits.delete(cancel);
-  }
+  const compare = (token: string): boolean => channel.isSuperseded ||= token !== credential.token;
+  core.tokenRequests.get().then(compare, () => {});
 }

@@ -5,6 +5,7 @@ import type { HookRunner } from "../hooks.ts";
 import type { Counters } from "../metrics.ts";
 import type { Settings } from "../config/settings.ts";
 import type { TokenProvider } from "../token/token_provider.ts";
+import type { TokenRequests } from "../token/token_requests.ts";
 import type { TurnClock } from "../call/turn_clock.ts";
 
 /** The shared parts of one client. */
@@ -13,6 +14,7 @@ export interface ClientCore {
   readonly counters: Counters;
   readonly hooks: HookRunner;
   readonly tokens: TokenProvider;
+  readonly tokenRequests: TokenRequests;
   /** The time, as calls need it. */
   readonly clock: TurnClock;
   /** Uniform in `[0, 1)`. */
@@ -21,6 +23,4 @@ export interface ClientCore {
   nextRequestId(): number;
   /** Set once the client refuses new calls. */
   readonly closed: boolean;
-  /** Cancels each wait for a token; called when the client has closed. */
-  readonly tokenWaits: Set<() => void>;
 }

@@ -12,7 +12,8 @@ import { servedFeatures } from "../config/features.ts";
 import type { Negotiated } from "../config/features.ts";
 import { LONGEST_TIMER_MS } from "../internal/timeout.ts";
 import type { ConnectionInfo, ConnectionRole } from "../types.ts";
-import { authenticate, awaitingToken, renewIfExpired } from "./authenticate.ts";
+import { awaitingToken } from "../token/token_requests.ts";
+import { authenticate, renewIfExpired } from "./authenticate.ts";
 import { Channel } from "./channel.ts";
 import type { ClientCore } from "./client_core.ts";
 import { EventRouter } from "./event_router.ts";
@@ -352,7 +353,7 @@ export async function dial(
     return link;
   } catch (error) {
     core.counters.connections.failed++;
-    const lacksToken = connection !== null && core.tokenWaits.size > 0;
+    const lacksToken = connection !== null && core.tokenRequests.isPending;
     connection?.close(0, "auth failed");
     const outcome: unknown = await dialling?.catch((failure) => failure);
     const ended = await connection?.closed;

@@ -110,9 +110,13 @@ export class OutcomeUnknownError extends FelixError {
 export class AuthError extends FelixError {
   /** Name of the class. */
   override readonly name = "AuthError";
+  /** A final refusal, for a token function to throw, as when the user has signed out. */
+  constructor(message: string);
   /** Builds the failure. */
-  constructor(code: "unauthenticated" | "forbidden" | "revoked", init: FelixErrorInit) {
-    super(code, init);
+  constructor(code: "unauthenticated" | "forbidden" | "revoked", init: FelixErrorInit);
+  constructor(codeOrMessage: string, init?: FelixErrorInit) {
+    const code = init === undefined ? "unauthenticated" : codeOrMessage as "forbidden";
+    super(code, init ?? { message: codeOrMessage, operation: "token" });
   }
 }
 

@@ -45,12 +45,19 @@ export function fetchTrusting(caCerts: readonly string[]): TrustingFetch {
   };
 }
 
+/** The last TLS context, since Node would parse all built-in roots again for every request. */
+let latest: { pem: string; context: import("node:tls").SecureContext } | undefined;
+
 /** As much of `fetch` as the control plane's API needs: text bodies, and no redirects. */
 function fetchOverHttps(caCerts: readonly string[]): TrustingFetch {
   const advice = "leave out the CA certificates, or pass a fetch of your own";
   const https = builtin("node:https", advice);
-  const ca = [...caCerts, ...builtin("node:tls", advice).rootCertificates];
-  const agent = new https.Agent({ ca });
+  const tls = builtin("node:tls", advice);
+  const ca = [...caCerts, ...tls.rootCertificates];
+  const pem = caCerts.join();
+  if (latest?.pem !== pem) latest = { pem, context: tls.createSecureContext({ ca }) };
+  // Node uses the context, Bun the certificates.
+  const agent = new https.Agent({ ca, secureContext: latest.context });
   const send = (url: URL, { method = "GET", headers, body, signal }: RequestInit) =>
     new Promise<Response>((resolve, reject) => {
       const options = { method, agent, headers: Object.fromEntries(new Headers(headers)) };

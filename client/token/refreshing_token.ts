@@ -31,6 +31,18 @@ interface Fetching {
   waiting: number;
 }
 
+/** An error page or a missing field is a failed fetch: a broker would refuse it permanently. */
+function checkedToken(fetched: unknown): string {
+  const token = typeof fetched === "string" ? fetched.trim() : "";
+  if (/^[^\s<{"]+$/.test(token)) return token;
+  const got = typeof fetched !== "string"
+    ? typeof fetched
+    : token === ""
+    ? "no text"
+    : "other text";
+  throw new TypeError(`the token function must return a token as a string, but returned ${got}`);
+}
+
 class RefreshingToken implements TokenProvider {
   readonly #options: RefreshingTokenOptions;
   readonly #now: () => number;
@@ -99,7 +111,7 @@ class RefreshingToken implements TokenProvider {
 
   async #run(signal: AbortSignal): Promise<string> {
     try {
-      const token = await this.#options.fetch({ signal });
+      const token = checkedToken(await this.#options.fetch({ signal }));
       this.#hold(token);
       const life = tokenLife(token);
       this.#options.onRefresh?.({ expiresAt: life === null ? null : new Date(life.expiresMs) });

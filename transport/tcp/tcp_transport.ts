@@ -141,19 +141,23 @@ function openSocket(
   }
 }
 
-/** Parsing the built-in roots takes tens of milliseconds, so a client's dials share the result. */
-const contexts = new WeakMap<readonly string[], { pem: string; context: SecureContext }>();
+/**
+ * Parsing the built-in roots takes tens of milliseconds and a megabyte, so all dials with the same
+ * certificates share one context. The least recently used one comes first.
+ */
+const contexts = new Map<string, SecureContext>();
+const MAX_CONTEXTS = 16;
 
 function contextOf({ caCerts = [], clientCertificate }: ConnectOptions): SecureContext {
-  const pem = JSON.stringify([caCerts, clientCertificate?.cert]);
-  const cached = contexts.get(caCerts);
-  if (cached?.pem === pem) return cached.context;
-  const context = createSecureContext({
+  const pem = JSON.stringify([caCerts, clientCertificate]);
+  const context = contexts.get(pem) ?? createSecureContext({
     minVersion: MIN_TLS_VERSION,
     ...(caCerts.length === 0 ? {} : { ca: [...caCerts, ...builtInRoots()] }),
     ...clientCertificate,
   });
-  contexts.set(caCerts, { pem, context });
+  contexts.delete(pem);
+  contexts.set(pem, context);
+  if (contexts.size > MAX_CONTEXTS) contexts.delete(contexts.keys().next().value!);
   return context;
 }
 
