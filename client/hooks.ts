@@ -93,10 +93,8 @@ export interface ClientHooks {
 
 /** Calls hooks so that none of them can do harm. */
 export class HookRunner {
-  /** Warns about unknown options: to the logger, or without one as a process warning. */
-  readonly optionNames: OptionNames = new OptionNames((message) =>
-    this.#logger === undefined ? printWarning(message) : this.log("warn", message)
-  );
+  /** Warns about unknown options. */
+  readonly optionNames: OptionNames = new OptionNames((message) => this.warn(message));
   /** The client's status now. */
   status: ClientStatus = { state: "disconnected", error: null };
   readonly #hooks: ClientHooks;
@@ -135,6 +133,12 @@ export class HookRunner {
     if (before.state === state) return;
     this.log(state === "disconnected" ? "warn" : "debug", state, { reason: error?.message });
     this.call("onStatus", this.status);
+  }
+
+  /** Reports what must not go unnoticed: to the logger, or without one as a process warning. */
+  warn(message: string): void {
+    if (this.#logger === undefined) printWarning(message);
+    else this.log("warn", message);
   }
 
   /** Writes a log line if there is a logger. */

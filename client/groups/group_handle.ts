@@ -284,6 +284,8 @@ export class FelixGroup implements GroupHandle {
           return this.#refuseIfResharded(shards.length, operation) ??
             removals.poll(order.shard, poll);
         },
+        overQuota: ({ message }) =>
+          this.#groups.context.core.hooks.warn(`the worker of ${this.name} waits: ${message}`),
         ended: (worker) => this.#groups.remove(worker),
       },
       handler,

@@ -35,10 +35,12 @@ export async function trim(
   options: TrimOptions,
 ): Promise<TrimResult> {
   const operation = "trim";
+  // JavaScript callers may omit the options.
+  const expected_offset = requireOffset(options?.expectedOffset, "expectedOffset", operation);
   const shard = namedShard(options, operation);
   const members = {
     before: requireOffset(before, "before", operation),
-    expected_offset: requireOffset(options.expectedOffset, "expectedOffset", operation),
+    expected_offset,
     ...(options.headers === undefined ? {} : { headers: toBytes(options.headers, operation) }),
   };
   const { answer, ...by } = await askShard(context, route, shard, {

@@ -1,7 +1,7 @@
 // The two failures that end a subscription which could have gone on: both say where to go on from,
 // so that an application can open it again without losing or repeating anything.
 
-import { SubscriptionLaggedError, SubscriptionLostError } from "../errors/classes.ts";
+import { AuthError, SubscriptionLaggedError, SubscriptionLostError } from "../errors/classes.ts";
 import { FelixError } from "../errors/felix_error.ts";
 
 /** Records are missing and `onGap` is `throw`; `next` is the first offset not received. */
@@ -31,6 +31,7 @@ export function lostError(
     resource,
     broker: cause instanceof FelixError ? cause.broker : undefined,
     resumeFrom,
+    retryable: !(cause instanceof AuthError) || cause.retryable,
     cause,
   });
 }

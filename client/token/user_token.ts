@@ -11,7 +11,7 @@ export interface CreateTokenOptions extends CallOptions {
   /**
    * Permissions, each of which the client must have itself: `ACTION:NAME` for a stream or cache of
    * the client's namespace, `ACTION:CACHE/KEY` for a key, or `ACTION:KIND:TENANT/NAMESPACE/NAME`.
-   * A name or key that ends with `*` is a prefix.
+   * A name or key that ends with `*` is a prefix. Separate several actions with commas.
    */
   readonly allow: readonly string[];
   /** Its lifetime: 15 minutes by default, and at most an hour. */
@@ -19,6 +19,7 @@ export interface CreateTokenOptions extends CallOptions {
 }
 
 const operation = "createToken";
+const MAX_TTL_MS = 3_600_000;
 
 /** Spells one entry of `allow` in full. @throws {InvalidArgumentError} */
 export function fullPermission(allow: string, tenant: string, namespace: string): string {
@@ -35,6 +36,12 @@ export function fullPermission(allow: string, tenant: string, namespace: string)
   }:${tenant}/${namespace}/${object}`;
 }
 
+/** Spells an entry such as `stream.read,stream.append:room-7` as one permission per action. */
+function fullPermissions(allow: string, tenant: string, namespace: string): string[] {
+  const [, actions = "", object = allow] = /^([^:]+)(:.+)$/s.exec(allow) ?? [];
+  return actions.split(",").map((action) => fullPermission(action + object, tenant, namespace));
+}
+
 /** Asks the control plane for the token. */
 export async function createUserToken(
   rest: Rest,
@@ -44,9 +51,13 @@ export async function createUserToken(
   if (!Array.isArray(allow)) {
     throw new InvalidArgumentError({ message: "allow is a list of permissions", operation });
   }
+  if (ttlMs !== undefined && !(ttlMs > 0 && ttlMs <= MAX_TTL_MS)) {
+    const message = `ttlMs must be from 1 to ${MAX_TTL_MS} (an hour), not ${ttlMs}`;
+    throw new InvalidArgumentError({ message, operation });
+  }
   const body = {
     subject,
-    permissions: allow.map((each) => fullPermission(each, tenant, namespace)),
+    permissions: allow.flatMap((each) => fullPermissions(each, tenant, namespace)),
     ...ttlMs !== undefined && { ttlSeconds: Math.ceil(ttlMs / 1000) },
   };
   const path = "/v1/tenants/{tenant}/token/user";

@@ -60,7 +60,7 @@ Deno.test("deleting a credential ends its clients and its users' clients", async
   for (const end of errors) {
     const error = end instanceof SubscriptionLostError ? end.cause : end;
     assertInstanceOf(error, AuthError);
-    assert(!error.retryable && error.message.includes("deleted"), error.message);
+    assert(!end.retryable && !error.retryable && error.message.includes("deleted"), error.message);
   }
   // Brokers learn of it one by one, and a publish that a stream's end cuts off is undecided.
   const publish = () => backend.stream("orders").publish("after");

@@ -68,6 +68,7 @@ testsOnOneBroker("records", { durable: true, env: { FELIX_RECORD_PUBLISHERS: "tr
     assertEquals([a.text(), a.version, a.asOf], ["1", 0n, 1n]);
     assertEquals((await events.state("b")).value, null);
     assertEquals(await codeOf(events.trim(1n, { expectedOffset: 2n })), "stream_has_commits");
+    assertEquals(await codeOf(events.trim(1n, undefined as never)), "invalid_argument");
     assertEquals(await codeOf(client.stream("passing").commit("e")), "invalid_request");
   },
 

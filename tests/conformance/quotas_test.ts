@@ -138,6 +138,20 @@ for (const scope of SCOPES) {
   });
 }
 
+Deno.test("quotas: a worker over the limit of groups warns once, and waits", async () => {
+  await using broker = await start({ FELIX_TENANT_MAX_GROUPS: "1" });
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (text: string) => warnings.push(text) };
+  await using client = await connectTo(broker, { logger });
+  await client.group("events", "first").seek("latest");
+  await client.stream("events").publish("x");
+  await using worker = client.group("events", "second").consume(() => {});
+  await poll(async () => await broker.metric("felix_quota_refusals_total") >= 3);
+  await client.group("events", "first").delete();
+  await poll(() => worker.stats().handled === 1n);
+  assertEquals(warnings.map((text) => text.includes("FELIX_TENANT_MAX_GROUPS")), [true]);
+});
+
 Deno.test("quotas: a tenant's groups still count after a restart", async () => {
   await using broker = await start({ FELIX_TENANT_MAX_GROUPS: "1" });
   {

@@ -13,7 +13,11 @@ testWithPermissions("a user's token reaches its own rooms and keys only", async 
   const backend = felix.client;
   for (const name of ["room-7", "lobby"]) await backend.stream(name, { create: true }).publish("a");
   await backend.cache("presence", { create: true }).put("room-7:ada", "here");
-  const allow = ["stream.read:room-*", "stream.append:room-7", "cache.read:presence/room-7:*"];
+  const allow = [
+    "stream.read:room-*",
+    "stream.read,stream.append:room-7",
+    "cache.read:presence/room-7:*",
+  ];
   const token = () => backend.createToken({ subject: "ada", allow, ttlMs: 600_000 });
   const { controlPlane: _, ...options } = felix.options;
   await using user = await connect({ ...options, token });
@@ -37,9 +41,11 @@ testWithPermissions("a user's token reaches its own rooms and keys only", async 
   const mistakes = [
     user.createToken({ subject: "bob", allow }),
     backend.createToken({ subject: "bob", allow: ["room-7"] }),
+    backend.createToken({ subject: "bob", allow, ttlMs: 3_600_001 }),
     backend.createToken({ subject: "bob", allow: ["stream.reed:room-7"] }),
   ];
   assertEquals(await Promise.all(mistakes.map(codeOf)), [
+    "invalid_argument",
     "invalid_argument",
     "invalid_argument",
     "validation_error",

@@ -3,7 +3,7 @@
 // worker idle; it ends only when it is stopped or cannot go on, and says so by `done`.
 
 import { Deque } from "../../internal/deque.ts";
-import { ClosedError, StaleClaimError } from "../../errors/classes.ts";
+import { ClosedError, OverloadedError, StaleClaimError } from "../../errors/classes.ts";
 import { afterWrites, monotonicMs } from "../../runtime/runtime.ts";
 import { startTimeout } from "../../internal/timeout.ts";
 import type { Claim, HeldClaim } from "../claim_types.ts";
@@ -51,6 +51,8 @@ export interface WorkerSource {
     signal: AbortSignal,
     overdue: () => void,
   ): Promise<readonly HeldClaim[]>;
+  /** Reports why the worker receives no records; called at most once. */
+  overQuota?(error: OverloadedError): void;
   /** The worker has ended. */
   ended(worker: GroupWorker): void;
 }
@@ -78,6 +80,7 @@ export class ClaimWorker implements GroupWorker {
   #open = 0;
   #hurried = false;
   #hasEnded = false;
+  #hasReportedQuota = false;
   /** No handler starts until the polls that were made have been sent. */
   #isSendingPolls = false;
   #quiet: (() => void) | null = null;
@@ -186,6 +189,10 @@ export class ClaimWorker implements GroupWorker {
   #failed(plan: WorkerPlan, shard: number, error: unknown): void {
     const continues = plan.failed(shard, error, monotonicMs(), this.#source.random());
     if (!continues && this.#stopping === null) this.#giveUp(error);
+    if (error instanceof OverloadedError && error.reason === "tenant_quota") {
+      if (!this.#hasReportedQuota) this.#source.overQuota?.(error);
+      this.#hasReportedQuota = true;
+    }
   }
 
   async #poll(plan: WorkerPlan, order: PollOrder): Promise<void> {
