@@ -290,7 +290,7 @@ export class ClientConnection {
     this.subscriptions.delete(id);
   }
 
-  /** Ends what was opened with a token that has expired or is revoked (spec/wire-next.md §6.2). */
+  /** Ends what was opened with a token that has expired or is revoked (spec/wire.md §3.3). */
   endExpired(): void {
     const nowSeconds = this.#context.wallMs() / 1000;
     const endOf = ({ grants }: ClientInfo): Refusal | null =>

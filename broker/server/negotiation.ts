@@ -69,7 +69,7 @@ import type { FormContext } from "./record_forms.ts";
 /**
  * Clients of the 0.8 line offer at least these bits, and disconnect from a broker that lacks the
  * broker baseline. So every broker advertises it, and refuses the requests that it cannot serve
- * (spec/wire-next.md §1.1).
+ * (spec/wire.md §3.7).
  */
 const CLIENT_BASELINE = { flags: 0x1FFF, features: 0x7B77_FFFF, high: 0x1FF };
 const BROKER_BASELINE = { flags: 0x7FFF, features: 0x762D_7E24, high: 0x19F };

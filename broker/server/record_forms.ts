@@ -1,5 +1,5 @@
-// Decides which record formats a broker may write and which batches it accepts (spec/wire-next.md
-// §4.4). In a cluster a format is written only after the fleet has enabled it, so no broker
+// Decides which record formats a broker may write and which batches it accepts (spec/wire.md
+// §5.7). In a cluster a format is written only after the fleet has enabled it, so no broker
 // receives a record that it cannot read. A batch is stored completely or refused.
 
 import { MAX_PUBLISHER_BYTES } from "@felix/storage";

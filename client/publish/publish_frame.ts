@@ -90,7 +90,7 @@ export function appendPublish(channel: Channel, content: FrameContent, requestId
   }, channel.out);
 }
 
-/** What one stream declared last: a broker holds no more than that (spec/wire-next.md §5.10). */
+/** What one stream declared last: a broker holds no more than that (spec/wire.md §4.4). */
 export class DeclaredShardCount {
   #scope: Scope | null = null;
   #width = 0;

@@ -1,4 +1,4 @@
-// A client of the 0.8 line, as spec/wire-next.md describes it: what it offers, what it insists on,
+// A client of the 0.8 line, as spec/wire.md §3.7 describes it: what it offers, what it insists on,
 // and its frames with keys and headers. It shares no code with the broker's codec.
 
 import { assertEquals } from "@std/assert";

@@ -1,4 +1,4 @@
-// Atomic commits and their state (spec/wire.md §4.8, spec/wire-next.md §5.1).
+// Atomic commits and their state (spec/wire.md §4.8).
 
 import { assert, assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";

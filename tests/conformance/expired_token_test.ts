@@ -1,5 +1,5 @@
 // A token whose time is over ends what was opened with it; a client that has a newer one goes on
-// without a failed call (spec/wire-next.md §6.2).
+// without a failed call (spec/wire.md §3.3).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { connect } from "@felix/client";

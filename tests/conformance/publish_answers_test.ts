@@ -1,4 +1,4 @@
-// When publishes are answered and what their acks are worth (spec/wire-next.md §5.12, §6.1), for
+// When publishes are answered and what their acks are worth (spec/wire.md §4.3, §8.3), for
 // clients that ask for it and for those that do not.
 
 import { assertEquals } from "@std/assert";

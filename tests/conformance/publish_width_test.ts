@@ -1,4 +1,4 @@
-// Widths that clients declare for their keyed batches (spec/wire.md §4.4, spec/wire-next.md §5.10),
+// Widths that clients declare for their keyed batches (spec/wire.md §4.4),
 // on a broker among others: here a worker among workers.
 
 import { assert, assertEquals } from "@std/assert";

@@ -1,4 +1,4 @@
-// Keys, headers and publishers of records (spec/wire-next.md §4, §5.4): the same for every reader
+// Keys, headers and publishers of records (spec/wire.md §5.7, §5.6): the same for every reader
 // who asks, absent for who does not, and refused where they cannot be kept.
 
 import { assertEquals } from "@std/assert";

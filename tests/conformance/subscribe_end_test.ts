@@ -1,4 +1,4 @@
-// Subscriptions with an end (spec/wire-next.md §5.11): everything before it, then a last frame that
+// Subscriptions with an end (spec/wire.md §4.5): everything before it, then a last frame that
 // says so, whether the end lies in history, inside a batch or in the future.
 
 import { assert, assertEquals } from "@std/assert";

@@ -1,4 +1,4 @@
-// Head trims (spec/wire.md §4.9, spec/wire-next.md §5.7).
+// Head trims (spec/wire.md §4.9).
 
 import { assertEquals } from "@std/assert";
 import { DevBroker } from "../support/servers.ts";

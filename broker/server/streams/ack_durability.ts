@@ -1,4 +1,4 @@
-// The durability that an ack on a stream guarantees (spec/wire-next.md §5.12). This is the minimum
+// The durability that an ack on a stream guarantees (spec/wire.md §4.3). This is the minimum
 // over the stream's shards; a particular ack may be stronger.
 
 import type { AckDurability } from "@felix/wire";

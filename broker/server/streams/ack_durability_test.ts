@@ -1,4 +1,4 @@
-// The durability of acks, by settings and replicas (spec/wire-next.md §5.12).
+// The durability of acks, by settings and replicas (spec/wire.md §4.3).
 
 import { assertEquals } from "@std/assert";
 import { load } from "../../config/testing/config_fixture.ts";

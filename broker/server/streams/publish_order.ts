@@ -1,4 +1,4 @@
-// Orders the publish acks of one stream (spec/wire.md §8.3, spec/wire-next.md §6.1). Without a
+// Orders the publish acks of one stream (spec/wire.md §8.3). Without a
 // window, each is sent when it is ready. With one, they follow publish order; if the client accepts
 // completion order, only idempotent publishes do.
 

@@ -1,6 +1,6 @@
 // Handles the publishes of one stream: decodes and checks them, submits them to the pipeline, and
 // acks them. Every acked publish gets exactly one response with its request id, in the order that
-// `PublishOrder` sets (spec/wire.md §8, spec/wire-next.md §6.1).
+// `PublishOrder` sets (spec/wire.md §8.3).
 
 import {
   decodePublish,

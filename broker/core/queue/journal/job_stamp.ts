@@ -31,7 +31,7 @@ const FIXED_BYTES = 20;
 /** Set in the kind if six bytes of `addedMs` precede the name. */
 const DATED = 0x80;
 
-/** The key in a well-formed block (spec/wire-next.md §4.2), as a view. */
+/** The key in a well-formed block (spec/wire.md §5.7), as a view. */
 export function keyIn(block: Uint8Array): Uint8Array | null {
   return block[0] === 1 ? block.subarray(5, countAt(block)) : null;
 }
