@@ -1,17 +1,17 @@
 // The free space that new data may not use, so that acks, trims, deletes and metadata still can
-// (spec/storage.md §16). Rule: a write far from the reserve costs one comparison; the file system
-// is asked on a timer, and whenever half of the space above the reserve has been written.
+// (spec/storage.md §16). Far from the reserve, a write costs one comparison. Free space is measured
+// on a timer, and whenever half of the space above the reserve has been written.
 
 import type { DiskSpace } from "./disk/disk.ts";
 import type { StorageCounters } from "./log/storage_counters.ts";
 import { StorageError } from "./storage_error.ts";
 
-/** The default reserve is this part of the volume, and `MAX_DEFAULT_BYTES` at most. */
+/** The default reserve is this fraction of the volume, up to `MAX_DEFAULT_BYTES`. */
 const DEFAULT_SHARE = 1 / 8;
 const MAX_DEFAULT_BYTES = 1024 * 1024 * 1024;
 /** Writes resume at this multiple of the reserve, so that a full disk does not flap. */
 const RESUME_FACTOR = 1.25;
-/** Bytes that are appended between two measurements at least, apart from those of the timer. */
+/** Minimum bytes appended between two measurements that writes trigger. */
 const MIN_STEP_BYTES = 64 * 1024;
 
 /** How much space a store keeps free. */
@@ -53,7 +53,7 @@ export class DiskReserve {
     this.measure();
   }
 
-  /** Asks the file system, and returns the new `status`. */
+  /** Measures the free space and returns the new `status`. */
   measure(): ReserveStatus | null {
     const space = this.#space();
     this.#measuredAt = this.#counters.appendedBytes;

@@ -1,4 +1,4 @@
-// The reserve refuses new data before the disk is full, and nothing else.
+// The reserve rejects new data before the disk is full, but allows all other writes.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { SimulatedDisk } from "./disk/simulated_disk.ts";
@@ -54,7 +54,7 @@ Deno.test("one large write cannot take the reserve", () => {
   reserve.check(MIB);
 });
 
-Deno.test("writes resume once a quarter more than the reserve is free", () => {
+Deno.test("writes resume once free space is 25% above the reserve", () => {
   const { reserve, disk, fill } = volume(64 * MIB);
   fill();
   disk.otherBytes = -MIB;
@@ -69,7 +69,7 @@ Deno.test("nothing is refused without a reserve, or where free space is unknown"
   new DiskReserve(() => undefined, { bytes: MIB, writers: 1 }, new StorageCounters()).check(MIB);
 });
 
-Deno.test("a full cache refuses puts and adds, but deletes; a journal is written", async () => {
+Deno.test("a full disk rejects puts and adds, but not deletes or journal writes", async () => {
   const space = { bytes: 64 * MIB, freeBytes: 32 * MIB };
   const store = await LogStore.open({
     disk: Object.assign(new SimulatedDisk(), { space: () => ({ ...space }) }),

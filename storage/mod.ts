@@ -1,4 +1,4 @@
-// The segment log's only door.
+// The entry point of the storage package.
 
 export type { IncomingLog } from "./backup/incoming_log.ts";
 export type { LogSnapshot } from "./backup/log_snapshot.ts";

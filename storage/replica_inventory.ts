@@ -17,7 +17,7 @@ const IDENTITY = "identity.";
 const RESTORED = "restored";
 /** Below the root: logs that were replaced, kept for an operator. */
 const SET_ASIDE = "set-aside";
-/** In a log's directory: it may lack records that it once confirmed. */
+/** In a log's directory: the log may lack records that it acknowledged. */
 const UNVERIFIED = "unverified";
 
 /** The replicated logs of one root, named by directory. Every method may throw `StorageError`. */

@@ -1,4 +1,4 @@
-// Lost data is told from data that was removed on purpose, across crashes, copies and downgrades.
+// Distinguishes lost data from deliberately removed data, across crashes, copies and downgrades.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { cpSync } from "node:fs";
@@ -53,7 +53,7 @@ Deno.test("inventory: no power loss during a trim or reset looks like a lost seg
   assertEquals([...bases].sort(), [0, 1, 2, 9]);
 });
 
-Deno.test("inventory: a log that was removed on purpose is not missed", async () => {
+Deno.test("inventory: a deliberately removed log is not reported missing", async () => {
   const { store, directory } = await replicated(new SimulatedDisk());
   await store.removeLog("streams", KEY);
   assertEquals(await store.replicas.findLostTail(directory), null);

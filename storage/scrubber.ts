@@ -1,18 +1,18 @@
 // Reads open logs in the background, so that corruption in old segments is found while another
-// replica can still replace them (spec/storage.md §10.5). Rule: a step stays within its byte
-// budget, give or take one record; what it finds shows as the log's `readFailure`.
+// replica can still replace them (spec/storage.md §10.5). A step exceeds its byte budget by at most
+// one record. Findings appear as the log's `readFailure`.
 
 import { RECORD_HEADER_BYTES } from "./format/record.ts";
 import type { SegmentLog } from "./log/segment_log.ts";
 import { StorageError } from "./storage_error.ts";
 
 const PAGE_BYTES = 256 * 1024;
-/** Least that a read is charged, so that many tiny logs are throttled too. */
+/** Minimum charge per read, so that many tiny logs are throttled too. */
 const MIN_READ_BYTES = 16 * 1024;
 
 /** How much a scrub reads. */
 export interface ScrubLimits {
-  /** Bytes of one step. */
+  /** Bytes to read per step. */
   readonly budgetBytes: number;
   /** Time between the end of one pass over a log and the start of the next. */
   readonly intervalMs: number;
@@ -30,7 +30,7 @@ interface Pass {
 export class Scrubber {
   readonly #passes = new WeakMap<SegmentLog, Pass>();
 
-  /** Verifies some more of `logs`, the log that has waited longest first. */
+  /** Continues verifying `logs`, least recently scrubbed first. */
   async step(logs: readonly SegmentLog[], limits: ScrubLimits, nowMs: number): Promise<void> {
     const due = logs.map((log) => ({ log, pass: this.#passOf(log, limits, nowMs) }))
       .filter(({ log, pass }) => !pass.isDone && log.readFailure === null)

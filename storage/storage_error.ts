@@ -1,5 +1,5 @@
-// What can go wrong with a log, as typed errors with stable codes. Rule: an operation either did
-// nothing, or its error says that the outcome is unknown (spec/storage.md §6, §8.3).
+// Storage errors, with stable codes. A failed operation either had no effect or reports that its
+// outcome is unknown (spec/storage.md §6, §8.3).
 
 /** Stable code of a storage failure. */
 export type StorageCode =
@@ -32,7 +32,7 @@ export type FormatKind =
   | "RecordChecksum"
   | "OffsetOutOfOrder";
 
-/** A failure of the log; `code` is stable, the message is for people. */
+/** A storage failure. `code` is stable; the message is human-readable. */
 export class StorageError extends Error {
   override readonly name: string = "StorageError";
 
@@ -41,7 +41,7 @@ export class StorageError extends Error {
   }
 }
 
-/** Bytes that must be a valid log and are not. Nothing was changed. */
+/** Invalid data was found in a log's files. Nothing was changed. */
 export class CorruptionError extends StorageError {
   override readonly name = "CorruptionError";
 

@@ -1,7 +1,6 @@
-// All logs below one root directory: who may open them, which are open, and what happens to them on
-// a timer. Rules: one process at a time holds a root; one log object at a time stands for a
-// directory; what would refuse to open is known before the process serves (spec/storage.md §2,
-// §15).
+// Manages all logs under one root directory: locking, opening and periodic maintenance. One process
+// at a time holds a root, each directory has at most one open log, and logs that would fail to open
+// are found before the process serves (spec/storage.md §2, §15).
 
 import { INCOMING, IncomingLog } from "./backup/incoming_log.ts";
 import { RestingFiles } from "./disk/resting_files.ts";
@@ -28,29 +27,29 @@ import { Scrubber } from "./scrubber.ts";
 import type { ScrubLimits } from "./scrubber.ts";
 import { StorageError } from "./storage_error.ts";
 
-/** What a log is a log of; each but `streams` has a directory of its own below the root. */
+/** The kind of data in a log. Each kind except `streams` has its own subdirectory of the root. */
 export type LogKind = "streams" | "caches" | "counters" | "groups" | "dead-letters";
 
 const KINDS: readonly LogKind[] = ["streams", "caches", "counters", "groups", "dead-letters"];
 
-/** Where and how logs are kept. */
+/** Options for `LogStore.open`. */
 export interface StoreOptions {
   readonly disk: Disk;
   /** Absolute path; made if it is missing. */
   readonly root: string;
   readonly settings?: Partial<LogSettings>;
-  /** When the logs of some kinds are flushed, if not as `settings` say. */
+  /** Per-kind overrides of the fsync mode in `settings`. */
   readonly fsyncOf?: Partial<Record<LogKind, FsyncMode>>;
   /** Free space that new data may not use; absent: none. */
   readonly reserve?: ReserveSettings;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
   /**
-   * Written into the lock file, for whoever finds it held: a process id and a time. `null`: another
-   * store of this process holds the root and is closed after this one; the two open different logs.
+   * Identifies this process in the lock file, by process id and time. `null` if another store in
+   * this process holds the lock; that store must close last and open different logs.
    */
   readonly owner: string | null;
-  /** Told what opening a log found wrong and put right. */
+  /** Receives warnings about damage found or repaired when opening a log. */
   readonly warn?: (what: string) => void;
 }
 
@@ -67,15 +66,15 @@ interface Slot {
   retention: RetentionPolicy;
 }
 
-/** Ends the lock file's text; earlier releases, which move no recorded base, do not write it. */
+/** Suffix of the lock file's text. Older releases, which ignore recorded bases, omit it. */
 const OWNER_SUFFIX = "\nrecords bases\n";
 
-/** Logs that are closed at the same time: each may need its files once more. */
+/** Maximum logs closed concurrently, since each may need to reopen its files. */
 const CLOSED_AT_ONCE = 64;
 
 /** The logs of one root; made by `LogStore.open`. */
 export class LogStore {
-  /** Makes the guard that retention asks before it removes records of a log. */
+  /** Creates the guard that retention consults before it removes records of a log. */
   guardOf: ((key: ShardKey, log: SegmentLog, policy?: RetentionPolicy) => RetentionGuard) | null =
     null;
   /** Gives a log's owner the chance to tighten its policy for one pass of retention. */
@@ -88,7 +87,7 @@ export class LogStore {
   readonly replicas: ReplicaInventory;
   /** The free space of the volume; its owner calls `measure` regularly. */
   readonly reserve: DiskReserve;
-  /** Fsyncs that are running, and those that have returned: a hung disk shows here. */
+  /** Counts of running and completed fsyncs, for detecting a hung disk. */
   readonly syncs: { readonly pending: number; readonly completed: number };
   readonly #scrubber = new Scrubber();
   readonly #environment: LogEnvironment;
@@ -116,13 +115,13 @@ export class LogStore {
     this.#lock = lock;
   }
 
-  /** Takes the root for this process; `locked` when another one has it. */
+  /** Locks the root and opens the store. Throws `locked` if another process holds it. */
   static async open(options: StoreOptions): Promise<LogStore> {
     const { disk, root, nowMicros, owner, warn } = options;
     const settings = { ...DEFAULT_LOG_SETTINGS, ...options.settings };
     checkLogSettings(settings);
     await disk.makeDirectory(root);
-    // Earlier releases left it open to all, and so the directories of its logs.
+    // Older releases made the root and its log directories world-readable.
     disk.keepPrivate?.(root);
     const lastOwner = disk.fileSize(`${root}/LOCK`) ? disk.holder(`${root}/LOCK`) : OWNER_SUFFIX;
     const lock = owner === null ? null : lockRoot(disk, root, owner + OWNER_SUFFIX);
@@ -150,12 +149,12 @@ export class LogStore {
     return store;
   }
 
-  /** What the logs of this store have done. */
+  /** Activity counters for all logs of this store. */
   get counters(): StorageCounters {
     return this.#environment.counters;
   }
 
-  /** How logs are kept. */
+  /** The effective log settings. */
   get settings(): LogSettings {
     return this.#environment.settings;
   }
@@ -165,7 +164,7 @@ export class LogStore {
     return [...this.#slots.values()].flatMap(({ log }) => log === null ? [] : [log]);
   }
 
-  /** Logs that do not open because they are damaged, or in which a read has met corruption. */
+  /** Number of logs that fail to open because of damage, or in which a read found corruption. */
   get damagedLogs(): number {
     const unreadable = this.logs.filter(({ readFailure }) => readFailure?.code === "corruption");
     return this.#damaged.size + unreadable.length;
@@ -194,7 +193,7 @@ export class LogStore {
       try {
         const plan = await planDirectory(disk, directory, settings, directory);
         await readPromises(disk, directory, plan.newest?.next ?? 0, directory);
-        // Whoever opens the log next need not read it again.
+        // Cache the plan, so that opening the log need not scan it again.
         if (!this.#slots.has(directory)) plans!.set(directory, plan);
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
@@ -221,8 +220,8 @@ export class LogStore {
   }
 
   /**
-   * Opens a log that keeps what `retention` says, or answers the open one. Two at once share one
-   * recovery.
+   * Opens a log with this retention policy, or returns the one already open. Concurrent calls share
+   * one recovery.
    */
   openLog(kind: LogKind, key: ShardKey, retention: RetentionPolicy = {}): Promise<SegmentLog> {
     if (this.#closed) return Promise.reject(new StorageError("closed", "the store is closed"));
@@ -247,7 +246,7 @@ export class LogStore {
     return slot.opening;
   }
 
-  /** Starts to rebuild a log from a backup, apart from the one that it is to replace. */
+  /** Starts restoring a log from a backup, in a staging directory. */
   async receiveLog(
     kind: LogKind,
     key: ShardKey,
@@ -267,12 +266,12 @@ export class LogStore {
     return this.#slots.get(this.directoryOf(kind, key))?.log ?? null;
   }
 
-  /** What an open log keeps; `null`: it is not open. */
+  /** The retention policy of a log; `null` if it is not open. */
   retentionOf(kind: LogKind, key: ShardKey): RetentionPolicy | null {
     return this.#slots.get(this.directoryOf(kind, key))?.retention ?? null;
   }
 
-  /** Changes what an open log keeps: its segments at once, what goes at the next pass. */
+  /** Changes an open log's policy: the segment size at once, removals at the next pass. */
   setRetention(kind: LogKind, key: ShardKey, retention: RetentionPolicy): void {
     const slot = this.#slots.get(this.directoryOf(kind, key));
     if (slot === undefined) return;
@@ -280,7 +279,7 @@ export class LogStore {
     this.#bound(slot);
   }
 
-  /** A log that is to keep little has small segments, before the first pass as well. */
+  /** Sizes segments for the retention policy without waiting for the first retention pass. */
   #bound({ log, retention }: Slot): void {
     if (log !== null) log.segmentBytes = partBytes(retention, this.settings.segmentBytes);
   }
@@ -298,7 +297,7 @@ export class LogStore {
     }
   }
 
-  /** Closes a log and removes its files for good; nothing when there is no such log. */
+  /** Closes a log and permanently removes its files, if it exists. */
   async removeLog(kind: LogKind, key: ShardKey): Promise<void> {
     const directory = await this.#release(kind, key);
     await this.replicas.unregister(directory);
@@ -312,7 +311,7 @@ export class LogStore {
 
   /** Closes and forgets a log; resolves to its directory. */
   async #release(kind: LogKind, key: ShardKey): Promise<string> {
-    // What it could not write any more is to go anyway.
+    // Ignore flush errors: the log is being discarded.
     await this.closeLog(kind, key).catch(() => {});
     const directory = this.directoryOf(kind, key);
     this.#environment.plans!.delete(directory);
@@ -321,8 +320,8 @@ export class LogStore {
   }
 
   /**
-   * Flushes every open log that has something to flush; the timer of the `periodic` mode. A log
-   * whose flush fails is poisoned and says so at its next use.
+   * Flushes every open log with unsynced records; called on a timer in `periodic` mode. A failed
+   * flush poisons its log, which reports the error at its next use.
    */
   async flush(): Promise<void> {
     const unsynced = this.logs.filter((log) => log.failure === null && log.durable < log.tail);
@@ -330,8 +329,8 @@ export class LogStore {
   }
 
   /**
-   * Removes what the logs' policies let go; a log for which that fails is tried again next time.
-   * Without `byAge`, only size limits and trims apply.
+   * Applies each log's retention policy; a log that fails is retried on the next call. Without
+   * `byAge`, only size limits and trims apply.
    */
   async retain(byAge = true): Promise<void> {
     const now = byAge ? this.#environment.nowMicros() : 0;
@@ -348,8 +347,8 @@ export class LogStore {
   }
 
   /**
-   * Closes every log and lets another process in. Throws an `AggregateError` of what failed, after
-   * all were tried.
+   * Closes every log and releases the lock. Throws an `AggregateError` of any failures, after
+   * trying them all.
    */
   async close(): Promise<void> {
     if (this.#closed) return;
@@ -371,7 +370,7 @@ export class LogStore {
   #of(kind: LogKind): LogEnvironment {
     const { settings } = this.#environment;
     const fsync = this.#fsyncOf[kind] ?? settings.fsync;
-    // Acks are written to these, and let retention free space.
+    // These logs may use the reserve: they store acks, which let retention free space.
     const reserve = kind === "groups" || kind === "dead-letters" ? {} : { reserve: this.reserve };
     return { ...this.#environment, ...reserve, settings: { ...settings, fsync } };
   }

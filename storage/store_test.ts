@@ -1,4 +1,4 @@
-// What a store counts of its logs.
+// The counters of a store.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { SimulatedDisk } from "./disk/simulated_disk.ts";

@@ -41,7 +41,7 @@ async function recordsOf(log: SegmentLog, from = log.base) {
   return records;
 }
 
-Deno.test("a log is rebuilt record for record, however its bytes are cut", async () => {
+Deno.test("a log is restored exactly, however its bytes are chunked", async () => {
   const record = fc.nat(3000).chain((bytes) =>
     fc.constantFrom<NewRecord>(
       plain(bytes),
@@ -75,7 +75,7 @@ Deno.test("a log is rebuilt record for record, however its bytes are cut", async
   );
 });
 
-Deno.test("any damaged, missing or surplus byte keeps a log from being completed", async () => {
+Deno.test("any corrupt, missing or extra byte fails the restore", async () => {
   const source = await filled(0);
   await source.append([plain(5), plain(0), plain(9)]);
   const bytes = await bytesOf(source.snapshot());
@@ -102,7 +102,7 @@ Deno.test("a restore that a crash interrupted leaves nothing after the next star
   assertEquals([...(await openStore(disk)).directories(), ...disk.list("/data/restoring")!], []);
 });
 
-Deno.test("a snapshot ends where the log did, and keeps only what it has yet to read", async () => {
+Deno.test("a snapshot has a fixed end and pins only its unread records", async () => {
   const log = await filled(12);
   const snapshot = log.snapshot();
   await log.append([plain(1000)]);
@@ -116,7 +116,7 @@ Deno.test("a snapshot ends where the log did, and keeps only what it has yet to 
   assertEquals(log.base, 12);
 });
 
-Deno.test("a snapshot skips only what the log continues, and fails once that is cut", async () => {
+Deno.test("a snapshot skips only a matching prefix and fails after truncation", async () => {
   const log = await filled(3);
   const { next, fingerprint } = await log.snapshot().read(1 << 20);
   const positionAfterSkip = async () => {

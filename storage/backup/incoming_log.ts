@@ -8,16 +8,16 @@ import type { SegmentLog } from "../log/segment_log.ts";
 import { StoredBatch } from "../log/stored_records.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Below a store's root: logs that are being restored. Emptied at every start. */
+/** Directory under a store's root for logs being restored. Emptied at every start. */
 export const INCOMING = "restoring";
 
-/** Made by `LogStore.receiveLog`; ends with `install` or `discard`. */
+/** A log being restored. Created by `LogStore.receiveLog`; finish with `install` or `discard`. */
 export class IncomingLog {
   readonly #disk: Disk;
   readonly #log: SegmentLog;
   readonly #directory: string;
   readonly #target: string;
-  /** Begins with `#partialBytes` of a record whose end has not arrived yet. */
+  /** Starts with the first `#partialBytes` bytes of an incomplete record. */
   #buffer = new Uint8Array(0);
   #partialBytes = 0;
 
@@ -44,8 +44,8 @@ export class IncomingLog {
   }
 
   /**
-   * Records which generations wrote the log, and fsyncs it. With `generation`, that one begins at
-   * its end. @throws {StorageError} `corruption`: the records do not end at `next`
+   * Writes the generation history and fsyncs the log. If given, `generation` starts at the tail.
+   * @throws {StorageError} `corruption`: the records do not end at `next`
    */
   async complete(next: number, epochs: readonly Epoch[], generation?: number): Promise<void> {
     const log = this.#log;
@@ -72,7 +72,7 @@ export class IncomingLog {
 
   /** Removes it, unless it has been installed. @throws {StorageError} */
   async discard(): Promise<void> {
-    // What it cannot flush is about to be removed anyway.
+    // Ignore flush errors: the log is about to be removed.
     await this.#log.close().catch(() => {});
     await removeLog(this.#disk, this.#directory);
   }

@@ -1,6 +1,6 @@
-// The records that a log held at one moment, for a backup to read at its own speed
-// (spec/backup.md §3). Rules: retention and compaction keep what has not been read yet; a snapshot
-// of a log that has been truncated since fails instead of mixing two histories.
+// A point-in-time view of a log, which a backup reads at its own speed (spec/backup.md §3).
+// Retention and compaction retain the unread records. If the log is truncated, the snapshot fails
+// instead of mixing two histories.
 
 import type { Epoch } from "../format/epochs.ts";
 import { readStored } from "../log/log_read.ts";

@@ -1,14 +1,13 @@
-// The seam between the log and the file system: every call that touches a disk goes through it, so
-// that a simulated disk can lose, tear, fill up and fail. Rule: nothing here promises durability
-// but the three sync calls; a name (create, rename, unlink) is durable only after its directory's
-// sync.
+// The file system interface of the log. All disk access uses it, so that a simulated disk can
+// inject lost writes, torn writes and errors. Only the three sync calls guarantee durability; a
+// create, rename or unlink is durable only after its directory is synced.
 
 /** How a file is opened. `create` fails when it exists; `write` fails when it does not. */
 export type OpenMode = "read" | "write" | "create";
 
 /**
- * An open file without a cursor. Failures are `StorageError`s: `full` for no space or quota, `busy`
- * where nothing was done and the same may work later, `io` for the rest.
+ * An open file with positional I/O. Throws `StorageError`: `full` for no space or quota, `busy` if
+ * the call had no effect and may be retried, `io` otherwise.
  */
 export interface DiskFile {
   /**
@@ -18,28 +17,25 @@ export interface DiskFile {
   write(bytes: Uint8Array, start: number, end: number, position: number): number;
   /** Reads into `buffer` from `position`; resolves to how many bytes, 0 at the end. */
   read(buffer: Uint8Array, position: number): Promise<number>;
-  /** The same at once, for bytes that are known to be few. */
+  /** Synchronous `read`, for small reads. */
   readSync(buffer: Uint8Array, position: number): number;
   /** Bytes in the file. */
   size(): number;
-  /** Cuts the file to `length` bytes. */
+  /** Truncates the file to `length` bytes. */
   truncate(length: number): void;
-  /** Waits until data and what is needed to read it back are on the device (`fdatasync`). */
+  /** Flushes the data and the metadata needed to read it back (`fdatasync`). */
   syncData(): Promise<void>;
-  /**
-   * The same as `syncData`, holding up the whole process until it is done; `false`, or no such
-   * member: this file does not do that, and nothing was done.
-   */
+  /** Blocking `syncData`. If absent or returning `false`, nothing was synced. */
   syncDataNow?(): boolean;
-  /** Waits until data and all metadata are on the device (`fsync`). */
+  /** Flushes the data and all metadata (`fsync`). */
   sync(): Promise<void>;
-  /** Closes the file; twice does no harm. */
+  /** Closes the file. Idempotent. */
   close(): void;
 }
 
-/** What holds a process lock until released or until the process dies. */
+/** A file lock, held until it is released or the process exits. */
 export interface DiskLock {
-  /** Lets another process in. */
+  /** Releases the lock. */
   release(): void;
 }
 
@@ -52,8 +48,8 @@ export interface DiskSpace {
 /** Files and directories. Paths are absolute and use `/`. */
 export interface Disk {
   /**
-   * Opens a file. A missing one (or for `create` an existing one) is `io`. With `isHint` nothing is
-   * lost when what was written to it is not there after a crash.
+   * Opens a file; throws `io` if it is missing (for `create`: if it exists). `isHint` marks a file
+   * whose writes may safely be lost in a crash.
    */
   open(path: string, mode: OpenMode, isHint?: boolean): DiskFile;
   /**
@@ -63,11 +59,11 @@ export interface Disk {
   list(path: string): string[] | null;
   /** Size of a file in bytes, or `null` when there is none. */
   fileSize(path: string): number | null;
-  /** Creates a directory and those above it, each made durable; nobody else may look into them. */
+  /** Durably creates a directory and its parents, accessible only to their owner. */
   makeDirectory(path: string): Promise<void>;
-  /** Keeps other users of the machine out of a directory, if there are any and it is its own. */
+  /** Restricts a directory to its owner, if this process owns it. */
   keepPrivate?(path: string): void;
-  /** A text that differs between a directory and a copy of it; absent: copies cannot be told. */
+  /** An id that differs between a directory and a copy of it. If absent, copies go undetected. */
   identityOf?(path: string): string | undefined;
   /** The file system that holds a directory; `undefined` or absent: it cannot be measured. */
   space?(path: string): DiskSpace | undefined;
@@ -77,14 +73,13 @@ export interface Disk {
   unlink(path: string): void;
   /** Removes an empty directory. */
   removeDirectory(path: string): void;
-  /** Makes what was created, renamed and removed in a directory durable. */
+  /** Makes the creates, renames and unlinks in a directory durable. */
   syncDirectory(path: string): Promise<void>;
   /**
-   * Takes the advisory lock of a file (created if missing) without waiting and writes `owner` into
-   * it; `null` with nothing written when another holder has it. `holder` reads what the holder
-   * wrote.
+   * Takes a file's advisory lock without blocking and writes `owner` into the file, creating it if
+   * needed. Returns `null`, writing nothing, if the lock is already held; see `holder`.
    */
   lock(path: string, owner: string): DiskLock | null;
-  /** What the holder of a lock file wrote into it. */
+  /** The owner string written into a lock file. */
   holder(path: string): string;
 }

@@ -1,4 +1,4 @@
-// What every disk does, held to by the real one and the simulated one alike.
+// The `Disk` contract, tested on both the real and the simulated disk.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -105,7 +105,7 @@ for (const [name, make] of Object.entries(DISKS)) {
   });
 }
 
-Deno.test("what the real disk makes is private, and what was open to all becomes so", async () => {
+Deno.test("the real disk creates private files and restricts open directories", async () => {
   await using folder = await temporaryFolder();
   const disk = new RealDisk();
   const modeOf = (path: string) => Deno.statSync(`${folder.path}/${path}`).mode! & 0o777;
@@ -119,7 +119,7 @@ Deno.test("what the real disk makes is private, and what was open to all becomes
   assertEquals(modeOf("a"), 0o700);
 });
 
-Deno.test("the real disk tells no room from other failures", () => {
+Deno.test("the real disk distinguishes a full disk from other failures", () => {
   const codeOf = (code: string) => {
     return diskFailure("writing", "/d/f", Object.assign(new Error("failed"), { code })).code;
   };
@@ -130,7 +130,7 @@ Deno.test("the real disk tells no room from other failures", () => {
   assertEquals(diskFailure("writing", "/d/f", new Deno.errors.Busy("file busy")).code, "busy");
 });
 
-Deno.test("the simulated disk keeps what is synced apart from what is written", async () => {
+Deno.test("the simulated disk separates synced from unsynced data", async () => {
   const disk = new SimulatedDisk();
   await disk.makeDirectory("/d");
   const file = disk.open("/d/f", "create");
@@ -168,7 +168,7 @@ Deno.test("the simulated disk: a sync covers what was written before it began", 
   assertEquals(new TextDecoder().decode(left), "before");
 });
 
-Deno.test("the simulated disk stops for good where it was told to", async () => {
+Deno.test("the simulated disk crashes permanently at the scheduled operation", async () => {
   const disk = new SimulatedDisk();
   disk.crashAfter(2);
   const file = disk.open("/f", "create");

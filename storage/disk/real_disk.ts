@@ -1,6 +1,6 @@
-// The disk of this machine. Rule: a failure becomes a `StorageError`: `full` when there is no room,
-// `busy` when nothing was done and could be later, `io` for everything else, with the system's own
-// error as its cause.
+// The `Disk` backed by the real file system. Every failure becomes a `StorageError` whose cause is
+// the system error: `full` for no space, `busy` if the call had no effect and may be retried, `io`
+// otherwise.
 
 import {
   chmodSync,
@@ -30,24 +30,24 @@ import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, DiskSpace, OpenMode } from "./disk.ts";
 import { SpareDescriptor } from "./spare_descriptor.ts";
 
-/** What is written here is nobody else's: records, values, and the keys that sign tokens. */
+/** Owner-only access: the files hold records, values and token signing keys. */
 const FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o700;
 
 const FLAGS: Readonly<Record<OpenMode, string>> = { read: "r", write: "r+", create: "wx+" };
 
-/** Number of EDQUOT, a quota that is used up: the runtime has no name for it. */
+/** The errno of EDQUOT (quota exceeded), which the runtime has no name for. */
 const NO_QUOTA = Deno.build.os === "linux" ? 122 : 69;
 
 /**
- * Whether a call failed because a sync has its descriptor. The runtime syncs through a second one;
- * when the process may open no more, it takes the file's own until that is done.
+ * Whether a call failed because a running fsync holds its descriptor. The runtime normally syncs a
+ * duplicate, but at the open-file limit it borrows the original.
  */
 function isTaken(cause: unknown): boolean {
   return cause instanceof Deno.errors.Busy;
 }
 
-/** What a failed call of the system is to a log. */
+/** Converts a system call error to a `StorageError`. */
 export function diskFailure(what: string, path: string, cause: unknown): StorageError {
   const { code, errno } = (cause ?? {}) as { code?: string; errno?: number };
   const isFull = code === "ENOSPC" || code === "EDQUOT" || Math.abs(errno ?? 0) === NO_QUOTA;
@@ -73,14 +73,14 @@ function settled(what: string, path: string, call: (done: Callback) => void): Pr
   });
 }
 
-/** What tells a file from another one that has got its name. */
+/** The inode number, to detect that a path now names a different file. */
 function inodeOf(descriptor: number): bigint {
   return fstatSync(descriptor, { bigint: true }).ino;
 }
 
 class RealFile implements DiskFile {
   #open = true;
-  /** Known from the first sync on: while one has the descriptor, that cannot be asked. */
+  /** Read before the first sync, because `fstat` fails while a sync holds the descriptor. */
   #inode: bigint | null = null;
 
   /** `spare` is `null` for a file that is only read. */
@@ -128,7 +128,7 @@ class RealFile implements DiskFile {
       fdatasyncSync(this.descriptor);
       return true;
     } catch (error) {
-      // Never through another descriptor: that may not hear of a write-back that failed.
+      // Never retry on another descriptor: it may not report a failed write-back.
       if (isTaken(error)) return false;
       throw diskFailure("syncing", this.path, error);
     }
@@ -152,7 +152,7 @@ class RealFile implements DiskFile {
     });
   }
 
-  /** Calls with the file's descriptor or, while a sync has taken that, with one of its own. */
+  /** Runs `call` with the file's descriptor, or a temporary one while a sync holds it. */
   #use<Result>(what: string, call: (descriptor: number) => Result): Result {
     try {
       return call(this.descriptor);
@@ -234,7 +234,7 @@ export class RealDisk implements Disk {
     try {
       if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, DIRECTORY_MODE);
     } catch {
-      // Not there, or another user's: what is made in it is private by itself.
+      // Missing or owned by another user; the files created in it are private anyway.
     }
   }
 

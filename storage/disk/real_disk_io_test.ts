@@ -5,7 +5,7 @@ import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { StorageError } from "../storage_error.ts";
 import { RealDisk } from "./real_disk.ts";
 
-Deno.test("the real disk: without free descriptors a file is used while it is synced", async () => {
+Deno.test("the real disk: a file is usable during fsync with no free descriptor", async () => {
   await using folder = await temporaryFolder("felix-descriptors-");
   const program = import.meta.resolve("./testing/no_descriptors_fixture.ts");
   const run = [Deno.execPath(), "run", "--allow-read", "--allow-write", program, folder.path];

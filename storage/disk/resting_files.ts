@@ -1,26 +1,25 @@
-// A disk on which files that are written to rest: above a bound those that nobody used for longest
-// are closed, and opened again by whoever needs them next. Rules: a file with unsynced data stays
-// open, because the failure of its write-back would be told to nobody else; when the process may
-// open no more, fewer stay open from then on.
+// A `Disk` that caches write descriptors: above a limit, the least recently used files are closed
+// ("rest") and reopened on demand ("wake"). A file with unsynced data stays open, because a
+// write-back error would otherwise be lost. Hitting the process's open-file limit lowers the limit.
 
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
 
-/** Files that stay open without need. */
+/** Default limit on idle open files. */
 const OPEN_FILES = 512;
-/** Files that are looked at for one that can rest, whenever another wakes. */
+/** Maximum eviction candidates examined each time a file is opened. */
 const MAX_LOOKS = 16;
 
-/** A disk with a bounded number of files open for writing; what they cost at rest is an object. */
+/** A disk that limits the files open for writing by closing idle ones. */
 export class RestingFiles implements Disk {
-  /** Awake files, those that were woken last at the end. */
+  /** Open files, most recently opened last. */
   readonly #awake = new Set<RestingFile>();
-  /** What the directory held that was looked at last, until something changes. */
+  /** Cache of the last directory listing, cleared by any change. */
   #listed: { readonly directory: string; readonly names: ReadonlySet<string> } | null = null;
-  /** Fsyncs that are running, and those that have returned. */
+  /** Counts of running and completed fsyncs. */
   readonly syncs: { pending: number; completed: number } = { pending: 0, completed: 0 };
 
-  /** Files of `disk`; at most `limit` of them are open that could be closed. */
+  /** Wraps `disk`, keeping at most `limit` idle files open. */
   constructor(readonly disk: Disk, public limit: number = OPEN_FILES) {}
 
   /** Files that are open for writing now. */
@@ -39,13 +38,13 @@ export class RestingFiles implements Disk {
     return file;
   }
 
-  /** A file was opened: others may have to rest for it. */
+  /** Registers an opened file, evicting others if over the limit. */
   woke(file: RestingFile): void {
     this.#awake.add(file);
     this.#restOthers(file, MAX_LOOKS);
   }
 
-  /** Opens a file of the disk, in place of others if need be. */
+  /** Opens a file on the underlying disk, evicting others if out of descriptors. */
   openNow(path: string, mode: OpenMode): DiskFile {
     try {
       return this.disk.open(path, mode);
@@ -55,7 +54,7 @@ export class RestingFiles implements Disk {
     }
   }
 
-  /** The same for what opens a directory. */
+  /** Runs a directory operation, evicting files and retrying once if out of descriptors. */
   async #inTurn(run: () => Promise<void>): Promise<void> {
     this.syncs.pending++;
     try {
@@ -69,12 +68,12 @@ export class RestingFiles implements Disk {
     }
   }
 
-  /** Whether `error` says that too many files are open, and fewer are now. */
+  /** Evicts files if `error` means too many are open. Returns whether any was closed. */
   #makesRoom(error: unknown): boolean {
     const { size } = this.#awake;
     if (!(error instanceof StorageError) || error.code !== "busy" || size === 0) return false;
     this.limit = Math.floor(size / 2);
-    // The first look forgives a file that it was used.
+    // Two passes, since the first only clears the recently-used flag.
     this.#restOthers(null, 2 * size);
     return this.#awake.size < size;
   }
@@ -83,12 +82,12 @@ export class RestingFiles implements Disk {
     for (let looks = 0; this.#awake.size > this.limit && looks < maxLooks; looks++) {
       const [oldest] = this.#awake as Iterable<RestingFile> as [RestingFile];
       this.#awake.delete(oldest);
-      // Who was used since it was looked at last goes to the end of the row once more.
+      // A recently used file gets a second chance at the back of the queue.
       if (oldest === file || !oldest.rest()) this.#awake.add(oldest);
     }
   }
 
-  /** A file was closed for good. */
+  /** Unregisters a permanently closed file. */
   closed(file: RestingFile): void {
     this.#awake.delete(file);
   }
@@ -143,7 +142,7 @@ export class RestingFiles implements Disk {
     return this.disk.holder(path);
   }
 
-  /** Whether a path was in the listing; `undefined`: its directory was not looked at last. */
+  /** Whether a path is in the cached listing; `undefined` if its directory is not cached. */
   #isListed(path: string): boolean | undefined {
     const end = path.lastIndexOf("/");
     if (this.#listed?.directory !== path.slice(0, end)) return undefined;
@@ -155,9 +154,9 @@ class RestingFile implements DiskFile {
   #file: DiskFile | null = null;
   #isClosed = false;
   #isUsed = false;
-  /** Calls under way. */
+  /** Calls in flight. */
   #busy = 0;
-  /** Changes so far, and how many of them are on the device. */
+  /** Changes made so far, and how many of them are fsynced. */
   #changes = 0;
   #synced = 0;
 
@@ -175,7 +174,7 @@ class RestingFile implements DiskFile {
     return file;
   }
 
-  /** Closes the file until it is needed; false: it is needed now. */
+  /** Closes the file until its next use. Returns false if it must stay open. */
   rest(): boolean {
     const isUnsynced = !this.isHint && this.#changes > this.#synced;
     if (this.#isUsed || this.#busy > 0 || isUnsynced) {

@@ -1,4 +1,4 @@
-// Files that are written to and rest, over a disk that counts what is open.
+// Tests the descriptor cache over a disk that counts its open files.
 
 import { assert, assertEquals } from "@std/assert";
 import type { DiskFile, OpenMode } from "./disk.ts";
@@ -20,7 +20,7 @@ class CountingDisk extends SimulatedDisk {
   }
 }
 
-Deno.test("files that nobody needs are closed, and open again where they are needed", async () => {
+Deno.test("idle files are closed and reopened on demand", async () => {
   const disk = new CountingDisk();
   const resting = new RestingFiles(disk, 4);
   const files = Array.from({ length: 50 }, (_, at) => resting.open(`/${at}`, "create"));
@@ -40,7 +40,7 @@ Deno.test("files that nobody needs are closed, and open again where they are nee
   assertEquals([disk.opened, resting.awake], [0, 0]);
 });
 
-Deno.test("a file stays open until what was written to it is on the device", async () => {
+Deno.test("a file stays open until its writes are fsynced", async () => {
   const disk = new CountingDisk();
   const resting = new RestingFiles(disk, 0);
   const written = resting.open("/written", "create");
@@ -57,7 +57,7 @@ Deno.test("a file stays open until what was written to it is on the device", asy
   assertEquals(resting.awake, 1);
 });
 
-Deno.test("where a process may open few files, few stay open", async () => {
+Deno.test("hitting the open-file limit lowers the number of cached files", async () => {
   const disk = new CountingDisk();
   const limited = Object.assign(disk, {
     open(path: string, mode: OpenMode): DiskFile {

@@ -1,13 +1,13 @@
-// A disk in memory that keeps apart what was written and what was synced, so that a test can cut
-// the power after any single operation and see what is left, fill it up, or make it fail. Rule: it
-// is deterministic; time and chance come from the test.
+// An in-memory disk that tracks written and synced data separately, so that a test can simulate a
+// power loss after any operation, a full disk or an I/O error. It is deterministic: the test
+// supplies time and randomness.
 
 import { StorageError } from "../storage_error.ts";
 import type { Disk, DiskFile, DiskLock, OpenMode } from "./disk.ts";
 import { SimulatedFile, surviving } from "./simulated_file.ts";
 import type { Content, DataShape, FileHost } from "./simulated_file.ts";
 
-/** What changes a disk and so can be the last thing that it did. */
+/** A mutating disk operation, and thus a possible crash point. */
 export type DiskOperation =
   | "create"
   | "write"
@@ -19,31 +19,29 @@ export type DiskOperation =
   | "removeDirectory"
   | "syncDirectory";
 
-/**
- * The power went: thrown by the operation that did not take place any more, and by all after it.
- */
+/** A simulated power loss, thrown by the interrupted operation and all later ones. */
 export class SimulatedCrash extends Error {
   override readonly name = "SimulatedCrash";
 
-  /** `operation` is what did not take place. */
+  /** `operation` is the one that the crash prevented. */
   constructor(readonly operation: DiskOperation) {
     super(`the power went before a ${operation}`);
   }
 }
 
-/** What a power loss leaves of what was not synced. */
+/** How a power loss affects unsynced changes. */
 export interface CrashShape {
   /** Files created, renamed and removed since their directory's sync. */
   readonly names: "lost" | "kept";
   readonly data: DataShape;
 }
 
-/** Every combination of what a power loss may leave. */
+/** Every combination of power-loss outcomes. */
 export const CRASH_SHAPES: readonly CrashShape[] = (["lost", "kept"] as const).flatMap((names) =>
   (["lost", "kept", "torn", "zeroed", "sized"] as const).map((data) => ({ names, data }))
 );
 
-/** A failure to come. */
+/** A failure to inject. */
 export interface Fault {
   readonly operation: DiskOperation;
   readonly code: "io" | "full";
@@ -53,19 +51,19 @@ export interface Fault {
 
 /** A disk in memory. */
 export class SimulatedDisk implements Disk, FileHost {
-  /** Most bytes that all files together may hold. */
+  /** Maximum total size of all files. */
   capacityBytes = Infinity;
-  /** Most bytes that one write takes. */
+  /** Maximum bytes accepted by one write. */
   maxWriteBytes = Infinity;
   /** Awaited before a file's sync takes effect. */
   beforeSync: (() => Promise<void>) | null = null;
-  /** Called by every sync of a file, to let time pass; `isNow`: it holds up its caller. */
+  /** Called by every file sync, to advance test time. `isNow`: the sync is blocking. */
   onSync: ((isNow: boolean) => void) | null = null;
-  /** Called before each operation that changes the disk: `afterCrash` says what would be left. */
+  /** Called before each mutating operation, e.g. to inspect `afterCrash` at that point. */
   beforeOperation: (() => void) | null = null;
-  /** Operations that changed the disk so far. */
+  /** Number of mutating operations so far. */
   operations = 0;
-  /** Operation after which the power goes. */
+  /** Number of the last operation before the crash. */
   #lastOperation = Infinity;
   #crashed: SimulatedCrash | null = null;
   #faults: Fault[] = [];
@@ -74,22 +72,22 @@ export class SimulatedDisk implements Disk, FileHost {
   #directories = new Set<string>(["/"]);
   readonly #locks = new Map<string, string>();
 
-  /** The power goes after `operations` more operations; `Infinity` for never. */
+  /** Schedules a power loss after `operations` more operations; `Infinity` for never. */
   crashAfter(operations: number): void {
     this.#lastOperation = this.operations + operations;
   }
 
-  /** Whether the power has gone. */
+  /** Whether the power loss has occurred. */
   get crashed(): boolean {
     return this.#crashed !== null;
   }
 
-  /** The next operation of its kind fails; several wait in turn. */
+  /** Fails the next operation of the fault's kind. Faults queue in order. */
   fail(fault: Fault): void {
     this.#faults.push(fault);
   }
 
-  /** What a restart finds after the power went now. */
+  /** The disk as a restart would find it after a power loss now. */
   afterCrash(shape: CrashShape): SimulatedDisk {
     const after = new SimulatedDisk();
     const names = shape.names === "kept" ? this.#names : this.#durableNames;
@@ -103,7 +101,7 @@ export class SimulatedDisk implements Disk, FileHost {
     return this.#content(path).bytes.slice();
   }
 
-  /** Puts a file there, durably. */
+  /** Creates or replaces a file durably. */
   setBytes(path: string, bytes: Uint8Array): void {
     this.#put(path, bytes.slice());
   }
@@ -212,7 +210,7 @@ export class SimulatedDisk implements Disk, FileHost {
     return this.#locks.get(path) ?? "";
   }
 
-  /** Counts an operation that is about to take place, or refuses it; for the disk's own files. */
+  /** Counts an operation, throwing any crash or fault that is due. For `SimulatedFile`. */
   step(operation: DiskOperation): void {
     this.#alive(operation);
     this.beforeOperation?.();
@@ -225,7 +223,7 @@ export class SimulatedDisk implements Disk, FileHost {
     if (fault !== null) throw new StorageError(fault.code, `a simulated ${operation} failed`);
   }
 
-  /** The failure that is due for `operation`; for the disk's own files. */
+  /** Removes and returns the next fault for `operation`. For `SimulatedFile`. */
   takeFault(operation: DiskOperation, partial: boolean): Fault | null {
     const at = this.#faults.findIndex((fault) =>
       fault.operation === operation && (fault.afterBytes !== undefined) === partial
@@ -233,7 +231,7 @@ export class SimulatedDisk implements Disk, FileHost {
     return at < 0 ? null : this.#faults.splice(at, 1)[0]!;
   }
 
-  /** Bytes that may still be written; for the disk's own files. */
+  /** Remaining capacity in bytes. For `SimulatedFile`. */
   roomBytes(): number {
     if (this.capacityBytes === Infinity) return Infinity;
     let used = 0;

@@ -1,5 +1,5 @@
-// A file of the simulated disk: what it holds, what of that is on the device, and the changes in
-// between. Rule: a sync makes durable what was written before it began, and nothing else.
+// A file of the simulated disk: its current bytes, its fsynced bytes, and the changes in between. A
+// sync makes durable exactly the writes that preceded it.
 
 import { StorageError } from "../storage_error.ts";
 import type { DiskFile } from "./disk.ts";
@@ -9,24 +9,25 @@ export type PendingChange =
   | { readonly kind: "write"; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: "truncate"; readonly length: number };
 
-/** What a file holds. The arrays are replaced, never changed, so disks may share them. */
+/** A file's contents. The arrays are replaced, never mutated, so disks may share them. */
 export interface Content {
   bytes: Uint8Array;
-  /** What is on the device for certain. */
+  /** The fsynced bytes. */
   durable: Uint8Array;
-  /** What turns `durable` into `bytes`. */
+  /** The changes that turn `durable` into `bytes`. */
   pending: PendingChange[];
 }
 
 /**
- * What a power loss leaves of unsynced data: nothing; all; all but half of the last write; all, the
- * last write being zeroes from the next sector on; the sizes with zeroes in them.
+ * The fate of unsynced data in a power loss. `lost` or `kept`: all of it. `torn`: half of the last
+ * write is lost. `zeroed`: the last write is zeroes from its next sector on. `sized`: the file size
+ * survives but every write is zeroes.
  */
 export type DataShape = "lost" | "kept" | "torn" | "zeroed" | "sized";
 
 const SECTOR_BYTES = 512;
 
-/** The bytes that a power loss leaves of a file. */
+/** A file's bytes after a power loss. */
 export function surviving({ durable, pending }: Content, shape: DataShape): Uint8Array {
   if (shape === "lost") return durable;
   let bytes = durable;
@@ -60,22 +61,22 @@ function apply(bytes: Uint8Array, change: PendingChange): Uint8Array {
   return changed;
 }
 
-/** What a file asks its disk. */
+/** The part of the simulated disk that its files use. */
 export interface FileHost {
-  /** Counts an operation that is about to take place, or refuses it. */
+  /** Counts an operation, throwing any crash or fault that is due. */
   step(operation: "write" | "truncate" | "sync"): void;
-  /** The failure that a write is due to meet after some of its bytes. */
+  /** Removes and returns the next partial-write fault. */
   takeFault(
     operation: "write",
     partial: true,
   ): { readonly code: "io" | "full"; readonly afterBytes?: number } | null;
   /** Bytes that may still be written. */
   roomBytes(): number;
-  /** Most bytes that one write takes. */
+  /** Maximum bytes accepted by one write. */
   readonly maxWriteBytes: number;
   /** Awaited before a sync takes effect. */
   readonly beforeSync: (() => Promise<void>) | null;
-  /** Called by every sync, to let time pass. */
+  /** Called by every sync, to advance test time. */
   readonly onSync: ((isNow: boolean) => void) | null;
 }
 

@@ -1,20 +1,20 @@
-// One file descriptor put by for the moment in which the process may open no more. Rules: it is
-// held only while a file may need it, and it is lent for one synchronous call, so one is enough.
+// A file descriptor reserved for when the process reaches its open-file limit. It is held only
+// while a file may need it, and lent for one synchronous call at a time, so one is enough.
 
 import { closeSync, openSync } from "node:fs";
 
-/** A place in the process's table of descriptors, kept by holding a directory open. */
+/** Reserves a slot in the process's descriptor table by holding a directory open. */
 export class SpareDescriptor {
   #descriptor: number | null = null;
   #users = 0;
 
-  /** A file in `directory` may need it from now on. */
+  /** Registers a file in `directory` as a potential user. */
   join(directory: string): void {
     this.#users++;
     this.#take(directory);
   }
 
-  /** That file is closed. */
+  /** Unregisters a closed file. */
   leave(): void {
     if (--this.#users === 0) this.#free();
   }
@@ -33,7 +33,7 @@ export class SpareDescriptor {
     try {
       this.#descriptor ??= openSync(directory, "r");
     } catch {
-      // None is free: the next file that is opened tries again.
+      // No descriptor is free; the next `join` tries again.
     }
   }
 

@@ -1,9 +1,9 @@
-// Small files read in one piece: indexes and marks. Rule: what is not there is `null`, never an
-// error; what it holds is for the caller to judge.
+// Reads small files, such as indexes and marks, in one piece. A missing file is `null`, never an
+// error; the caller validates the contents.
 
 import type { Disk } from "./disk.ts";
 
-/** A file up to this size is read at once: that is done before a promise would be. */
+/** Files up to this size are read synchronously, which is faster than a promise. */
 export const SMALL_BYTES = 64 * 1024;
 
 /** The bytes of a file; `null` when there is none. */

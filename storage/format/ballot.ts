@@ -1,32 +1,32 @@
-// The bytes of `ballot` (spec/storage.md §5.6): whom a replica obeys at the highest generation that
-// it accepted, and whether retention waits for the commit offset. Rule: it is authoritative, so a
-// file that does not verify must fail the open; it is never read as absent.
+// The format of the `ballot` file (spec/storage.md §5.6): the highest generation a replica
+// accepted, its leader, and whether retention waits for the commit offset. The file is
+// authoritative: if it is invalid, opening the log must fail rather than treat it as absent.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** `FLBL`. */
+/** ASCII `FLBL`. */
 const MAGIC = 0x464C_424C;
 const VERSION = 1;
-/** Bytes in front of the name and the checksum behind it. */
+/** Sizes of the header before the leader's name and of the checksum after it. */
 const HEADER_BYTES = 18;
 const SUM_BYTES = 4;
 const HOLDS = 1;
 
-/** Whom a replica has promised to follow. */
+/** The generation and leader that a replica has promised to follow. */
 export interface Ballot {
   /** 0 to 2^53 - 1. */
   readonly generation: number;
-  /** Node id of the leader; `null`: nobody yet. */
+  /** Node id of the leader; `null` if there is none yet. */
   readonly leader: string | null;
   /** Whether nothing at or above the commit offset may be removed by retention or compaction. */
   readonly holds: boolean;
 }
 
-/** What a log without the file has promised. */
+/** The ballot of a log without a ballot file. */
 export const NO_BALLOT: Ballot = { generation: 0, leader: null, holds: false };
 
-/** The bytes of the file. */
+/** Encodes the `ballot` file. */
 export function encodeBallot({ generation, leader, holds }: Ballot): Uint8Array {
   const name = new TextEncoder().encode(leader ?? "");
   const bytes = new Uint8Array(HEADER_BYTES + name.length + SUM_BYTES);
@@ -42,7 +42,7 @@ export function encodeBallot({ generation, leader, holds }: Ballot): Uint8Array 
   return bytes;
 }
 
-/** Reads the file; `null` when it cannot be believed. The caller then refuses to open the log. */
+/** Decodes the `ballot` file; `null` if invalid, in which case the log must not be opened. */
 export function decodeBallot(bytes: Uint8Array): Ballot | null {
   if (bytes.length < HEADER_BYTES + SUM_BYTES) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -14,7 +14,7 @@ Deno.test("a ballot has the reference bytes", () => {
   );
 });
 
-Deno.test("a ballot comes back as it was written", () => {
+Deno.test("a ballot round-trips", () => {
   const name = fc.option(fc.string({ minLength: 1, unit: "grapheme" }), { nil: null });
   fc.assert(fc.property(fc.maxSafeNat(), name, fc.boolean(), (generation, leader, holds) => {
     const ballot = { generation, leader, holds };
@@ -35,7 +35,7 @@ Deno.test("any changed, missing or added byte of a ballot is refused", () => {
   }
 });
 
-Deno.test("a ballot with a flag or a generation of another release is refused", () => {
+Deno.test("a ballot with an unknown flag or an oversized generation is rejected", () => {
   const bytes = encodeBallot(GOOD);
   for (const [at, value] of [[7, 3], [8, 1]] as const) {
     const other = bytes.with(at, value);

@@ -1,6 +1,6 @@
 // The payload of a record in a cache, cursor or dead-letter log (spec/storage.md §13.1),
-// little-endian. Rule: a payload that is not exactly understood is refused by name, never guessed
-// at; the shard that holds it does not serve.
+// little-endian. Decoding is strict: an invalid payload yields a named fault, and its shard does
+// not serve.
 
 import { decodeUtf8, encodeUtf8, isAscii } from "./utf8.ts";
 
@@ -11,11 +11,11 @@ const CARRIED = 2;
 const PUT = 0;
 const DELETE = 1;
 
-/** A key gets a value. */
+/** Sets a key's value. */
 export interface CachePut {
   readonly op: "put";
   readonly key: string;
-  /** After a decode a view of the bytes decoded. */
+  /** When decoded, a view of the input bytes. */
   readonly value: Uint8Array;
   /** Unix milliseconds after which the entry is gone, 0 to 2^53 - 1; 0: never. */
   readonly expiresAtMs: number;
@@ -23,11 +23,11 @@ export interface CachePut {
   readonly version: number | null;
 }
 
-/** A key loses its value. */
+/** Deletes a key. */
 export interface CacheDelete {
   readonly op: "delete";
   readonly key: string;
-  /** When the value expired, if that is why it goes. */
+  /** The expiry time, if the delete is due to expiry. */
   readonly expiresAtMs?: number;
 }
 
@@ -44,12 +44,12 @@ export type CacheRecordFault =
   | "delete_with_version"
   | "number_too_large";
 
-/** Gives memory of exactly this size. */
+/** Allocates a buffer of exactly this size. */
 export type Allocate = (bytes: number) => Uint8Array;
 
 const ownBytes: Allocate = (bytes) => new Uint8Array(bytes);
 
-/** The payload of a change. */
+/** Encodes a cache record. */
 export function encodeCacheRecord(record: CacheRecord, allocate = ownBytes): Uint8Array {
   const key = isAscii(record.key) ? record.key : encodeUtf8(record.key);
   const put = record.op === "put" ? record : null;
@@ -100,12 +100,12 @@ function setU64(bytes: Uint8Array, at: number, value: number): void {
   setU32(bytes, at + 4, Math.floor(value / 2 ** 32));
 }
 
-/** A `DataView` for each record would cost a tenth of a replay. */
+/** Avoids a `DataView` per record, which would add a tenth to replay time. */
 function u32At(bytes: Uint8Array, at: number): number {
   return (bytes[at]! | bytes[at + 1]! << 8 | bytes[at + 2]! << 16 | bytes[at + 3]! << 24) >>> 0;
 }
 
-/** -1 above 2^53 - 1. */
+/** Reads a u64; -1 if it exceeds 2^53 - 1. */
 function u64At(bytes: Uint8Array, at: number): number {
   const high = u32At(bytes, at + 4);
   return high >= 0x20_0000 ? -1 : high * 2 ** 32 + u32At(bytes, at);

@@ -41,7 +41,7 @@ Deno.test("cache records have the reference bytes", () => {
   }
 });
 
-Deno.test("a cache record comes back as it was written", () => {
+Deno.test("a cache record round-trips", () => {
   fc.assert(fc.property(records, (record) => {
     assertEquals(decodeCacheRecord(encodeCacheRecord(record)), record);
   }));
@@ -56,12 +56,12 @@ Deno.test("a value is a view of the record", () => {
   }
 });
 
-Deno.test("a byte order mark belongs to the key", () => {
+Deno.test("a byte order mark is part of the key", () => {
   const record = { op: "delete", key: "\uFEFFk" } as const;
   assertEquals(decodeCacheRecord(encodeCacheRecord(record)), record);
 });
 
-Deno.test("what is not a cache record has its name", () => {
+Deno.test("each invalid cache record yields a specific fault", () => {
   const faults: [string, CacheRecordFault][] = [
     ["", "truncated"],
     ["01 00 0000000000000000 010000", "truncated"],
@@ -79,7 +79,7 @@ Deno.test("what is not a cache record has its name", () => {
   for (const [bytes, fault] of faults) assertEquals(decodeCacheRecord(unhex(bytes)), fault, bytes);
 });
 
-Deno.test("any bytes are a cache record or a fault", () => {
+Deno.test("arbitrary bytes decode to a cache record or a fault", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), fc.nat(2), (tail, version) => {
     decodeCacheRecord(tail);
     const decoded = decodeCacheRecord(new Uint8Array([version, 0, ...tail]));

@@ -1,6 +1,5 @@
-// The payload of a commit record (spec/storage.md §3.3): one event and the state changes that
-// happen with it, all or nothing; big-endian. Rule: every length and count is held against the
-// bytes that are there before it is used, and the body ends where its last operation ends.
+// The payload of a commit record (spec/storage.md §3.3): one event and its atomic state changes,
+// big-endian. Every length and count is bounds-checked before use, and trailing bytes are rejected.
 
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
@@ -12,12 +11,12 @@ const HEADER_BYTES = 5;
 /** Smallest operation: its kind and the length of an empty key. */
 const MIN_OPERATION_BYTES = 5;
 
-/** One change of an entity's state; of two on one key the later holds. */
+/** One change of an entity's state. The last operation on a key wins. */
 export type CommitOperation =
   | { readonly op: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly op: "delete"; readonly key: string };
 
-/** What a commit record says. After a decode `event` and values are views of the bytes decoded. */
+/** The contents of a commit record. When decoded, `event` and values are views of the input. */
 export interface CommitBody {
   /** The payload that readers of the stream see. */
   readonly event: Uint8Array;
@@ -33,7 +32,7 @@ export type CommitBodyFault =
   | "key_not_utf8"
   | "trailing_bytes";
 
-/** The payload of a commit. */
+/** Encodes a commit body. */
 export function encodeCommitBody({ event, operations }: CommitBody): Uint8Array {
   const keys = operations.map(({ key }) => encodeUtf8(key));
   let size = HEADER_BYTES + event.length + 4;
@@ -102,7 +101,7 @@ function readOperation(reader: BlockReader): CommitOperation | CommitBodyFault {
   return value === null ? "truncated" : { op: "put", key, value };
 }
 
-/** Takes integers and length-prefixed blocks off the front; `null` when they are not all there. */
+/** Reads integers and length-prefixed blocks in order; `null` if the input is too short. */
 class BlockReader {
   readonly #view: DataView;
   #at = 0;

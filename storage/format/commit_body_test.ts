@@ -38,7 +38,7 @@ Deno.test("a commit body has the reference bytes", () => {
   assertEquals(decodeCommitEvent(unhex(golden)), text("ev"));
 });
 
-Deno.test("a commit body comes back as it was written, and never from a part of it", () => {
+Deno.test("a commit body round-trips, and a truncated one is rejected", () => {
   fc.assert(fc.property(bodies, fc.nat(), (body, cut) => {
     const encoded = encodeCommitBody(body);
     assertEquals(decodeCommitBody(encoded), body);
@@ -47,7 +47,7 @@ Deno.test("a commit body comes back as it was written, and never from a part of 
   }));
 });
 
-Deno.test("what is not a commit body has its name", () => {
+Deno.test("each invalid commit body yields a specific fault", () => {
   const faults: [string, CommitBodyFault][] = [
     ["", "truncated"],
     ["02 00000000 00000000", "unknown_version"],
@@ -63,7 +63,7 @@ Deno.test("what is not a commit body has its name", () => {
   assertEquals(decodeCommitEvent(unhex("02 00000000")), "unknown_version");
 });
 
-Deno.test("any bytes are a commit body or a fault", () => {
+Deno.test("arbitrary bytes decode to a commit body or a fault", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 60 }), (tail) => {
     decodeCommitBody(tail);
     decodeCommitEvent(tail);

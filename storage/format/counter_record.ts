@@ -1,5 +1,5 @@
-// The payload of a record in a counter log (spec/storage.md §13.2), little-endian. Rule: a payload
-// that is not exactly understood is refused by name; the record ends where its key ends.
+// The payload of a record in a counter log (spec/storage.md §13.2), little-endian. Decoding is
+// strict: an invalid payload, or bytes after the key, yield a named fault.
 
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
@@ -25,7 +25,7 @@ export type CounterRecordFault =
   | "trailing_bytes"
   | "key_not_utf8";
 
-/** The payload of a change. */
+/** Encodes a counter record. */
 export function encodeCounterRecord({ op, key, amount }: CounterRecord): Uint8Array {
   const keyBytes = encodeUtf8(key);
   const bytes = new Uint8Array(HEADER_BYTES + keyBytes.length);

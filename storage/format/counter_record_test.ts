@@ -25,7 +25,7 @@ Deno.test("counter records have the reference bytes", () => {
   }
 });
 
-Deno.test("a counter record comes back as it was written", () => {
+Deno.test("a counter record round-trips", () => {
   const records = record({
     op: fc.constantFrom("delta" as const, "checkpoint" as const),
     key: fc.string({ unit: "grapheme", maxLength: 20 }),
@@ -36,7 +36,7 @@ Deno.test("a counter record comes back as it was written", () => {
   }));
 });
 
-Deno.test("what is not a counter record has its name", () => {
+Deno.test("each invalid counter record yields a specific fault", () => {
   const faults: [string, CounterRecordFault][] = [
     ["", "truncated"],
     ["01 00 0000000000000000 010000", "truncated"],
@@ -51,7 +51,7 @@ Deno.test("what is not a counter record has its name", () => {
   }
 });
 
-Deno.test("any bytes are a counter record or a fault", () => {
+Deno.test("arbitrary bytes decode to a counter record or a fault", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (tail) => {
     decodeCounterRecord(tail);
     decodeCounterRecord(new Uint8Array([1, 0, ...tail]));

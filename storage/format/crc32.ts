@@ -1,5 +1,5 @@
-// CRC-32 (IEEE 802.3, reflected) of pieces of a buffer: the runtime's own for anything long, tables
-// for a record's 20-byte header, where the call would cost more than the sum (spec/storage.md §3).
+// CRC-32 (IEEE 802.3, reflected) of buffer ranges. Long ranges use the runtime's implementation;
+// short ones, like a 20-byte record header, use tables to avoid call overhead (spec/storage.md §3).
 
 import { crc32 as nativeCrc32 } from "node:zlib";
 

@@ -97,7 +97,7 @@ export class BatchDigest {
   #high: number;
   #low: number;
 
-  /** Goes on from the digest of the records before; 0 for none. */
+  /** Continues from the digest of the preceding records; 0 for none. */
   constructor(before = 0n) {
     this.#high = Number(before >> 32n);
     this.#low = Number(before & 0xFFFF_FFFFn);

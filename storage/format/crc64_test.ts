@@ -6,7 +6,7 @@ import { BatchDigest, batchDigest, crc64 } from "./crc64.ts";
 
 const text = (value: string) => new TextEncoder().encode(value);
 
-/** The definition, bit by bit. */
+/** A bit-by-bit reference implementation. */
 function crc64ByBits(bytes: Uint8Array): bigint {
   let sum = 0xFFFF_FFFF_FFFF_FFFFn;
   for (const byte of bytes) {
@@ -18,7 +18,7 @@ function crc64ByBits(bytes: Uint8Array): bigint {
   return sum ^ 0xFFFF_FFFF_FFFF_FFFFn;
 }
 
-/** The definition of the digest, from bytes and sums. */
+/** A reference implementation of the batch digest. */
 function digestByDefinition(payloads: readonly Uint8Array[]): bigint {
   const u64 = (value: bigint) => {
     const bytes = new Uint8Array(8);
@@ -43,14 +43,14 @@ Deno.test("digests have the reference values", () => {
   assertEquals(batchDigest([]), 0n);
 });
 
-Deno.test("crc64 is its definition, whatever the length and the place in a buffer", () => {
+Deno.test("crc64 matches the bitwise reference at any length and alignment", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(9), (bytes, start) => {
     const view = bytes.subarray(Math.min(start, bytes.length));
     assertEquals(crc64(view), crc64ByBits(view));
   }));
 });
 
-Deno.test("a digest is its definition, and goes on from where it was taken", () => {
+Deno.test("a digest matches the reference and can be resumed", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 6 });
   fc.assert(fc.property(payloads, fc.nat(6), (batch, cut) => {
     const whole = batchDigest(batch);

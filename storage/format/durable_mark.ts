@@ -1,23 +1,23 @@
-// The bytes of `durable.mark` (spec/storage.md §5.1): how far the newest segment is known to be on
-// the device. Rule: one that does not verify is no mark at all.
+// The format of `durable.mark` (spec/storage.md §5.1): how much of the newest segment is known to
+// be fsynced. An invalid mark is treated as absent.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
 
-/** `FLSM`. */
+/** ASCII `FLSM`. */
 const MAGIC = 0x464C_534D;
 const VERSION = 1;
-/** Bytes of the file. */
+/** Size of the file. */
 export const DURABLE_MARK_BYTES = 32;
 
-/** Everything before `segment`, and its first `syncedBytes` bytes, are on the device. */
+/** All segments before `segment`, and its first `syncedBytes` bytes, are fsynced. */
 export interface DurableMark {
   readonly segment: number;
   readonly syncedBytes: number;
 }
 
-/** The bytes of a mark, in `buffer`: a new one, or that of an earlier mark. */
+/** Encodes a mark into `buffer`, which may be reused from an earlier call. */
 export function encodeDurableMark(
   mark: DurableMark,
   buffer: ArrayBuffer = new ArrayBuffer(DURABLE_MARK_BYTES),
@@ -43,14 +43,14 @@ export function decodeDurableMark(bytes: Uint8Array): DurableMark | null {
   return segment < 0 || syncedBytes < 0 ? null : { segment, syncedBytes };
 }
 
-/** The byte of `segment` from which on nothing was ever reported synced; `null`: not known. */
+/** The position in `segment` after which nothing was reported synced; `null` if unknown. */
 export function unsyncedFrom(mark: DurableMark | null, segment: number): number | null {
   if (mark === null || segment < mark.segment) return null;
   if (segment > mark.segment) return SEGMENT_HEADER_BYTES;
   return Math.max(mark.syncedBytes, SEGMENT_HEADER_BYTES);
 }
 
-/** How many bytes of `segment` the mark vouches for; `Infinity`: all of them. */
+/** How many bytes of `segment` the mark records as fsynced; `Infinity` for all. */
 export function syncedThrough(mark: DurableMark | null, segment: number): number {
   if (mark === null || segment > mark.segment) return 0;
   return segment < mark.segment ? Infinity : mark.syncedBytes;

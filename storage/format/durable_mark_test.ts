@@ -1,4 +1,4 @@
-// The bytes of the durable mark and what follows from it (spec/storage.md §5.1).
+// The encoding and interpretation of the durable mark (spec/storage.md §5.1).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -21,7 +21,7 @@ Deno.test("a mark has the reference bytes", () => {
   );
 });
 
-Deno.test("a mark comes back as it was written", () => {
+Deno.test("a durable mark round-trips", () => {
   fc.assert(fc.property(u53, u53, (segment, syncedBytes) => {
     assertEquals(decodeDurableMark(encodeDurableMark({ segment, syncedBytes })), {
       segment,
@@ -30,7 +30,7 @@ Deno.test("a mark comes back as it was written", () => {
   }));
 });
 
-Deno.test("any changed or missing byte of a mark makes it none", () => {
+Deno.test("a mark with any changed or missing byte decodes to null", () => {
   const good = encodeDurableMark({ segment: 7, syncedBytes: 4096 });
   for (let length = 0; length < DURABLE_MARK_BYTES; length++) {
     assertEquals(decodeDurableMark(good.subarray(0, length)), null);
@@ -42,7 +42,7 @@ Deno.test("any changed or missing byte of a mark makes it none", () => {
   }
 });
 
-Deno.test("any bytes are read as a mark or none", () => {
+Deno.test("arbitrary bytes decode to a mark or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeDurableMark(bytes);
   }));

@@ -1,28 +1,28 @@
-// The bytes and rules of `epochs` (spec/storage.md §5.2): at which offset each leadership
-// generation began to write. Rule: it is not authoritative, so whatever does not verify reads as
-// no history; what is lost by that is the automatic repair of a divergence, never a record.
+// The format of `epochs` (spec/storage.md §5.2): the first offset written by each leader
+// generation. The file is not authoritative: if invalid it reads as an empty history, which
+// prevents automatic repair of a divergence but never loses a record.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** `FLEP`. */
+/** ASCII `FLEP`. */
 const MAGIC = 0x464C_4550;
 const VERSION = 1;
 const HEADER_BYTES = 12;
 const ENTRY_BYTES = 16;
 
-/** Most generations remembered; the newest stay (spec/storage.md §5.2, our bound). */
+/** Maximum generations in a history; the oldest are dropped (spec/storage.md §5.2). */
 export const MAX_EPOCHS = 1024;
 
 /** `generation` wrote the records from offset `start` up to the next entry's start. */
 export interface Epoch {
   /** 0 to 2^53 - 1; ascends strictly in a history. */
   readonly generation: number;
-  /** Offset of the generation's first record, 0 to 2^53 - 1; never falls in a history. */
+  /** Offset of the generation's first record, 0 to 2^53 - 1; non-decreasing in a history. */
   readonly start: number;
 }
 
-/** The bytes of a history, oldest generation first; of more than 1024 entries the newest. */
+/** Encodes the newest 1024 entries of a history, oldest first. */
 export function encodeEpochs(history: readonly Epoch[]): Uint8Array {
   const entries = history.slice(-MAX_EPOCHS);
   const bytes = new Uint8Array(HEADER_BYTES + entries.length * ENTRY_BYTES);
@@ -60,8 +60,8 @@ export function decodeEpochs(bytes: Uint8Array): Epoch[] {
 }
 
 /**
- * The history with `epoch` at its end. The same history when the generation is at or below its
- * newest, or when `start` is below the newest's: the entry could not be true of an append-only log.
+ * Appends `epoch` to a history. Returns the history unchanged if the generation is not newer or
+ * `start` is below the last entry's, which is impossible in an append-only log.
  */
 export function addEpoch(history: readonly Epoch[], epoch: Epoch): readonly Epoch[] {
   const newest = history.at(-1);
@@ -71,10 +71,7 @@ export function addEpoch(history: readonly Epoch[], epoch: Epoch): readonly Epoc
   return [...history.slice(1 - MAX_EPOCHS), epoch];
 }
 
-/**
- * What is left of a history when the log begins at offset `base`: without the generations whose
- * records are all gone, and at most the newest 1024.
- */
+/** Drops the generations with no records at or after `base`, and all but the newest 1024. */
 export function pruneEpochs(history: readonly Epoch[], base: number): readonly Epoch[] {
   const kept = history.findIndex((_, index) => {
     const next = history[index + 1];
@@ -84,7 +81,7 @@ export function pruneEpochs(history: readonly Epoch[], base: number): readonly E
   return oldest === 0 ? history : history.slice(oldest);
 }
 
-/** What is left of a history when the log is cut at offset `cut` (spec/storage.md §11). */
+/** The history after the log is truncated at offset `cut` (spec/storage.md §11). */
 export function cutEpochs(history: readonly Epoch[], cut: number): readonly Epoch[] {
   return history.filter(({ start }) => start < cut);
 }

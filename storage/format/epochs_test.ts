@@ -31,7 +31,7 @@ Deno.test("a history has the reference bytes", () => {
   assertEquals(decodeEpochs(bytes), golden);
 });
 
-Deno.test("a history comes back as it was written", () => {
+Deno.test("a generation history round-trips", () => {
   fc.assert(fc.property(histories, (history) => {
     assertEquals(decodeEpochs(encodeEpochs(history)), [...history]);
   }));
@@ -68,7 +68,7 @@ Deno.test("a history that does not ascend, or counts past 2^53, reads as empty",
   assertEquals(crafted([[2n ** 53n, 0n]]), []);
 });
 
-Deno.test("any bytes are read as a history or none", () => {
+Deno.test("arbitrary bytes decode to a valid or empty history", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), (tail) => {
     decodeEpochs(tail);
     decodeEpochs(new Uint8Array([...encodeEpochs([]).subarray(0, 6), ...tail]));
@@ -96,7 +96,7 @@ Deno.test("the newest 1024 generations are kept", () => {
   assertEquals(decodeEpochs(encodeEpochs(over)), [...history]);
 });
 
-Deno.test("pruning drops the generations whose records are gone, and the newest never", () => {
+Deno.test("pruning drops generations without records, but never the newest", () => {
   const history = [1, 2, 3].map((generation) => ({ generation, start: generation * 10 }));
   const left = (base: number) => pruneEpochs(history, base).map(({ generation }) => generation);
   assertEquals(left(0), [1, 2, 3]);

@@ -1,12 +1,12 @@
-// What a record has beside its payload (spec/storage.md §3.2): who published it, and its key and
-// headers. Rule: the last two are one block of bytes here, kept as the client sent it.
+// A record's metadata (spec/storage.md §3.2): its publisher, key and headers. The key and headers
+// are stored as one opaque block, exactly as the client sent it.
 
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
 /** Longest publisher, in bytes of UTF-8. */
 export const MAX_PUBLISHER_BYTES = 255;
 
-/** What an extension says. */
+/** A record's decoded metadata. */
 export interface RecordExtension {
   /** `null`: it was not recorded. */
   readonly publisher: string | null;
@@ -14,7 +14,7 @@ export interface RecordExtension {
   readonly block: Uint8Array;
 }
 
-/** The extensions of one publisher's records, one for each block; `null` where nothing is said. */
+/** Encodes one extension per block; `null` where there is neither a publisher nor a block. */
 export function encodeExtensions(
   publisher: string | null,
   blocks: readonly Uint8Array[],

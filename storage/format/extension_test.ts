@@ -1,4 +1,4 @@
-// Records of segment version 7 to the byte (spec/storage.md §3.5), and on their way through a log.
+// The encoding of segment version 7 records (spec/storage.md §3.5), and their use in a log.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -38,7 +38,7 @@ const SENT = fc.array(
   { minLength: 1, maxLength: 30, size: "max" },
 );
 
-Deno.test("readers of a copy get the publisher and the block of every record", async () => {
+Deno.test("readers of a replica get each record's publisher, key and headers", async () => {
   await fc.assert(fc.asyncProperty(SENT, async (sent) => {
     const place = { disk: new SimulatedDisk(), root: "/data", owner: null, nowMicros: () => 1 };
     const store = await LogStore.open({ ...place, settings: { segmentBytes: 400 } });

@@ -27,7 +27,7 @@ function decode(bytes: Uint8Array, version = 5) {
   return cursor.verifies(bytes, view, 0) ? cursor.record(bytes, view, 0) : "RecordChecksum";
 }
 
-Deno.test("crc32 has the reference check value, by table and by the runtime", () => {
+Deno.test("crc32 gives the reference check value, by table and natively", () => {
   assertEquals(crc32(text("123456789"), 0, 9), 0xCBF4_3926);
   const long = text("123456789".repeat(100));
   let byTable = 0;
@@ -48,7 +48,7 @@ Deno.test("segment headers have the reference bytes", () => {
   }
 });
 
-Deno.test("every fault of a segment header has its name", () => {
+Deno.test("each invalid segment header yields a specific fault", () => {
   const good = encodeSegmentHeader({ version: 3, base: 1, createdAtMicros: 2 });
   const broken = (at: number, value: number) => {
     const bytes = good.slice();
@@ -110,7 +110,7 @@ Deno.test("records have the reference bytes", () => {
   }
 });
 
-Deno.test("every flipped bit of a record is seen", () => {
+Deno.test("every flipped bit of a record is detected", () => {
   const tag = { producerId: 5n, sequence: 6n, length: 1 };
   for (const record of [{ payload: text("payload") }, { payload: text("tagged"), tag }]) {
     const good = encode(record, 3, 4);
@@ -124,7 +124,7 @@ Deno.test("every flipped bit of a record is seen", () => {
   }
 });
 
-Deno.test("kinds that the version does not allow, doubled kinds and lengths are refused", () => {
+Deno.test("unsupported or combined kinds and oversized lengths are rejected", () => {
   const generation = encode({ payload: text("x"), kind: RecordKind.generationStart }, 0, 0);
   assertEquals(decode(generation, 3), "RecordFlags");
   const crafted = (word: number) => {
@@ -143,7 +143,7 @@ Deno.test("zeroes are never a record", () => {
   assertEquals(decode(new Uint8Array(64)), "RecordHeaderChecksum");
 });
 
-Deno.test("the index takes an entry each spacing, as the reference does", () => {
+Deno.test("the index adds one entry per spacing, matching the reference", () => {
   const index = new SparseIndex(0, 100);
   for (let offset = 0; offset < 10; offset++) index.add(offset, 32 + 40 * offset, 40);
   const decoded = SparseIndex.decode(index.encode(), 0, 100)!;
@@ -163,7 +163,7 @@ Deno.test("the index takes an entry each spacing, as the reference does", () => 
   );
 });
 
-Deno.test("any bytes as an index are unusable or ascending", () => {
+Deno.test("arbitrary bytes decode to an ascending index or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (tail) => {
     const head = new SparseIndex(3, 10).encode();
     const index = SparseIndex.decode(new Uint8Array([...head, ...tail]), 3, 10)!;

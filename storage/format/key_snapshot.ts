@@ -1,6 +1,6 @@
 // The index of a cache log as a file (spec/storage.md §13.8): fixed-size rows, a hash table over
-// them and the keys, so that a lookup needs no decoding of the rest. Rule: a file that is not
-// exactly understood is no snapshot.
+// them and the keys, so that a lookup needs no decoding of the rest. An invalid file is treated as
+// absent.
 
 import { crc32 } from "./crc32.ts";
 import { getU64Le, setU64Le } from "./little_endian.ts";
@@ -16,10 +16,10 @@ export const MAX_SNAPSHOT_BYTES = 2 ** 30;
 /** Bounds the work that keys chosen to collide can cause; such an index gets no snapshot. */
 const MAX_PROBES = 256;
 const ROWS_PER_STEP = 8192;
-/** A slot holds its row in these bits, and in the others those of its key's hash. */
+/** The bits of a slot that hold the row number; the rest hold bits of the key's hash. */
 const ROW_MASK = 2 ** 25 - 1;
 
-/** Which records a snapshot stands for. */
+/** The range of records that a snapshot covers. */
 export interface SnapshotRange {
   /** Offset of the first record. */
   readonly base: number;
@@ -63,7 +63,7 @@ export function* encodeKeySnapshot(
   let keyBytes = 0;
   for (let row = 0; row < rows.length; row++) {
     const { key } = rows.at(row)!;
-    // The log stores such a key under another name.
+    // The log stores a key with lone surrogates as a different string.
     if (!key.isWellFormed()) return null;
     keyBytes += utf8Length(key);
     if ((row + 1) % ROWS_PER_STEP === 0) yield 0;
@@ -108,7 +108,7 @@ export class KeySnapshot {
   readonly range: SnapshotRange;
   /** Payload bytes of all records of the range. */
   readonly logBytes: number;
-  /** Payload bytes of the records that the rows name. */
+  /** Payload bytes of the records that the rows point to. */
   readonly liveBytes: number;
   readonly rows: number;
   readonly #file: Uint8Array;
@@ -155,7 +155,7 @@ export class KeySnapshot {
       const slot = (hash + probe) & (this.#slots - 1);
       const word = this.#view.getInt32(this.#slotsAt + 4 * slot, true);
       const row = (word & ROW_MASK) - 1;
-      // The hash bits spare most misses two reads from memory that is not in the CPU's cache.
+      // Comparing the hash bits first saves most misses two uncached memory reads.
       if (row === -1 || ((word ^ hash) & ~ROW_MASK) === 0 && this.#hasKey(row, key)) return row;
     }
     return -1;

@@ -1,15 +1,15 @@
-// The bytes of `landmarks` (spec/storage.md §5.7): where the newest trim and the newest commit of
-// the sealed segments are. Rule: it only spares reading them; one that does not verify is none.
+// The format of `landmarks` (spec/storage.md §5.7): the offsets of the newest trim and commit
+// records in the sealed segments. It only saves a scan; an invalid file is treated as absent.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** `FLLM`. */
+/** ASCII `FLLM`. */
 const MAGIC = 0x464C_4C4D;
 const VERSION = 1;
 const SUM_AT = 32;
 
-/** What the file says. */
+/** The contents of the `landmarks` file. */
 export interface SavedLandmarks {
   /** It covers every record below this offset. */
   readonly asOf: number;
@@ -19,7 +19,7 @@ export interface SavedLandmarks {
   readonly commit: number;
 }
 
-/** The bytes of the file. */
+/** Encodes the `landmarks` file. */
 export function encodeLandmarks({ asOf, trim, commit }: SavedLandmarks): Uint8Array {
   const bytes = new Uint8Array(SUM_AT + 4);
   const view = new DataView(bytes.buffer);
@@ -32,7 +32,7 @@ export function encodeLandmarks({ asOf, trim, commit }: SavedLandmarks): Uint8Ar
   return bytes;
 }
 
-/** Reads the file; `null` when it cannot be believed. */
+/** Decodes the `landmarks` file; `null` if it is invalid. */
 export function decodeLandmarks(bytes: Uint8Array): SavedLandmarks | null {
   if (bytes.length !== SUM_AT + 4) return null;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -1,15 +1,15 @@
-// The bytes of `producers` (spec/storage.md §5.4): what a shard's log says about its idempotent
-// producers, as of an offset. Rule: it is derived, so whatever does not verify or could not be true
-// of a log reads as absent, and the state is rebuilt from the records.
+// The format of `producers` (spec/storage.md §5.4): a shard's idempotent-producer state as of an
+// offset. It is derived: a corrupt or inconsistent file reads as absent, and the state is rebuilt
+// from the records.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** `FLPS`. */
+/** ASCII `FLPS`. */
 const MAGIC = 0x464C_5053;
-/** Written. */
+/** The version that is written. */
 const VERSION = 2;
-/** Also read: the same without digests. */
+/** The older version without digests, still readable. */
 const VERSION_WITHOUT_DIGESTS = 1;
 const HEADER_BYTES = 24;
 const OPEN_BYTES = 32;
@@ -17,9 +17,9 @@ const PRODUCER_BYTES = 18;
 const BATCH_BYTES = 12;
 const DIGEST_BYTES = 9;
 
-/** Most producers remembered in a shard; the one whose newest batch is oldest goes first. */
+/** Maximum producers tracked per shard; the least recently active is evicted first. */
 export const MAX_PRODUCERS = 4096;
-/** Most batches remembered of one producer: the newest. */
+/** Number of most recent batches tracked per producer. */
 export const MAX_PRODUCER_BATCHES = 64;
 
 /** A producer's batch of which every record is in the log. */
@@ -28,28 +28,28 @@ export interface RememberedBatch {
   readonly first: number;
   /** Records, 1 to 2^32 - 1. */
   readonly length: number;
-  /** `batchDigest` of its payloads; `null`: not known, so nothing can be held against it. */
+  /** `batchDigest` of its payloads; `null` if unknown, so that a retry cannot be compared. */
   readonly digest: bigint | null;
 }
 
-/** A batch at the end of the log of which only the first records are there. */
+/** A partially written batch at the end of the log. */
 export interface OpenBatch {
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly producerId: bigint;
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly sequence: bigint;
   /** Offset of its first record. */
   readonly first: number;
   /** Records of the whole batch, 2 to 2^32 - 1. */
   readonly length: number;
-  /** Records that are there, 1 to `length - 1`. */
+  /** Records written so far, 1 to `length - 1`. */
   readonly held: number;
-  /** `batchDigest` of the payloads that are there; `null`: not known. */
+  /** `batchDigest` of the payloads written so far; `null` if unknown. */
   readonly digest: bigint | null;
 }
 
 export interface ProducerState {
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly producerId: bigint;
   /** Sequence of the newest batch, u64; the batches before it have the sequences before it. */
   readonly lastSequence: bigint;
@@ -62,7 +62,7 @@ export interface ProducerSnapshot {
   /** The state covers every record below this offset. */
   readonly asOf: number;
   readonly open: OpenBatch | null;
-  /** At most 4096; the one whose newest batch is oldest first. */
+  /** At most 4096, least recently active first. */
   readonly producers: readonly ProducerState[];
 }
 
@@ -113,8 +113,8 @@ function writeDigest(view: DataView, at: number, digest: bigint | null): number 
 }
 
 /**
- * Reads a snapshot, version 2 or 1; `null` when it is another version, does not verify, or says
- * what no log could have led to. Whether it fits the log at hand is `snapshotFits`.
+ * Decodes a version 1 or 2 snapshot; `null` if it has another version, is corrupt or is
+ * inconsistent. Use `snapshotFits` to check it against a log.
  */
 export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | null {
   if (bytes.length <= HEADER_BYTES) return null;
@@ -140,12 +140,12 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
   return reader.left === 0 ? { asOf, open, producers } : null;
 }
 
-/** Whether a snapshot speaks of a log that begins at `base` and ends before `tail`. */
+/** Whether a snapshot's offset lies within a log's `base` and `tail`. */
 export function snapshotFits(snapshot: ProducerSnapshot, base: number, tail: number): boolean {
   return base <= snapshot.asOf && snapshot.asOf <= tail;
 }
 
-/** Takes the parts of a snapshot off the front, each only when all of it is there and plausible. */
+/** Reads the parts of a snapshot in order, checking bounds and consistency. */
 class SnapshotReader {
   #at = HEADER_BYTES;
 

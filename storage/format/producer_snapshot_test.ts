@@ -24,14 +24,14 @@ const example: ProducerSnapshot = {
   ],
 };
 
-/** Everything after byte 24 of the example, by hand. */
+/** The example's bytes from position 24 on, encoded by hand. */
 const exampleBody = `
   01 0000000000000009 0000000000000004 00000005 000000000000000a 00000002 01 00000000000000ab
   0000000000000007 0000000000000001 0002
   0000000000000003 00000002 01 0000000000000001
   0000000000000005 00000001 00 0000000000000000`;
 
-/** A snapshot file around a body, with the sum that belongs to it. */
+/** Wraps a body in a snapshot header with a valid checksum. */
 function file(version: number, asOf: number, count: number, body: string): Uint8Array {
   const bytes = unhex(`464c5053 0000 0000 0000000000000000 00000000 00000000 ${body}`);
   const view = new DataView(bytes.buffer);
@@ -66,14 +66,14 @@ const snapshots: fc.Arbitrary<ProducerSnapshot> = fc.tuple(
   return { asOf: offset + held, open, producers };
 });
 
-Deno.test("a snapshot has the bytes of its layout", () => {
+Deno.test("a producer snapshot has the specified byte layout", () => {
   assertEquals(encodeProducerSnapshot(example), file(2, 12, 1, exampleBody));
   assertEquals(decodeProducerSnapshot(file(2, 12, 1, exampleBody)), example);
   const empty = { asOf: 5, open: null, producers: [] };
   assertEquals(encodeProducerSnapshot(empty), file(2, 5, 0, "00"));
 });
 
-Deno.test("version 1 is read: the same without digests", () => {
+Deno.test("version 1, which has no digests, is readable", () => {
   const bytes = file(
     1,
     12,
@@ -91,13 +91,13 @@ Deno.test("version 1 is read: the same without digests", () => {
   });
 });
 
-Deno.test("a snapshot comes back as it was written", () => {
+Deno.test("a producer snapshot round-trips", () => {
   fc.assert(fc.property(snapshots, (snapshot) => {
     assertEquals(decodeProducerSnapshot(encodeProducerSnapshot(snapshot)), snapshot);
   }));
 });
 
-Deno.test("any changed, missing or added byte of what is summed makes a snapshot absent", () => {
+Deno.test("any changed, missing or added checksummed byte voids a snapshot", () => {
   const good = encodeProducerSnapshot(example);
   for (let length = 0; length < good.length; length++) {
     assertEquals(decodeProducerSnapshot(good.subarray(0, length)), null);
@@ -110,7 +110,7 @@ Deno.test("any changed, missing or added byte of what is summed makes a snapshot
   }
 });
 
-Deno.test("what no log could have led to is absent, whatever its sum", () => {
+Deno.test("an inconsistent snapshot is rejected despite a valid checksum", () => {
   const producer = "0000000000000007 0000000000000001 0002";
   const batch = (first: number, length: number, present = 1) =>
     `${first.toString(16).padStart(16, "0")} ${length.toString(16).padStart(8, "0")}
@@ -139,7 +139,7 @@ Deno.test("what no log could have led to is absent, whatever its sum", () => {
   for (const [name, bytes] of cases) assertEquals(decodeProducerSnapshot(bytes), null, name);
 });
 
-Deno.test("any bytes are a snapshot or none", () => {
+Deno.test("arbitrary bytes decode to a snapshot or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(3), (tail, count) => {
     decodeProducerSnapshot(tail);
     decodeProducerSnapshot(file(2, 100, count, `01${tail.toHex()}`));

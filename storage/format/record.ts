@@ -1,5 +1,5 @@
-// One record of a segment (spec/storage.md §3.2, §3.3). Rule: a length is believed only after the
-// header's own checksum verified it, so no byte on disk sizes an allocation by itself.
+// The format of one record in a segment (spec/storage.md §3.2, §3.3). A length is trusted only
+// after the header checksum has verified it, so corrupt bytes never size an allocation.
 
 import type { FormatKind } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
@@ -13,35 +13,35 @@ export const TAG_BYTES = 20;
 export const MAX_PAYLOAD_BYTES = 64 * 1024 * 1024;
 
 const KIND_MASK = 0xF000_0000;
-/** Bit of the length field: the payload has an extension in front, and that its u32 length. */
+/** Flag in the length field: the payload is preceded by a u32 length and an extension. */
 const EXTENDED = 0x0800_0000;
 const LENGTH_MASK = 0x07FF_FFFF;
 /** Oldest segment version that may hold extensions and trims. */
 export const EXTENDED_VERSION = 7;
 
-/** What a record is; the value is its bits of the length field. */
+/** The record types. Each value is the type's bit pattern in the length field. */
 export const RecordKind = {
   plain: 0,
   /** Opens a producer batch and carries its tag. */
   batchStart: 0x8000_0000,
-  /** Continues the batch that the record before belongs to. */
+  /** Continues the batch of the previous record. */
   batchContinuation: 0x4000_0000,
-  /** A leadership generation begins; seen by replication only. */
+  /** Marks the start of a leader generation; visible only to replication. */
   generationStart: 0x2000_0000,
   /** An event and state changes, all or nothing. */
   commit: 0x1000_0000,
-  /** Hides the records below an offset from readers, who do not see it either. */
+  /** Hides the records below an offset from readers. Not itself visible to readers. */
   trim: 0x3000_0000,
 } as const;
 
 /** One of `RecordKind`. */
 export type RecordKind = typeof RecordKind[keyof typeof RecordKind];
 
-/** What opens a producer batch. */
+/** The producer id, sequence and length stored with the first record of a producer batch. */
 export interface BatchTag {
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly producerId: bigint;
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly sequence: bigint;
   /** Records of the batch, this one included; 1 or more. */
   readonly length: number;
@@ -55,7 +55,7 @@ export interface NewRecord {
   readonly tag?: BatchTag;
   /** Its key, headers and publisher (`encodeExtensions`); not empty. */
   readonly extension?: Uint8Array;
-  /** Of a copy: when the original was appended, microseconds since 1970. Now when absent. */
+  /** Original append time of a copied record, in Unix microseconds. Defaults to now. */
   readonly timestampMicros?: number;
 }
 
@@ -67,7 +67,7 @@ export interface LogRecord {
   readonly kind: RecordKind;
   readonly tag: BatchTag | null;
   readonly payload: Uint8Array;
-  /** Its key, headers and publisher (`decodeExtension`), a view too; absent: it has none. */
+  /** Its key, headers and publisher (`decodeExtension`), if any. Also a view. */
   readonly extension?: Uint8Array;
 }
 
@@ -95,12 +95,12 @@ export function versionFor(kind: RecordKind): number {
   }
 }
 
-/** Whether readers of a stream see something of a record of this kind. */
+/** Whether records of this kind carry an event that stream readers see. */
 export function holdsEvent(kind: RecordKind): boolean {
   return kind !== RecordKind.generationStart && kind !== RecordKind.trim;
 }
 
-/** Bytes that the length field of a record counts: its payload, and its extension in front. */
+/** The value of a record's length field: the size of its payload and extension. */
 export function contentBytes({ payload, extension }: NewRecord): number {
   return payload.length + (extension === undefined ? 0 : BODY_PREFIX_BYTES + extension.length);
 }
@@ -147,10 +147,10 @@ export function writeTag(view: DataView, at: number, tag: BatchTag): void {
   view.setUint32(at + 16, tag.length);
 }
 
-/** Bytes in front of every record of a body: its length, big-endian. */
+/** Size of the big-endian length prefix of each payload in a body. */
 export const BODY_PREFIX_BYTES = 4;
 
-/** The body of these parts, in a buffer of its own. */
+/** Builds a body (length-prefixed payloads, back to back) in a new buffer. */
 export function bodyOf(parts: readonly Uint8Array[]): Uint8Array {
   let bytes = BODY_PREFIX_BYTES * parts.length;
   for (const part of parts) bytes += part.length;
@@ -170,14 +170,13 @@ export function bodySize(bodyBytes: number, count: number): number {
   return bodyBytes + (RECORD_HEADER_BYTES - BODY_PREFIX_BYTES) * count;
 }
 
-/** Bytes in front of a body that `extractBody` leaves free: what a header has before its end. */
+/** Bytes that `extractBody` leaves unused before the body: a header minus a length prefix. */
 export const BODY_HEADROOM_BYTES: number = RECORD_HEADER_BYTES - BODY_PREFIX_BYTES;
 
 /**
- * Turns `count` records, which begin at `from` and have been verified, into a body in their place:
- * headers, tags and extensions go, lengths come, and a first payload without either stays put.
- * The body begins `BODY_HEADROOM_BYTES` behind `from`. Returns where it ends; `view` covers the
- * same bytes.
+ * Rewrites `count` verified records at `from` into a body, in place: length prefixes replace
+ * headers, tags and extensions. A first payload without a tag or extension is not moved. The body
+ * starts `BODY_HEADROOM_BYTES` after `from`. Returns its end; `view` covers the same bytes.
  */
 export function extractBody(
   bytes: Uint8Array,
@@ -205,7 +204,7 @@ export function extractBody(
   return to;
 }
 
-/** Writes a header but for the checksum of all; returns its own checksum. */
+/** Writes a header except for the whole-record checksum. Returns the header checksum. */
 export function encodeRecordHeader(
   bytes: Uint8Array,
   view: DataView,
@@ -222,7 +221,7 @@ export function encodeRecordHeader(
   return sum;
 }
 
-/** Writes the payload at `end`, and the checksum, of the record at `at`; returns its new end. */
+/** Completes the record at `at`: writes its payload at `end` and its checksum. Returns its end. */
 export function finishRecord(
   bytes: Uint8Array,
   view: DataView,
@@ -238,7 +237,7 @@ export function finishRecord(
   return end + payload.length;
 }
 
-/** Size of the record at `at` by a length that nothing has verified: a hint and no more. */
+/** Size of the record at `at` according to its unverified length field; only a hint. */
 export function claimedSize(view: DataView, at: number): number {
   const word = view.getUint32(at);
   const tag = (word & KIND_MASK) >>> 0 === RecordKind.batchStart ? TAG_BYTES : 0;
@@ -247,25 +246,25 @@ export function claimedSize(view: DataView, at: number): number {
 
 /** Reads records one after the other without making an object for each. */
 export class RecordCursor {
-  /** Of the record whose header was read last. */
+  /** This and the following fields describe the record whose header was read last. */
   kind: RecordKind = RecordKind.plain;
   offset = 0;
   timestampMicros = 0;
-  /** Its extension included. */
+  /** Payload size, including the extension. */
   payloadBytes = 0;
   isExtended = false;
   /** Whole size in the segment. */
   size = 0;
 
   /**
-   * Reads the header at `at`, of which all 28 bytes are there; `null` when it verifies. On
-   * `RecordTooLarge` `payloadBytes` holds what it claimed; on other failures nothing is known.
+   * Reads the 28-byte header at `at`. Returns `null` if it is valid. After `RecordTooLarge`,
+   * `payloadBytes` holds the claimed size; after other failures the fields are unspecified.
    */
   readHeader(bytes: Uint8Array, view: DataView, at: number, version: number): FormatKind | null {
     if (view.getUint32(at + 20) !== crc32(bytes, at, at + 20)) return "RecordHeaderChecksum";
     const word = view.getUint32(at);
     const kind = (word & KIND_MASK) >>> 0;
-    // In older segments that bit belongs to a length, which is too large then.
+    // In older segments this bit is part of the length, which is then too large.
     this.isExtended = version >= EXTENDED_VERSION && (word & EXTENDED) !== 0;
     this.payloadBytes = word & (this.isExtended ? LENGTH_MASK : ~KIND_MASK);
     this.kind = kind as RecordKind;
@@ -279,8 +278,8 @@ export class RecordCursor {
   }
 
   /**
-   * Whether the whole record at `at`, whose header was read last and verified, has the checksum it
-   * claims, and room for its extension.
+   * Whether the record at `at` has a valid checksum and extension length. Call after a successful
+   * `readHeader`.
    */
   verifies(bytes: Uint8Array, view: DataView, at: number): boolean {
     const head = crc32(bytes, at + 20, at + 24, view.getUint32(at + 20));

@@ -1,6 +1,6 @@
-// Consecutive records on their way to a log, from a publisher or another log: one piece of memory
-// and a few columns instead of an object for each. Rule: a run says of its records all that a log
-// holds of them but their offsets.
+// A batch of consecutive records to append, from a publisher or another log, stored as one body
+// plus a few columns instead of one object per record. It holds everything that a log stores about
+// the records except their offsets.
 
 import {
   BODY_PREFIX_BYTES,
@@ -19,23 +19,23 @@ import type { BatchTag, NewRecord } from "./record.ts";
 
 /** Records without their offsets. */
 export class RecordRun implements Iterable<NewRecord> {
-  /** The body in parts, each of whole records: a joined run is not copied unless it has to be. */
+  /** The body in pieces of whole records, so that joining runs copies only on demand. */
   readonly pieces: readonly Uint8Array[];
   /** Length of the body. */
   readonly bodyBytes: number;
   #body: Uint8Array | null;
 
   constructor(
-    /** Records. */
+    /** Number of records. */
     readonly length: number,
     body: Uint8Array | readonly Uint8Array[],
-    /** When each was appended, in microseconds since 1970; `null`: nobody says. */
+    /** Append time of each record in Unix microseconds; `null` if not given. */
     readonly times: Float64Array | null = null,
-    /** What each is; `null`: all are plain. */
+    /** Kind of each record; `null` if all are plain. */
     readonly kinds: readonly RecordKind[] | null = null,
-    /** Of those that open a producer's batch, in their order. */
+    /** Tags of the records that start a producer batch, in order. */
     readonly tags: readonly BatchTag[] = [],
-    /** Each one's extension, or `null`; `null`: none has one. */
+    /** Extension of each record, or `null` if no record has one. */
     readonly extensions: readonly (Uint8Array | null)[] | null = null,
   ) {
     this.pieces = body instanceof Uint8Array ? [body] : body;
@@ -43,7 +43,7 @@ export class RecordRun implements Iterable<NewRecord> {
     this.#body = this.pieces.length === 1 ? this.pieces[0]! : null;
   }
 
-  /** Each one's big-endian u32 length and payload, back to back. */
+  /** Each record's big-endian u32 length and payload, back to back. */
   get body(): Uint8Array {
     if (this.#body !== null) return this.#body;
     const body = new Uint8Array(this.bodyBytes);
@@ -55,7 +55,7 @@ export class RecordRun implements Iterable<NewRecord> {
     return this.#body = body;
   }
 
-  /** The run of these records; with `nowMicros`, that is the time of those that have none. */
+  /** Builds a run. `nowMicros`, if given, is the timestamp for records that have none. */
   static of(records: readonly NewRecord[], nowMicros?: number): RecordRun {
     const body = bodyOf(records.map(({ payload }) => payload));
     const isTimed = nowMicros !== undefined ||
@@ -77,7 +77,7 @@ export class RecordRun implements Iterable<NewRecord> {
     );
   }
 
-  /** One run of several, which all have times or none. */
+  /** Concatenates runs. Either all or none of them must have timestamps. */
   static join(runs: readonly RecordRun[]): RecordRun {
     if (runs.length === 1) return runs[0]!;
     const times = new Float64Array(runs.reduce((sum, { length }) => sum + length, 0));
@@ -102,13 +102,13 @@ export class RecordRun implements Iterable<NewRecord> {
     );
   }
 
-  /** Bytes that they take in a segment. */
+  /** Size of the records in a segment, in bytes. */
   get size(): number {
     return bodySize(this.bodyBytes, this.length) + TAG_BYTES * this.tags.length +
       this.extensionBytes;
   }
 
-  /** Those of them that extensions take. */
+  /** The part of `size` taken by extensions. */
   get extensionBytes(): number {
     let bytes = 0;
     if (this.extensions === null) return bytes;
@@ -116,7 +116,7 @@ export class RecordRun implements Iterable<NewRecord> {
     return bytes;
   }
 
-  /** Oldest segment version that may hold them. */
+  /** Oldest segment version that can hold these records. */
   get version(): number {
     if (this.extensions !== null) return EXTENDED_VERSION;
     if (this.kinds === null) return versionFor(RecordKind.plain);
@@ -162,9 +162,9 @@ export class RecordRun implements Iterable<NewRecord> {
   }
 
   /**
-   * Writes them at the begin of `bytes`, where they must fit, as records of a segment from offset
-   * `first` on; `view` covers the same bytes. Who has no time gets `nowMicros`. Answers the last
-   * one's. Only for a run without extensions.
+   * Encodes the records at the start of `bytes`, which must be large enough, with offsets from
+   * `first`; `view` covers the same bytes. Records without a timestamp get `nowMicros`. Returns the
+   * last timestamp. The run must have no extensions.
    */
   encode(bytes: Uint8Array, view: DataView, first: number, nowMicros: number): number {
     const { body, times, kinds, tags } = this;

@@ -1,5 +1,4 @@
-// Runs of records: they hold what they were made of, and a segment gets the same bytes from a run
-// as from its records.
+// A `RecordRun` preserves its records and encodes to the same segment bytes as they do.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -50,7 +49,7 @@ Deno.test("a run holds its records, whole and in parts", () => {
   }));
 });
 
-Deno.test("a log reads runs as they were appended, and takes them as records", async () => {
+Deno.test("runs read from a log match its records and can be appended", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(records, { minLength: 1, maxLength: 6 }), async (appends) => {
       const log = await logOf(appends);

@@ -1,17 +1,17 @@
-// The bytes of `replica` (spec/storage.md §5.3): the highest leadership generation accepted and the
-// commit offset. Rule: it is authoritative, so a file that does not verify must fail the open; it
-// is never read as absent.
+// The format of the `replica` file (spec/storage.md §5.3): the highest accepted leader generation
+// and the commit offset. The file is authoritative: if it is invalid, opening the log must fail
+// rather than treat it as absent.
 
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
-/** `FLRS`. */
+/** ASCII `FLRS`. */
 const MAGIC = 0x464C_5253;
 const VERSION = 1;
-/** Bytes of the file. */
+/** Size of the file. */
 const REPLICA_BYTES = 28;
 
-/** What a replica has promised. A shard without the file is at `{ generation: 0, commit: 0 }`. */
+/** A replica's durable state. Without the file it is `{ generation: 0, commit: 0 }`. */
 export interface ReplicaState {
   /** Highest leadership generation accepted, 0 to 2^53 - 1. */
   readonly generation: number;
@@ -19,7 +19,7 @@ export interface ReplicaState {
   readonly commit: number;
 }
 
-/** The bytes of the file. */
+/** Encodes the `replica` file. */
 export function encodeReplica({ generation, commit }: ReplicaState): Uint8Array {
   const bytes = new Uint8Array(REPLICA_BYTES);
   const view = new DataView(bytes.buffer);
@@ -32,8 +32,8 @@ export function encodeReplica({ generation, commit }: ReplicaState): Uint8Array 
 }
 
 /**
- * Reads the file; `null` when it cannot be believed: another size, magic or version, a checksum
- * that fails, or a number above 2^53 - 1. The caller then refuses to open the shard.
+ * Decodes the `replica` file. Returns `null` for a wrong size, magic, version or checksum, or a
+ * number above 2^53 - 1; the shard must then not be opened.
  */
 export function decodeReplica(bytes: Uint8Array): ReplicaState | null {
   if (bytes.length !== REPLICA_BYTES) return null;

@@ -1,24 +1,24 @@
-// The bytes of a replica's promises (spec/storage.md §5.3).
+// The format of the `replica` file (spec/storage.md §5.3).
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { crc32 } from "./crc32.ts";
 import { decodeReplica, encodeReplica } from "./replica.ts";
 
-Deno.test("a replica has the reference bytes", () => {
+Deno.test("a replica file has the reference bytes", () => {
   assertEquals(
     encodeReplica({ generation: 3, commit: 10 }).toHex(),
     "464c5253" + "0001" + "0000" + "0000000000000003" + "000000000000000a" + "b747b13b",
   );
 });
 
-Deno.test("a replica comes back as it was written", () => {
+Deno.test("a replica file round-trips", () => {
   fc.assert(fc.property(fc.maxSafeNat(), fc.maxSafeNat(), (generation, commit) => {
     assertEquals(decodeReplica(encodeReplica({ generation, commit })), { generation, commit });
   }));
 });
 
-Deno.test("any changed, missing or added byte of a replica is refused", () => {
+Deno.test("a replica file with any changed, missing or added byte is rejected", () => {
   const good = encodeReplica({ generation: 3, commit: 10 });
   for (let length = 0; length < good.length; length++) {
     assertEquals(decodeReplica(good.subarray(0, length)), null);
@@ -41,7 +41,7 @@ Deno.test("numbers above 2^53 - 1 are refused", () => {
   }
 });
 
-Deno.test("any bytes are read as a replica or refused", () => {
+Deno.test("arbitrary bytes decode to a replica state or null", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     decodeReplica(bytes);
   }));

@@ -1,21 +1,21 @@
-// The 32 bytes that open a segment file (spec/storage.md §3.1). Rule: written once, before any
-// record, and never changed; each way to be wrong has its own name.
+// The 32-byte header of a segment file (spec/storage.md §3.1). It is written once, before any
+// record, and never changed. Each decoding failure has its own error kind.
 
 import type { FormatKind } from "../storage_error.ts";
 import { crc32 } from "./crc32.ts";
 import { getU64, setU64 } from "./integers.ts";
 
 export const SEGMENT_HEADER_BYTES = 32;
-/** `FLSG`. */
+/** ASCII `FLSG`. */
 const MAGIC = 0x464C_5347;
-/** Versions that are read (§3.4). */
+/** Oldest readable segment version (§3.4). */
 const OLDEST_VERSION = 2;
-/** The newest that is read; every kind of record may be in it. */
+/** Newest readable segment version; it supports every record kind. */
 export const NEWEST_VERSION = 7;
-/** Another implementation's, whose layout is not known. */
+/** A version used by another implementation, with an unknown layout. */
 const FOREIGN_VERSION = 6;
 
-/** What a segment header says. */
+/** A decoded segment header. */
 export interface SegmentHeader {
   /** 2 to 5, or 7; which kinds of record may follow. */
   readonly version: number;
@@ -25,7 +25,7 @@ export interface SegmentHeader {
   readonly createdAtMicros: number;
 }
 
-/** The bytes of a header. */
+/** Encodes a segment header. */
 export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   const bytes = new Uint8Array(SEGMENT_HEADER_BYTES);
   const view = new DataView(bytes.buffer);
@@ -50,7 +50,7 @@ export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeader | FormatKi
   if (view.getUint32(24) !== crc32(bytes, 0, 24)) return "SegmentHeaderChecksum";
   const base = getU64(view, 8);
   const createdAtMicros = getU64(view, 16);
-  // A base that cannot be counted with is as unusable as a wrong checksum.
+  // A base above 2^53 - 1 is as unusable as a bad checksum.
   if (base < 0) return "SegmentHeaderChecksum";
   return { version, base, createdAtMicros: Math.max(0, createdAtMicros) };
 }

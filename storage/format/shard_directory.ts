@@ -1,15 +1,15 @@
-// Names of shards: a directory that is unique and safe on any file system, and a label for people
-// (spec/storage.md §2.1). Rule: what can be read of the name is a help; the hash makes it unique,
-// and the incarnation tells a stream from one that had its name before.
+// Shard names: a directory name that is unique and safe on any file system, and a human-readable
+// label (spec/storage.md §2.1). The readable prefix is only a convenience: the hash makes the name
+// unique, and the incarnation distinguishes a recreated stream from its predecessor.
 
-/** Which shard of which stream or cache. */
+/** Identifies one shard of a stream or cache. */
 export interface ShardKey {
   readonly tenant: string;
   readonly namespace: string;
   readonly name: string;
   /** 0 to 2^32 - 1. */
   readonly shard: number;
-  /** Of the stream or cache; absent: there is one of that name for ever. */
+  /** Incarnation of the stream or cache; absent if its name is never reused. */
   readonly incarnation?: number;
 }
 
@@ -19,8 +19,8 @@ const FNV_PRIME = 0x100_0000_01B3n;
 const U64_MASK = 0xFFFF_FFFF_FFFF_FFFFn;
 
 /**
- * Directory of a shard below its root, as `tenant_namespace_name_0-<16 hex digits>`, and
- * `.<incarnation>` behind it if there is one.
+ * A shard's directory name: `tenant_namespace_name_0-<16 hex digits>`, followed by `.<incarnation>`
+ * if it has one.
  */
 export function shardDirectoryName(key: ShardKey): string {
   const { tenant, namespace, name, shard, incarnation } = key;
@@ -30,7 +30,7 @@ export function shardDirectoryName(key: ShardKey): string {
   return `${parts.join("_")}_${shard}-${hash}${life}`;
 }
 
-/** What a shard is called in errors, logs and metrics. */
+/** The shard's name in errors, logs and metrics. */
 export function shardLabel({ tenant, namespace, name, shard }: ShardKey): string {
   return `${tenant}/${namespace}/${name}/${shard}`;
 }

@@ -1,7 +1,6 @@
-// The sparse offset index of a segment and its file (spec/storage.md §4). Rule: an accelerator that
-// is never believed; every use lands on a record that is verified.
-// Ours: the file is written once, when its segment is sealed. The newest segment is scanned in full
-// at every open, which makes its index anyway, so a file for it would be written and never read.
+// A segment's sparse offset index and its file (spec/storage.md §4). The index is never trusted:
+// the record that it points to is always verified. The file is written once, when the segment is
+// sealed; the newest segment needs none, because every open scans it in full.
 
 import { getU64, setU64 } from "./integers.ts";
 import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
@@ -9,11 +8,11 @@ import { SEGMENT_HEADER_BYTES } from "./segment_header.ts";
 /** Bytes of an index file's header. */
 const INDEX_HEADER_BYTES = 24;
 const INDEX_ENTRY_BYTES = 16;
-/** `FLSI`. */
+/** ASCII `FLSI`. */
 const MAGIC = 0x464C_5349;
 const VERSION = 3;
 
-/** Some records' positions, ascending. */
+/** Maps a sample of a segment's offsets to byte positions, in ascending order. */
 export class SparseIndex {
   readonly #offsets: number[] = [];
   readonly #positions: number[] = [];
@@ -22,7 +21,7 @@ export class SparseIndex {
   /** `base` is the offset of the segment's first record; `spacingBytes` 1 or more. */
   constructor(readonly base: number, readonly spacingBytes: number) {}
 
-  /** Entries. */
+  /** Number of entries. */
   get length(): number {
     return this.#offsets.length;
   }
@@ -33,7 +32,7 @@ export class SparseIndex {
     return at < 0 ? null : { offset: this.#offsets[at]!, position: this.#positions[at]! };
   }
 
-  /** Every record of the segment in turn: an entry at most each `spacingBytes`. */
+  /** Call for every record in order; adds at most one entry per `spacingBytes`. */
   add(offset: number, position: number, size: number): void {
     if (this.#offsets.length === 0 || this.#bytesSince >= this.spacingBytes) {
       this.#offsets.push(offset);
@@ -72,8 +71,8 @@ export class SparseIndex {
   }
 
   /**
-   * Reads an index file; `null` when it is unusable. A partial last entry is ignored, entries out
-   * of order are skipped. Not to be added to.
+   * Decodes an index file; `null` if unusable. A partial last entry and out-of-order entries are
+   * skipped. Do not call `add` on the result.
    */
   static decode(bytes: Uint8Array, base: number, spacingBytes: number): SparseIndex | null {
     if (bytes.length < INDEX_HEADER_BYTES) return null;

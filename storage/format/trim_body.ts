@@ -1,12 +1,12 @@
-// The payload of a trim record (spec/storage.md §3.3): where readers begin from then on, and what
-// those are told who ask for less; big-endian.
+// The payload of a trim record (spec/storage.md §3.3), big-endian: the new start offset, and the
+// headers returned to readers that ask for an earlier one.
 
 import { getU64, setU64 } from "./integers.ts";
 
 /** The offset, and whether headers follow. */
 const HEADER_BYTES = 9;
 
-/** What a trim record says. */
+/** The contents of a trim record. */
 export interface TrimBody {
   /** Records below this offset are hidden. */
   readonly before: number;
@@ -14,7 +14,7 @@ export interface TrimBody {
   readonly headers: Uint8Array | null;
 }
 
-/** The payload of a trim. */
+/** Encodes a trim payload. */
 export function encodeTrimBody({ before, headers }: TrimBody): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + (headers?.length ?? 0));
   setU64(new DataView(bytes.buffer), 0, before);
@@ -24,7 +24,7 @@ export function encodeTrimBody({ before, headers }: TrimBody): Uint8Array {
   return bytes;
 }
 
-/** Reads a payload, and keeps no view of it; `null`: it is none of a trim. */
+/** Decodes a trim payload, copying its bytes; `null` if it is invalid. */
 export function decodeTrimBody(bytes: Uint8Array): TrimBody | null {
   if (bytes.length < HEADER_BYTES) return null;
   const before = getU64(new DataView(bytes.buffer, bytes.byteOffset), 0);

@@ -1,5 +1,5 @@
-// Text of keys as UTF-8. Rule: every byte sequence is either exactly one text or none, so no two
-// keys on disk read as the same key (a byte order mark is part of the text).
+// UTF-8 encoding of keys. Decoding is strict and preserves a byte order mark, so two different keys
+// on disk never decode to the same string.
 
 const SHORT_BYTES = 48;
 const encoder = new TextEncoder();
@@ -10,7 +10,7 @@ export function encodeUtf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** Whether each unit of `text` is one byte. */
+/** Whether `text` is pure ASCII. */
 export function isAscii(text: string): boolean {
   for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) >= 0x80) return false;
   return true;
@@ -18,7 +18,7 @@ export function isAscii(text: string): boolean {
 
 /** The text of `bytes`; `null` when they are not UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | null {
-  // For short keys this takes a fraction of a call into the runtime.
+  // For short ASCII keys this is much faster than `TextDecoder`.
   let all = bytes.length > SHORT_BYTES ? 0x80 : 0;
   for (let at = 0; at < bytes.length && all < 0x80; at++) all |= bytes[at]!;
   if (all < 0x80) return String.fromCharCode.apply(null, bytes as unknown as number[]);

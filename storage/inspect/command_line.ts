@@ -1,11 +1,10 @@
-// The arguments of `felix log`. Rule: what is not understood is refused as a whole, before anything
-// is looked at.
+// Parses the arguments of `felix log`. Invalid arguments are rejected before any file is read.
 
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { DumpRange } from "./dump_log.ts";
 
-/** How the command is called. */
+/** The usage text. */
 export const USAGE = `usage: felix log dump DIR [--from N] [--until N] [--limit N] [--json]
        felix log verify DIR [--json]
        felix log repair DIR --dry-run | --yes [--last-copy] [--json]
@@ -18,7 +17,7 @@ Only repair --yes changes files, and only while no broker runs on the root.
 Exit code: 0 intact, 1 damaged or refused, 2 bad arguments.
 `;
 
-/** A command that was understood; `directory` is an absolute path. */
+/** A parsed command; `directory` is an absolute path. */
 export type Command =
   | { readonly verb: "help" }
   | {
@@ -36,7 +35,7 @@ export type Command =
     readonly isLastReplica: boolean;
   };
 
-/** Understands `log VERB DIR ...`, DIR taken from `here` on, or says what is wrong. */
+/** Parses `log VERB DIR ...`, resolving DIR against `here`, or returns the problem. */
 export function parseCommand(
   args: readonly string[],
   here: string,

@@ -1,6 +1,6 @@
-// The records of a log, read from its files without opening it, so that a log that would refuse to
-// open can be looked at as well. Rule: nothing on the disk changes; records come in offset order up
-// to the first place that does not verify, and that place is named, never skipped.
+// Reads a log's records straight from its files, so that even a log that fails to open can be
+// inspected. Read-only. Records come in offset order up to the first corruption, which is reported,
+// never skipped.
 
 import type { Disk } from "../disk/disk.ts";
 import type { LogRecord } from "../format/record.ts";
@@ -11,19 +11,19 @@ import { CorruptionError } from "../storage_error.ts";
 import { chainBreak, SegmentWalk } from "./segment_walk.ts";
 import type { Damage } from "./segment_walk.ts";
 
-/** Which records. */
+/** The records to dump. */
 export interface DumpRange {
-  /** First offset; the oldest there is when absent or gone. */
+  /** First offset; the oldest record if absent or no longer in the log. */
   readonly from?: number;
   /** Offset before which the dump ends. */
   readonly until?: number;
-  /** Most records. */
+  /** Maximum number of records. */
   readonly limit?: number;
 }
 
-/** The records of a directory; `damage` tells, after the iteration, why it ended early. */
+/** The records in a log directory. If iteration ends early, `damage` holds the reason. */
 export class LogDump implements AsyncIterable<LogRecord> {
-  /** Where the log stopped to verify, if the dump came there. */
+  /** The corruption that ended the dump, if any. */
   damage: Damage | null = null;
 
   /** `directory` is an absolute path. */
@@ -33,14 +33,14 @@ export class LogDump implements AsyncIterable<LogRecord> {
     readonly range: DumpRange = {},
   ) {}
 
-  /** Reads the range anew. */
+  /** Each iteration reads the range from its start. */
   async *[Symbol.asyncIterator](): AsyncGenerator<LogRecord, void, void> {
     this.damage = null;
     const { from = 0, until = Infinity, limit = Infinity } = this.range;
     const view = new DirectoryView(this.disk, this.directory);
     let left = limit;
     let expected: number | null = null;
-    // A file too short for a header holds no record: it matters only if it was not skipped over.
+    // A file too short for a header is damage only if no later segment continues the log.
     let blank: Damage | null = null;
     try {
       for (const id of await segmentsFrom(view, from)) {
@@ -71,7 +71,7 @@ export class LogDump implements AsyncIterable<LogRecord> {
   }
 }
 
-/** Segments from the newest on whose header says that it begins at `from` or before. */
+/** The ids of the segment that contains `from`, going by headers, and of all later ones. */
 async function segmentsFrom(view: DirectoryView, from: number): Promise<readonly number[]> {
   const { ids } = view;
   let start = from === 0 ? 0 : ids.length - 1;

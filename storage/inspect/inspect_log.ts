@@ -1,6 +1,6 @@
-// Looks at one log's directory: every segment read in full, beside what opening the log would do to
-// it (spec/storage.md §10.3). Rule: nothing on the disk changes; a place that opening would cut or
-// remove is a repair, every other place that does not verify is damage.
+// Inspects one log directory, read-only: verifies every segment in full and reports what opening
+// the log would do (spec/storage.md §10.3). Invalid data that opening would truncate or remove is
+// reported as a repair, all other invalid data as damage.
 
 import type { Disk } from "../disk/disk.ts";
 import type { DurableMark } from "../format/durable_mark.ts";
@@ -14,19 +14,19 @@ import { chainBreak, damageOf, SegmentWalk } from "./segment_walk.ts";
 import type { Damage } from "./segment_walk.ts";
 
 /**
- * `torn`: ends in an unfinished write, which opening cuts. `abandoned`: a file of a roll that did
- * not take place, which opening removes.
+ * `torn`: ends in an incomplete write, which opening truncates. `abandoned`: left by an incomplete
+ * segment roll; opening removes it.
  */
 export type SegmentState = "sound" | "torn" | "abandoned" | "damaged";
 
-/** What is known of one segment file. */
+/** The inspection result for one segment file. */
 export interface InspectedSegment {
   readonly segment: number;
   /** Offset of the first record; `null` when the header does not verify. */
   readonly base: number | null;
   /** Offset after the last good record. */
   readonly next: number | null;
-  /** Bytes of the file. */
+  /** Size of the file. */
   readonly bytes: number;
   readonly version: number | null;
   readonly state: SegmentState;
@@ -36,20 +36,20 @@ export interface InspectedSegment {
 export interface Repair {
   readonly action: "remove" | "index" | "cut";
   readonly segment: number;
-  /** First byte that goes; for `index` 0, and none goes. */
+  /** First byte discarded; 0 for `index`, which discards nothing. */
   readonly position: number;
   readonly discardedBytes: number;
-  /** A format kind for a cut, a sentence otherwise. */
+  /** A `FormatKind` for `cut`; otherwise a human-readable reason. */
   readonly cause: string;
 }
 
 /** Damage, and whether the log opens in spite of it. */
 export interface FoundDamage extends Damage {
-  /** Opening refuses it; otherwise the first read that comes to it does. */
+  /** True if opening the log fails; otherwise only reads of the damaged part fail. */
   readonly refusesToOpen: boolean;
 }
 
-/** Bytes that the durable mark says were on the device and that are not there any more. */
+/** Bytes that the durable mark records as fsynced but that are missing. */
 export interface MissingBytes {
   readonly segment: number;
   /** First byte that is missing. */
@@ -57,16 +57,16 @@ export interface MissingBytes {
   readonly bytes: number;
 }
 
-/** What was found in a log's directory. */
+/** The result of inspecting a log directory. */
 export interface LogInspection {
   readonly directory: string;
   /** Nothing is damaged or missing, and nothing would be cut or removed. */
   readonly sound: boolean;
   readonly segments: readonly InspectedSegment[];
-  /** What opening would do, in order; nothing when it refuses. */
+  /** The repairs that opening would make, in order; empty if it would fail. */
   readonly repairs: readonly Repair[];
   readonly damage: readonly FoundDamage[];
-  /** Opening passes over this: it may have to, as an interrupted truncation looks the same. */
+  /** Opening tolerates missing bytes, because an interrupted truncation looks the same. */
   readonly missing: MissingBytes | null;
 }
 
@@ -76,7 +76,7 @@ export async function inspectLog(
   directory: string,
   settings: RecoverySettings,
 ): Promise<LogInspection> {
-  // First, so that beside a running broker it does not vouch for what is written after the look.
+  // Read the mark first: a running broker could advance it past the data that is inspected.
   const mark = await readMark(disk, directory);
   const { plan, refusal } = await planOrRefusal(disk, directory, settings);
   const view = new DirectoryView(disk, directory);
@@ -110,7 +110,7 @@ export async function inspectLog(
   }
 }
 
-/** What a plan does to the files that `view` shows. */
+/** Lists the repairs that `plan` makes to the files in `view`. */
 export function repairsOf(plan: RecoveryPlan, view: DirectoryView): Repair[] {
   return [
     ...plan.removals.map((segment): Repair => ({
@@ -137,7 +137,7 @@ export function repairsOf(plan: RecoveryPlan, view: DirectoryView): Repair[] {
   ];
 }
 
-/** What the mark vouches for and `plan` does not find. */
+/** The bytes that the mark records as fsynced but that `plan` did not find. */
 export function missingBytes(
   mark: DurableMark | null,
   { newest }: RecoveryPlan,
@@ -165,7 +165,7 @@ function isSame(one: Damage, other: Damage | null): boolean {
   return one.segment === other?.segment && one.position === other.position;
 }
 
-/** What a segment that was walked to its end or its damage is. */
+/** Classifies a segment that was walked to its end or its first damage. */
 function judge(
   walk: SegmentWalk,
   plan: RecoveryPlan | null,

@@ -1,5 +1,5 @@
-// What is found in a log's directory, on a simulated disk: segments, planned repairs, damage by
-// place; that looking changes nothing.
+// Log inspection on a simulated disk: it reports segments, planned repairs and the location of
+// damage, and changes nothing.
 
 import { assertEquals } from "@std/assert";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
@@ -33,7 +33,7 @@ const states = ({ segments }: LogInspection) => segments.map(({ state }) => stat
 const upTo = (from: number, until: number) =>
   Array.from({ length: until - from }, (_, at) => from + at);
 
-Deno.test("a sound log: its segments meet, and nothing is to be done", async () => {
+Deno.test("an intact log has contiguous segments and needs no repair", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   const found = await inspect(disk, directory);
@@ -53,7 +53,7 @@ Deno.test("a sound log: its segments meet, and nothing is to be done", async () 
   assertEquals([found.sound, found.repairs, found.damage], [true, [], []]);
 });
 
-Deno.test("a torn tail is named with the bytes that opening would cut", async () => {
+Deno.test("a torn tail is reported with the bytes that opening would truncate", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   const path = segmentPath(directory, 3);
@@ -68,7 +68,7 @@ Deno.test("a torn tail is named with the bytes that opening would cut", async ()
   ]);
 });
 
-Deno.test("records that the mark vouches for and that are gone are missed", async () => {
+Deno.test("fsynced records that have disappeared are reported as missing", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   lengthen(disk, segmentPath(directory, 3), -31);
@@ -80,7 +80,7 @@ Deno.test("records that the mark vouches for and that are gone are missed", asyn
   assertEquals(found.missing, { segment: 3, position: 0, bytes: 63 });
 });
 
-Deno.test("files of a lost roll would be removed; a log without an index is sound", async () => {
+Deno.test("a failed roll's files would be removed; a missing index is no damage", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.setBytes(segmentPath(directory, 4), new Uint8Array(5));
@@ -97,7 +97,7 @@ Deno.test("files of a lost roll would be removed; a log without an index is soun
   assertEquals([found.sound, found.repairs.length], [true, 1]);
 });
 
-Deno.test("a flipped bit is named with segment, byte and kind", async () => {
+Deno.test("a flipped bit is reported with its segment, position and kind", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   flipBit(disk, segmentPath(directory, 1), 32 + 28);
@@ -109,7 +109,7 @@ Deno.test("a flipped bit is named with segment, byte and kind", async () => {
   ]);
 });
 
-Deno.test("damage before the last index entry is found, though opening passes it by", async () => {
+Deno.test("damage before the last index entry is found, though open misses it", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk, "/dense", "streams", { indexSpacingBytes: 1 });
   flipBit(disk, segmentPath(directory, 0), 32 + 28);
@@ -141,7 +141,7 @@ Deno.test("a missing segment and a lost header are damage", async () => {
   assertEquals(found.damage.map(({ refusesToOpen }) => refusesToOpen), [true, false]);
 });
 
-Deno.test("a dump is of the range that was asked for", async () => {
+Deno.test("a dump returns the requested range", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   for (let from = 0; from <= 11; from++) {
@@ -155,7 +155,7 @@ Deno.test("a dump is of the range that was asked for", async () => {
   assertEquals((await dump(disk, directory, { limit: 0 })).offsets, []);
 });
 
-Deno.test("a dump goes up to the damage, says where it is, and can begin behind it", async () => {
+Deno.test("a dump stops at damage, reports it, and can start after it", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   flipBit(disk, segmentPath(directory, 1), 32 + 28);
@@ -184,7 +184,7 @@ Deno.test("a dump stops at a torn tail, a blank file and a gap", async () => {
   assertEquals([offsets, damage?.segment, damage?.kind], [upTo(0, 6), 3, "OffsetOutOfOrder"]);
 });
 
-Deno.test("a blank file that hides nothing does not end a dump", async () => {
+Deno.test("a blank file between contiguous segments does not end a dump", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   disk.rename(segmentPath(directory, 3), segmentPath(directory, 5));

@@ -1,5 +1,5 @@
-// What a look at a log says, held against what opening and repairing it do: for a bit flipped in
-// every byte of every segment and for every length that a segment can be cut to.
+// Checks that inspection predicts what opening and repairing a log do, for a flipped bit in every
+// byte of every segment and for every truncated length.
 
 import { assert, assertEquals } from "@std/assert";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
@@ -39,7 +39,7 @@ async function opens(disk: SimulatedDisk, directory: string): Promise<boolean> {
   }
 }
 
-/** Spoils one file of a sound log, looks at it, repairs it, looks again. */
+/** Corrupts one file of an intact log, then inspects, repairs and inspects it again. */
 async function hold(
   spoil: (disk: SimulatedDisk, directory: string) => void,
   what: string,
@@ -108,7 +108,7 @@ for (const segment of SEGMENTS) {
   });
 }
 
-Deno.test("a look at a log whose mark is gone says what opening does", async () => {
+Deno.test("inspection predicts recovery when the durable mark is missing", async () => {
   for (const segment of SEGMENTS) {
     for (const lost of [1, 30, 60, 100, 1000]) {
       await hold((disk, directory) => {

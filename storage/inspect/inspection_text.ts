@@ -1,5 +1,5 @@
-// What was found in a log, in lines for people. Rule: every repair and every damage has a line of
-// its own with segment, byte and kind.
+// Formats a log inspection as human-readable text. Each repair and each damaged place gets one line
+// with its segment, byte position and kind.
 
 import type {
   FoundDamage,
@@ -24,12 +24,12 @@ export function inspectionLines(inspection: LogInspection): string[] {
   ];
 }
 
-/** What a repair did. */
+/** Describes a completed repair. */
 export function repairedLine(repair: Repair): string {
   return `  repaired: ${repairText(repair, repair.action === "index" ? "was" : "were")}`;
 }
 
-/** The records that a repair gives up. */
+/** Describes the records that a repair drops. */
 export function lostLine({ from, until }: LostRecords, verb: "were" | "would be"): string {
   if (until === null) return `  lost: offset ${from} and what came after it ${verb} dropped`;
   const [what, own] = until - from === 1
@@ -38,7 +38,7 @@ export function lostLine({ from, until }: LostRecords, verb: "were" | "would be"
   return `  lost: ${what} ${own} dropped; everything else stays`;
 }
 
-/** A line when bytes are missing. */
+/** Describes the missing bytes, if any. */
 export function missingLines(missing: MissingBytes | null): string[] {
   if (missing === null) return [];
   const { segment, position, bytes } = missing;
@@ -46,7 +46,7 @@ export function missingLines(missing: MissingBytes | null): string[] {
   return [`  missing: segment ${segment}, byte ${position}: ${what}`];
 }
 
-/** Segment, byte and kind. */
+/** Formats damage as its segment, byte position and kind. */
 export function damageText({ segment, position, kind, detail }: Damage): string {
   return `segment ${segment}, byte ${position}: ${kind}${detail === "" ? "" : ` (${detail})`}`;
 }

@@ -1,5 +1,5 @@
-// Which directories are logs, and which root they are below (spec/storage.md §2). Rule: a directory
-// is a log when it holds segment files or a mark, and a root when logs are where a store puts them.
+// Finds log directories and their storage root (spec/storage.md §2). A directory is a log if it
+// holds segment files or a durable mark, and a root if it has logs where a store would put them.
 
 import { basename, dirname } from "node:path";
 import type { Disk } from "../disk/disk.ts";
@@ -25,7 +25,7 @@ export function logDirectories(disk: Disk, root: string): string[] {
   });
 }
 
-/** The file whose lock keeps a log's root for one process. */
+/** Path of the lock file of the storage root that contains this log. */
 export function lockFileOf(directory: string): string {
   const parent = dirname(directory);
   const root = SUBROOTS.includes(basename(parent)) ? dirname(parent) : parent;

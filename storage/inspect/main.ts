@@ -1,6 +1,6 @@
-// The command `felix log`, for a log on this machine and without a broker. It lives in this room,
-// not with the client's command, because it reads the files themselves: a client must not know what
-// storage is. Rule: the only file of the room that prints.
+// The offline `felix log` command. It is in this package rather than the client CLI because it
+// reads log files directly, and the client must not depend on storage. No other file in this
+// package prints.
 
 import process from "node:process";
 import { RealDisk } from "../disk/real_disk.ts";
@@ -8,7 +8,7 @@ import { runCommand } from "./run_command.ts";
 
 const OUTPUT_BUFFER_CHARACTERS = 64 * 1024;
 
-/** A stream of text, written in large pieces. */
+/** Buffered text output. */
 class Output {
   #pending = "";
 
@@ -26,14 +26,14 @@ class Output {
   }
 }
 
-/** Runs `felix ARGS` for what this room knows; the exit code. */
+/** Runs `felix log ...` and returns the exit code. */
 export async function runLogCommand(args: readonly string[]): Promise<number> {
   const out = new Output(Deno.stdout);
   const err = new Output(Deno.stderr);
   const code = await runCommand({
     disk: new RealDisk(),
     nowMicros: () => Date.now() * 1000,
-    // A task runs in the project's directory and says here where it was called.
+    // `deno task` runs in the project directory and puts the caller's in INIT_CWD.
     here: process.env.INIT_CWD ?? process.cwd(),
     owner: `felix log, pid ${process.pid}`,
     out: (text) => out.write(text),
@@ -48,7 +48,7 @@ if (import.meta.main) {
   try {
     Deno.exit(await runLogCommand(Deno.args));
   } catch (error) {
-    // Whoever read the output has seen enough.
+    // The reader closed the pipe, as `head` does.
     if (!(error instanceof Deno.errors.BrokenPipe)) throw error;
     Deno.exit(0);
   }

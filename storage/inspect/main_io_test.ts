@@ -1,5 +1,4 @@
-// The command as a process of its own: arguments, exit codes, where relative paths begin, and which
-// output goes where.
+// `felix log` as a subprocess: arguments, exit codes, relative paths, stdout and stderr.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";

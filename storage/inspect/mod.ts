@@ -1,5 +1,4 @@
-// The command `felix log`, for the program that runs every `felix` command, and how commands show
-// what others wrote.
+// Exports the `felix log` command for the `felix` CLI, and terminal escaping of untrusted text.
 
 export { runLogCommand } from "./main.ts";
 export { visible } from "./visible_text.ts";

@@ -1,12 +1,12 @@
-// A record as a line for people or for programs. Rule: nothing that a payload holds reaches a
-// terminal as a control character, and no line for people is cut without saying so.
+// Formats a record as a line of text or JSON. Control characters in a payload never reach the
+// terminal, and shortened text ends in an ellipsis.
 
 import { RecordKind } from "../format/record.ts";
 import type { LogRecord } from "../format/record.ts";
 
-/** Most characters of a payload in a line for people. */
+/** Maximum payload characters in a line of text. */
 const MAX_PAYLOAD_CHARACTERS = 80;
-/** Most bytes that this many characters can take, and one character more. */
+/** Maximum UTF-8 size of the preview plus one more character. */
 const MAX_PREVIEW_BYTES = 4 * (MAX_PAYLOAD_CHARACTERS + 1);
 
 const KIND_NAMES: Readonly<Record<RecordKind, string>> = {
@@ -62,7 +62,7 @@ function preview(payload: Uint8Array): string {
   return cut(printable(payload) ?? payload.subarray(0, MAX_PAYLOAD_CHARACTERS).toHex());
 }
 
-/** The beginning of a payload as text; `null` when what is looked at is not printable. */
+/** The start of a payload as text; `null` if it is not printable. */
 function printable(payload: Uint8Array): string | null {
   const whole = payload.length <= MAX_PREVIEW_BYTES;
   const text = decode(payload.subarray(0, MAX_PREVIEW_BYTES), !whole);
@@ -75,7 +75,7 @@ const decoder = new TextDecoder("utf-8", DECODING);
 /** `partial`: the last character may be incomplete and is then left out. */
 function decode(bytes: Uint8Array, partial = false): string | null {
   try {
-    // A decoder keeps what it left out, so that one is for one payload.
+    // A streaming decoder buffers the incomplete character, so it cannot be reused.
     return partial
       ? new TextDecoder("utf-8", DECODING).decode(bytes, { stream: true })
       : decoder.decode(bytes);
@@ -86,7 +86,7 @@ function decode(bytes: Uint8Array, partial = false): string | null {
 
 function cut(text: string): string {
   if (text.length <= MAX_PAYLOAD_CHARACTERS) return text;
-  // A character takes two units at most.
+  // A character is at most two UTF-16 code units.
   const characters = [...text.slice(0, 2 * (MAX_PAYLOAD_CHARACTERS + 1))];
   if (characters.length <= MAX_PAYLOAD_CHARACTERS) return text;
   return `${characters.slice(0, MAX_PAYLOAD_CHARACTERS - 1).join("")}\u2026`;

@@ -1,5 +1,5 @@
-// Repairs one log, offline: saves what can be saved of a damaged one, then does what opening it
-// would do. Rule: only with the root's lock, so never beside a running broker.
+// Repairs one log offline: salvages its intact records, then runs normal recovery. It takes the
+// root's lock, so it never runs alongside a broker.
 
 import type { Disk } from "../disk/disk.ts";
 import { EncodeBuffer } from "../log/encode_buffer.ts";
@@ -23,7 +23,7 @@ const WAIT_FOR_REPLICA =
   "other brokers have replicas of this log: start the broker, which rebuilds it from them; use " +
   "--last-copy if no other replica is left";
 
-/** What a repair needs. */
+/** The parameters of a repair. */
 export interface RepairRequest {
   readonly disk: Disk;
   /** Absolute path. */
@@ -33,20 +33,20 @@ export interface RepairRequest {
   readonly nowMicros: () => number;
   /** Written into the lock file. */
   readonly owner: string;
-  /** No other broker has a copy of it. */
+  /** No other broker has a replica of the log. */
   readonly isLastReplica: boolean;
 }
 
-/** What a repair did. */
+/** The result of a repair. */
 export interface RepairedLog {
-  /** Records that were damaged, and are no more. */
+  /** Damaged records that were dropped. */
   readonly lost: readonly LostRecords[];
   readonly repaired: readonly Repair[];
-  /** What the mark vouched for and was gone already; the mark does so no more. */
+  /** Fsynced bytes that were already missing; the durable mark no longer covers them. */
   readonly missing: MissingBytes | null;
 }
 
-/** What a repair would save of a log that was looked at; `null`: nothing is damaged. */
+/** The salvage plan for an inspected log; `null` if nothing is damaged. */
 export async function salvageOf(
   disk: Disk,
   { directory, damage }: LogInspection,
@@ -61,8 +61,8 @@ export async function salvageOf(
 }
 
 /**
- * Repairs a log and resolves to what that took. Errors, which change nothing: `locked` when a
- * process has the root, `corruption` when a copy on another broker is to take its place.
+ * Repairs a log and returns what was done. Fails without changing anything with `locked` if another
+ * process holds the root, or `corruption` if the log should be rebuilt from a replica.
  */
 export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
   const { disk, directory, settings, owner } = request;
@@ -92,7 +92,7 @@ export async function repairLog(request: RepairRequest): Promise<RepairedLog> {
       counters: new StorageCounters(),
     };
     if (plan.newest === null) {
-      // Where the log begins anew is for its owner to say.
+      // No segment is left. Do not create one: the log's owner chooses the new base offset.
       await applyPlan(disk, directory, plan, environment.counters);
     } else {
       const log = await SegmentLog.open(environment, directory, directory);

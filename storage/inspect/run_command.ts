@@ -1,5 +1,5 @@
-// `felix log`: dump, verify and repair a log without a broker. Rules: it prints through what it is
-// given; it answers with the exit code, 0 sound, 1 damaged or refused, 2 not understood.
+// `felix log`: dump, verify and repair a log without a broker. All output goes through the host.
+// Exit codes: 0 intact, 1 damaged or refused, 2 bad arguments.
 
 import type { Disk } from "../disk/disk.ts";
 import type { LogRecord } from "../format/record.ts";
@@ -23,18 +23,18 @@ import { recordJson, recordLine } from "./record_text.ts";
 import { repairLog, salvageOf } from "./repair_log.ts";
 import { visible } from "./visible_text.ts";
 
-/** What a command works with. */
+/** The environment in which a command runs. */
 export interface CommandHost {
   readonly disk: Disk;
   /** Wall clock, microseconds since 1970. */
   readonly nowMicros: () => number;
-  /** Absolute path that a relative one is taken from. */
+  /** Absolute directory against which relative paths are resolved. */
   readonly here: string;
   /** Written into the lock file while a repair runs. */
   readonly owner: string;
-  /** Prints a result; the text has its line break. */
+  /** Writes to stdout; the text includes its line break. */
   out(text: string): void;
-  /** Prints what is not a result. */
+  /** Writes to stderr. */
   err(text: string): void;
 }
 
@@ -114,7 +114,7 @@ async function verifyLog(
   return inspection.sound ? 0 : 1;
 }
 
-/** Says what a repair would do. */
+/** Prints what a repair would do (`--dry-run`). */
 async function planRepair(
   host: CommandHost,
   { directory, json }: Verb<"repair">,
@@ -159,7 +159,7 @@ function checkLog({ disk }: CommandHost, directory: string): void {
   throw new StorageError("io", `${directory} is not the directory of a log: ${hint}`);
 }
 
-/** Lines for people: what a directory is called ends none of them. */
+/** Joins lines, escaping them so that a directory name cannot inject a line break. */
 function linesText(lines: readonly string[]): string {
   return lines.map((line) => `${visible(line)}\n`).join("");
 }

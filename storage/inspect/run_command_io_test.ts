@@ -109,7 +109,7 @@ Deno.test("verify prints a table and what opening would cut, and changes nothing
   assertEquals(contents(disk), before);
 });
 
-Deno.test("repair --yes does what opening does, and then the log is sound", async () => {
+Deno.test("repair --yes runs recovery and leaves the log intact", async () => {
   const { disk, directory, bytes } = await tornLog();
   const { code, out } = await run(disk, "repair", directory, "--yes");
   assertEquals(code, 0);
@@ -125,7 +125,7 @@ Deno.test("repair --yes does what opening does, and then the log is sound", asyn
   assertEquals(contents(disk), before);
 });
 
-Deno.test("repair says what of a damaged log is lost, and drops it when told to", async () => {
+Deno.test("repair lists the damaged records and drops them only with --yes", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   flipBit(disk, segmentPath(directory, 1), 40);
@@ -142,7 +142,7 @@ Deno.test("repair says what of a damaged log is lost, and drops it when told to"
   assertStringIncludes(dumped[4]!, "placed order 4");
 });
 
-Deno.test("a repaired segment keeps extensions, and is no newer than they need", async () => {
+Deno.test("a repaired segment keeps extensions and uses the oldest version", async () => {
   for (const [more, version] of [[{}, 4], [{ extension: Uint8Array.of(1, 97) }, 7]] as const) {
     const disk = new SimulatedDisk();
     const store = await LogStore.open({ disk, root: "/data", nowMicros: () => 1, owner: "test" });
@@ -166,7 +166,7 @@ Deno.test("a repaired segment keeps extensions, and is no newer than they need",
   }
 });
 
-Deno.test("a damaged copy is repaired only where no other one is left", async () => {
+Deno.test("a damaged replica is repaired only with --last-copy", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   flipBit(disk, segmentPath(directory, 1), 80);
@@ -179,7 +179,7 @@ Deno.test("a damaged copy is repaired only where no other one is left", async ()
   assertEquals((await run(disk, "repair", directory, "--yes", "--last-copy")).code, 0);
 });
 
-Deno.test("a repair never runs beside the process that has the root", async () => {
+Deno.test("repair is refused while another process holds the root's lock", async () => {
   await using folder = await temporaryFolder();
   const disk = new RealDisk();
   for (const kind of ["streams", "caches"] as const) {
@@ -223,7 +223,7 @@ Deno.test("verify of a root looks at every log below it", async () => {
   );
 });
 
-Deno.test("a directory that is no log is refused, and not made", async () => {
+Deno.test("a directory that is not a log is rejected and not created", async () => {
   const disk = new SimulatedDisk();
   for (const verb of [["dump"], ["verify"], ["repair", "--yes"], ["repair", "--dry-run"]]) {
     const { code, out, err } = await run(disk, ...verb, "/nowhere");
@@ -239,7 +239,7 @@ Deno.test("a directory that is no log is refused, and not made", async () => {
   assertStringIncludes(err, "name one of the logs below it");
 });
 
-Deno.test("what is not understood is refused with the usage", async () => {
+Deno.test("invalid arguments are rejected with the usage text", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk);
   const { operations } = disk;
@@ -301,7 +301,7 @@ Deno.test("payloads of every sort take one line each, cut at 80 characters", asy
   assert(!("hex" in payloads[6]) && payloads[6].text === "");
 });
 
-Deno.test("names of directories forge no line; --json has them as they are", async () => {
+Deno.test("directory names are escaped in text output and verbatim in --json", async () => {
   const disk = new SimulatedDisk();
   const directory = await writeTestLog(disk, "/x\n  sound\x1b[2J");
   const shown = directory.replace("\n", "\\n").replace("\x1b", "\\x1b");

@@ -1,5 +1,5 @@
-// Writes the damaged segments of a log anew, as a plan says. Rule: a segment is replaced when its
-// new file is on the device, so that a crash leaves the old one or the new one.
+// Rewrites a log's damaged segments according to a salvage plan. A segment is replaced only after
+// its new file is fsynced, so a crash leaves either the old or the new one.
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { encodeRecord, RECORD_HEADER_BYTES, RecordKind } from "../format/record.ts";
@@ -13,11 +13,11 @@ import { indexFileName, segmentFileName } from "../recovery/directory_view.ts";
 import type { SalvagePlan, SavedPart, SavedSegment } from "./salvage_plan.ts";
 
 const CHUNK_BYTES = 1024 * 1024;
-/** What stands at a lost offset: a record that only replication looks at. */
+/** Placeholder for a lost offset: a record that is visible only to replication. */
 const FILLER = { payload: new Uint8Array(8), kind: RecordKind.generationStart };
 const FILLER_BYTES = RECORD_HEADER_BYTES + FILLER.payload.length;
 
-/** Does what `plan` says to the log in `directory`; `nowMicros`: the time of what is filled in. */
+/** Applies a salvage plan to the log in `directory`. Placeholders are stamped `nowMicros`. */
 export async function salvageLog(
   disk: Disk,
   directory: string,
@@ -49,7 +49,7 @@ async function replace(
       to.close();
     }
   }
-  // What they say is of the records as they were.
+  // These derived files describe the old records.
   const derived = [MARK_FILE, PRODUCERS_FILE, LANDMARKS_FILE, SNAPSHOT_FILE];
   for (const name of [indexFileName(segment), ...derived]) {
     if (disk.fileSize(`${directory}/${name}`) !== null) disk.unlink(`${directory}/${name}`);
@@ -60,7 +60,7 @@ async function replace(
   await disk.syncDirectory(directory);
 }
 
-/** Answers the position after the part. */
+/** Writes one part and returns the position after it. */
 async function append(
   from: DiskFile,
   to: DiskFile,

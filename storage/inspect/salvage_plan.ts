@@ -1,5 +1,5 @@
-// What can be saved of a damaged log. Rule: every record that verifies keeps its offset; the
-// offsets of the others are filled, so that the log has no hole. Looking changes nothing.
+// Plans the salvage of a damaged log, read-only. Every valid record keeps its offset; placeholders
+// fill the other offsets, so that the log has no gaps.
 
 import type { DiskFile } from "../disk/disk.ts";
 import { getU64 } from "../format/integers.ts";
@@ -11,36 +11,36 @@ import { readRecord } from "../recovery/segment_scan.ts";
 import { StorageError } from "../storage_error.ts";
 import { SegmentWalk } from "./segment_walk.ts";
 
-/** Most offsets in a row that can be filled: each takes 36 bytes. */
+/** Maximum consecutive offsets to fill with placeholders, at 36 bytes each. */
 const MAX_LOST = 2 ** 24;
 
-/** Records that are given up, by their offsets. */
+/** An offset range of dropped records. */
 export interface LostRecords {
   readonly from: number;
-  /** Offset of the next record that is left; `null`: there is none, nor a number of those lost. */
+  /** Offset of the next surviving record; `null` if none, so the number lost is unknown. */
   readonly until: number | null;
 }
 
-/** What a segment will be made of, in order. */
+/** One piece of a rewritten segment. */
 export type SavedPart =
-  /** Its own bytes in `[from, until)`. */
+  /** Bytes `[from, until)` of the original file. */
   | { readonly kind: "bytes"; readonly from: number; readonly until: number }
-  /** Offsets to be filled. */
+  /** Offsets to fill with placeholders. */
   | { readonly kind: "lost"; readonly from: number; readonly until: number };
 
-/** A segment as it will be; `base` `null`: its file goes. */
+/** A segment to rewrite; if `base` is `null`, its file is removed. */
 export interface SavedSegment {
   readonly segment: number;
   readonly base: number | null;
-  /** No newer than its records need, so that the release that wrote them reads it. */
+  /** The oldest version that its records allow, so that the release that wrote them can read it. */
   readonly version: number;
   readonly parts: readonly SavedPart[];
 }
 
-/** What a repair will leave of a log. */
+/** The records that a repair will drop and the segments that it will rewrite. */
 export interface SalvagePlan {
   readonly lost: readonly LostRecords[];
-  /** Those that have to be written anew. */
+  /** The segments to rewrite. */
   readonly segments: readonly SavedSegment[];
 }
 
@@ -57,9 +57,9 @@ export async function planSalvage(
     const saved = new SegmentSalvage(view.file(segment), view.length(segment), segment);
     await saved.run(expected);
     const { parts, next, version } = saved;
-    // Nobody knows where a log began whose first segment says nothing.
+    // The first segment is unreadable, so the log's base is unknown.
     if (isOpen && expected === null) lost.push({ from: 0, until: saved.base });
-    // Without records only the last segment has something to say: where the log ends.
+    // An empty segment is retained only if it is the last: it records the log's tail.
     const isEmpty = parts.length === 0 && segment !== view.ids.at(-1);
     const base = isEmpty ? null : saved.base;
     lost.push(
@@ -68,7 +68,7 @@ export async function planSalvage(
     if (isEmpty || damaged.has(segment) || parts.some(({ kind }) => kind === "lost")) {
       segments.push({ segment, base, version, parts });
     }
-    // What its end has lost shows where the next one begins.
+    // The next segment's base shows how many records were lost at the end of this one.
     isOpen = saved.isCutShort;
     expected = next;
   }
@@ -78,9 +78,9 @@ export async function planSalvage(
 
 class SegmentSalvage {
   base: number | null = null;
-  /** Offset after the last record that is left. */
+  /** Offset after the last surviving record. */
   next: number | null = null;
-  /** Nothing verifies from some byte on. */
+  /** Whether the segment ends in invalid data. */
   isCutShort = false;
   /** Lost offsets are filled with generation starts. */
   version = versionFor(RecordKind.generationStart);
@@ -138,7 +138,7 @@ class SegmentSalvage {
     if (until > from) this.parts.push({ kind: "lost", from, until });
   }
 
-  /** The first whole record from byte `from` on whose offset is `least` or more. */
+  /** The first valid record at or after byte `from` with an offset of at least `least`. */
   async #findRecord(
     from: number,
     least: number | null,

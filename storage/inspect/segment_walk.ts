@@ -1,6 +1,5 @@
-// Goes through a segment file record by record, from its head to the first byte that does not
-// verify. Rule: it judges nothing and repairs nothing; what it says about the end is a place and a
-// kind.
+// Iterates over a segment file's records, up to the first invalid byte. It only reports the
+// position and kind of the damage; it neither classifies nor repairs it.
 
 import type { DiskFile } from "../disk/disk.ts";
 import { EXTENDED_VERSION, RecordCursor, versionFor } from "../format/record.ts";
@@ -12,23 +11,23 @@ import type { RecordFailure } from "../recovery/segment_scan.ts";
 import { CorruptionError } from "../storage_error.ts";
 import type { FormatKind } from "../storage_error.ts";
 
-/** A place in a log that does not verify. */
+/** The location and kind of a corruption in a log. */
 export interface Damage {
   readonly segment: number;
   /** Byte position in the segment's file. */
   readonly position: number;
   readonly kind: FormatKind;
-  /** More about it; empty when the kind says all. */
+  /** Further detail; may be empty. */
   readonly detail: string;
 }
 
-/** What a corruption says, without the name of the log. */
+/** Converts a `CorruptionError` to `Damage`, dropping the log's name. */
 export function damageOf({ segment, position, kind, message }: CorruptionError): Damage {
   const detail = / \((.*)\)$/.exec(message)?.[1] ?? "";
   return { segment, position, kind, detail };
 }
 
-/** A segment that begins somewhere else than the one before it ends. */
+/** The damage of a segment whose base is not the previous segment's end offset. */
 export function chainBreak(segment: number, base: number, expected: number): Damage {
   const detail = `begins at offset ${base}, expected ${expected}`;
   return { segment, position: 0, kind: "OffsetOutOfOrder", detail };
@@ -40,7 +39,7 @@ export class SegmentWalk {
   position: number;
   /** Offset after the last good record. */
   next: number;
-  /** What is wrong at `position`; `null` while nothing is. */
+  /** The damage at `position`; `null` if none was found so far. */
   damage: Damage | null = null;
   readonly #window: FileWindow;
   readonly #cursor = new RecordCursor();
@@ -57,7 +56,7 @@ export class SegmentWalk {
     this.#window = new FileWindow(file, length);
   }
 
-  /** Stands before the first record of a segment of `length` bytes; `file` stays the caller's. */
+  /** Starts before the first record of a segment of `length` bytes. The caller closes `file`. */
   static async begin(file: DiskFile, length: number, segment: number): Promise<SegmentWalk> {
     try {
       const header = await readSegmentHeader(file, length, "", segment);
@@ -70,19 +69,19 @@ export class SegmentWalk {
     }
   }
 
-  /** Stands before record `base`, the first of a segment whose header says something else. */
+  /** Starts before the first record, assuming offset `base` regardless of the header. */
   static within(file: DiskFile, length: number, segment: number, base: number): SegmentWalk {
     return new SegmentWalk(segment, { base, version: NEWEST_VERSION }, file, length);
   }
 
-  /** Passes over damage, to the record `next` at `position`. */
+  /** Skips the damage and resumes at record `next`, at byte `position`. */
   goOn(position: number, next: number): void {
     this.position = position;
     this.next = next;
     this.damage = null;
   }
 
-  /** Moves past the next record and says whether there was a good one; at once where it can. */
+  /** Moves past the next record and returns whether it was valid; synchronously if possible. */
   advance(): boolean | Promise<boolean> {
     const { header, position, next, length } = this;
     if (header === null || this.damage !== null || position >= length) return false;

@@ -1,6 +1,6 @@
-// What one append writes, in either of the two forms in which it may come: records with their kinds
-// and tags, or a body of plain records back to back. Rule: a batch is checked in full before a byte
-// of it is written, and both forms of the same records have the same bytes.
+// The input of one append, given either as records with kinds and tags or as a body of plain
+// records. A batch is fully validated before any byte is written, and both forms encode to the same
+// bytes.
 
 import {
   BODY_PREFIX_BYTES,
@@ -25,27 +25,27 @@ import type { LogState } from "./log_state.ts";
 /** Records to be appended; a run comes from another log. */
 export type NewRecords = readonly NewRecord[] | RecordRun;
 
-/** Appends that need an older segment than this carry no producer marks. */
+/** Batches with a lower `version` contain only plain records. */
 const MARKS_VERSION = versionFor(RecordKind.batchStart);
 
-/** What is derived from records as they are appended. */
+/** The state that is derived from appended records. */
 type Observers = Pick<LogState, "producers" | "landmarks">;
 
 /** The records of one append. */
 export interface AppendBatch {
-  /** Records; 1 or more. */
+  /** Number of records; 1 or more. */
   readonly count: number;
-  /** Bytes that they take in a segment. */
+  /** Size of the records in a segment, in bytes. */
   readonly size: number;
-  /** Oldest segment version that may hold them. */
+  /** Oldest segment version that can hold the records. */
   readonly version: number;
-  /** Writes them at the begin of `space`, numbered from `first` on; the time of the last one. */
+  /** Encodes the records into `space` with offsets from `first`. Returns the last timestamp. */
   encode(space: EncodeSpace, first: number, nowMicros: number): number;
-  /** Tells the index of the active segment where they are: from `position` on. */
+  /** Adds the records, written at byte `position`, to the active segment's index. */
   addTo(index: SparseIndex, first: number, position: number): void;
-  /** Tells of those that are not plain. */
+  /** Reports the non-plain records to the producer and landmark state. */
   observeBy(observers: Observers, first: number): void;
-  /** The records as `encode` wrote them at that time. */
+  /** The records as `encode` wrote them, given the same `nowMicros`. */
   asRun(nowMicros: number): RecordRun;
 }
 

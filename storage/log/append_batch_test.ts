@@ -1,5 +1,5 @@
-// A body and the same records one by one are the same append: the same bytes on disk, the same
-// index, rolls and refusals (spec/storage.md §3.2, §7).
+// Appending a body is equivalent to appending its records: the same bytes on disk, index, rolls and
+// errors (spec/storage.md §3.2, §7).
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -28,7 +28,7 @@ function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}): Promise
 
 const files = (disk: SimulatedDisk) => disk.paths().map((path) => [path, disk.bytes(path)]);
 
-Deno.test("a body has the bytes of its records, whatever they are, over rolls too", async () => {
+Deno.test("a body is stored like its records, including across rolls", async () => {
   const batch = fc.array(fc.uint8Array({ maxLength: 200 }), { minLength: 1, maxLength: 12 });
   const batches = fc.array(batch, { minLength: 1, maxLength: 8 });
   await fc.assert(
@@ -48,7 +48,7 @@ Deno.test("a body has the bytes of its records, whatever they are, over rolls to
   );
 });
 
-Deno.test("a body larger than any buffer that is kept is written whole", async () => {
+Deno.test("a body larger than the shared encode buffer is written in full", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   const payloads = Array.from({ length: 7 }, (_, at) => new Uint8Array(1 << 20).fill(at));
@@ -60,7 +60,7 @@ Deno.test("a body larger than any buffer that is kept is written whole", async (
   await log.close();
 });
 
-Deno.test("a body that is not what it is said to be is refused and writes nothing", async () => {
+Deno.test("a malformed body is rejected and writes nothing", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   const body = bodyOf([Uint8Array.of(1, 2, 3), new Uint8Array(0)]);
@@ -80,7 +80,7 @@ Deno.test("a body that is not what it is said to be is refused and writes nothin
   await log.close();
 });
 
-Deno.test("bodies behind a roll keep their order", async () => {
+Deno.test("bodies queued during a roll keep their order", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk, { segmentBytes: 100 });
   const payloads = Array.from({ length: 40 }, (_, at) => Uint8Array.of(at, at, at));
@@ -94,7 +94,7 @@ Deno.test("bodies behind a roll keep their order", async () => {
   await log.close();
 });
 
-Deno.test("a body that a full disk or a failed write refuses is taken back whole", async () => {
+Deno.test("a body is fully rolled back after a full disk or a failed write", async () => {
   for (let afterBytes = 0; afterBytes < 62; afterBytes++) {
     for (const code of ["full", "io"] as const) {
       const disk = new SimulatedDisk();
@@ -111,7 +111,7 @@ Deno.test("a body that a full disk or a failed write refuses is taken back whole
   }
 });
 
-Deno.test("a file that is busy for a moment costs one append and not the log", async () => {
+Deno.test("a briefly busy file fails one append but not the log", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   disk.beforeOperation = () => {
@@ -124,7 +124,7 @@ Deno.test("a file that is busy for a moment costs one append and not the log", a
   await log.close();
 });
 
-Deno.test("a flipped bit in a record that came in a body is found", async () => {
+Deno.test("a flipped bit is detected in a record appended as a body", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk);
   await log.commit(await log.stageBody(bodyOf([new Uint8Array(300), Uint8Array.of(5)]), 2));

@@ -1,17 +1,18 @@
-// The begin of a leadership generation in a log (spec/storage.md §11, spec/replication.md "Record
-// where G begins"). Rule: accepted, noted, appended, each on the device before the next; so a crash
-// leaves either the whole begin or a note at the tail, which opening the log drops.
+// Starts a leader generation in a log (spec/storage.md §11, spec/replication.md "Record where G
+// begins"). It accepts the generation, adds it to the history and appends its start record,
+// fsyncing each before the next. A crash leaves either all three or a history entry at the tail,
+// which opening the log drops.
 
 import { RecordKind } from "../format/record.ts";
 import type { NewRecord } from "../format/record.ts";
 import { StorageError } from "../storage_error.ts";
 import type { LogState } from "./log_state.ts";
 
-/** Writes one record; `next` is the offset behind it. */
+/** Writes one record; `next` is the offset after it. */
 export type StageRecord = (record: NewRecord) => Staged | Promise<Staged>;
 type Staged = { readonly next: number };
 
-/** Begins `generation` at the tail; nothing else is appended meanwhile. Resolves to where. */
+/** Starts `generation` at the tail and returns its start offset. No other append may run. */
 export async function beginGeneration(
   state: LogState,
   generation: number,
@@ -33,7 +34,7 @@ export async function beginGeneration(
     const { next } = await stage({ payload, kind: RecordKind.generationStart });
     await state.commits.wait(next);
   } catch (error) {
-    // Nothing was written, or the log has failed: in either case nobody leads from here on.
+    // Nothing was written, or the log has failed; either way the generation has not started.
     generations.forget();
     throw error;
   }

@@ -1,6 +1,5 @@
-// Removing the end of a log, for replication: truncate and reset (spec/storage.md §11). Rules:
-// files go newest first, each made durable, so a crash leaves a longer prefix and never a hole; a
-// failure on the way poisons the log.
+// Truncation and reset of a log, for replication (spec/storage.md §11). Files are durably removed
+// newest first, so a crash leaves a longer prefix and never a gap. Any failure poisons the log.
 
 import type { Segment } from "./segment.ts";
 import { RecordCursor } from "../format/record.ts";
@@ -16,7 +15,7 @@ import { openProducers, removeProducersAfter } from "./metadata/producer_state.t
 import { newActive } from "./roll.ts";
 import { SNAPSHOT_FILE } from "./metadata/snapshot_file.ts";
 
-/** Removes every record from `offset` on; nothing to do at the tail or behind it. */
+/** Removes every record from `offset` on; a no-op at or after the tail. */
 export async function truncateLog(state: LogState, offset: number): Promise<void> {
   if (offset >= state.tail) return;
   if (offset < state.base) {
@@ -25,22 +24,22 @@ export async function truncateLog(state: LogState, offset: number): Promise<void
   }
   state.generations.checkCut(offset);
   await cutting(state, offset, async () => {
-    // The segment stays that the cut is in; the first one stays even when nothing of it does, so
-    // that its base is never lost.
+    // Retain the segment with the last surviving record, or else the emptied first segment, so that
+    // the base offset is never lost.
     const kept = state.segmentOf(Math.max(offset - 1, state.base));
     await removeAfter(state, kept);
     const firstMark = await reopenCut(state, kept, offset);
-    // After the records: a crash in between leaves what opening drops, generations behind the tail.
+    // History last: after a crash in between, opening drops the generations beyond the tail.
     await state.generations.cut(offset);
     return firstMark;
   });
 }
 
-/** Removes every record; the next one gets offset `base`, and what was below it is trimmed. */
+/** Removes every record. The next one gets offset `base`; lower offsets count as trimmed. */
 export async function resetLog(state: LogState, base: number): Promise<void> {
   state.generations.checkCut(base);
   await cutting(state, 0, async () => {
-    // Before the records: what is left of a history would be believed of those at `base` and on.
+    // History first: after a crash, leftover entries would be applied to the new records.
     await state.generations.cut(0);
     await removeAfter(state, null);
     await moveRecordedBase(state.environment.disk, state.directory, base);
@@ -50,8 +49,8 @@ export async function resetLog(state: LogState, base: number): Promise<void> {
 }
 
 /**
- * Runs `work`, which removes every record from `cut` on and answers the first producer mark of what
- * is then the active segment.
+ * Runs `work`, which removes every record from `cut` on and returns the first producer mark of the
+ * resulting active segment.
  */
 async function cutting(
   state: LogState,
@@ -80,8 +79,8 @@ async function cutting(
 }
 
 /**
- * Unlinks the segments behind `kept`, newest first; all of them with `null`. Those that were up for
- * removal already are among them: they would come between what stays and what is written next.
+ * Unlinks the segments after `kept` (all if `null`), newest first. This includes segments already
+ * awaiting removal, which would otherwise lie between the retained and the new records.
  */
 async function removeAfter(state: LogState, kept: Segment | null): Promise<void> {
   const { disk } = state.environment;
@@ -142,7 +141,7 @@ async function positionOf(state: LogState, segment: Segment, offset: number): Pr
   try {
     const window = new FileWindow(file, segment.bytes);
     const cursor = new RecordCursor();
-    // From the head: an index could be wrong, and a cut at the wrong byte could not be undone.
+    // Scan from the start: the index could be wrong, and truncation cannot be undone.
     let position = SEGMENT_HEADER_BYTES;
     for (let at = segment.base; at < offset; at++) {
       const read = readRecord(window, cursor, position, segment.version, at);

@@ -1,6 +1,5 @@
-// The buffer in which all logs of a store encode their appends: encoding and writing happen in one
-// turn, so one buffer serves them all. Rule: it grows with what is appended, up to a bound; what is
-// larger than that gets a buffer of its own.
+// The encode buffer shared by all logs of a store; one is enough, since an append encodes and
+// writes synchronously. It grows up to a limit, and larger appends get a temporary buffer.
 
 const FIRST_BYTES = 64 * 1024;
 const RETAINED_BYTES = 4 * 1024 * 1024;

@@ -1,7 +1,6 @@
-// One flush for everything that was written before it began (spec/storage.md §8.2). Rules: at most
-// one flush runs at a time; the durable bound only rises; a failed flush is final, since what a
-// second one would say about the same bytes cannot be believed (§8.3); every flush settles all who
-// waited when it began.
+// Group commit: one flush covers every write that preceded it (spec/storage.md §8.2). At most one
+// flush runs at a time, and it settles every waiter registered before it began. The durable offset
+// only rises. A failed flush is final, because a retried fsync cannot be trusted (§8.3).
 
 import { StorageError } from "../storage_error.ts";
 import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
@@ -13,11 +12,11 @@ interface Waiter {
   readonly reject: (error: StorageError) => void;
 }
 
-/** Who waits for which offset to be durable. */
+/** Tracks the callers that are waiting for offsets to become durable. */
 export class GroupCommit {
-  /** Everything below is on the device. */
+  /** All records below this offset are fsynced. */
   durable: number;
-  /** Why nothing will become durable any more. */
+  /** The error that permanently failed the log, if any. */
   failure: StorageError | null = null;
 
   readonly #flush: (isForOne: boolean) => Promise<number>;
@@ -26,9 +25,8 @@ export class GroupCommit {
   #running: Promise<void> | null = null;
 
   /**
-   * `flush` makes everything durable that was written when it is called and resolves to the bound;
-   * it is told whether it serves just one, who is in a hurry, and does not reject but with a
-   * `StorageError`.
+   * `flush` makes all earlier writes durable and resolves to the new durable offset. `isForOne`
+   * means that it serves a single urgent waiter. It may reject only with a `StorageError`.
    */
   constructor(
     durable: number,
@@ -40,7 +38,7 @@ export class GroupCommit {
     this.#pace = pace;
   }
 
-  /** The flush that runs; `null` when none does. */
+  /** The flush in progress, if any. */
   get running(): Promise<void> | null {
     return this.#running;
   }
@@ -58,18 +56,18 @@ export class GroupCommit {
     });
   }
 
-  /** The bound moves to `durable` by other means than a flush of this object: a seal. */
+  /** Sets the durable offset after an fsync made elsewhere, such as when sealing a segment. */
   move(durable: number): void {
     this.durable = durable;
     this.#settle();
   }
 
-  /** The records from `offset` on are being removed; other records will take their offsets. */
+  /** Rejects the waiters for records from `offset` on, which are being truncated. */
   cut(offset: number): void {
     this.#rejectBeyond(offset, this.#waiters);
   }
 
-  /** Nothing becomes durable any more: every waiter, now and later, gets `failure`. */
+  /** Rejects all current and future waiters with `failure`. */
   fail(failure: StorageError): void {
     this.failure ??= failure;
     const waiters = this.#waiters;
@@ -80,14 +78,14 @@ export class GroupCommit {
   async #run(): Promise<void> {
     this.#pace?.begin();
     try {
-      // Appends of this turn ride the same flush.
+      // Yield once, so that appends made in the same tick share this flush.
       await null;
       while (this.#waiters.length > 0 && this.failure === null) {
         const covered = [...this.#waiters];
         const durable = await this.#flush(covered.length === 1 && covered[0]!.isUrgent);
         if (durable > this.durable) this.durable = durable;
         this.#settle();
-        // The flush covered the whole log, so these were staged before a cut.
+        // The flush covered the whole log, so any of its waiters that remain were truncated.
         if (this.#waiters.length > 0) this.#rejectBeyond(this.durable, covered);
       }
     } catch (error) {

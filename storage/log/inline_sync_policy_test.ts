@@ -1,11 +1,11 @@
-// Flushes that hold up the process, on a simulated disk that is quick or takes 10 ms.
+// Inline (blocking) fsyncs, on a simulated disk that is fast or takes 10 ms.
 
 import { assertEquals } from "@std/assert";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
 import { LogStore } from "../store.ts";
 import type { SegmentLog } from "./segment_log.ts";
 
-/** Two logs, how long a sync takes, and which of the last ones held up the process. */
+/** Two logs with an adjustable fsync time, and a record of which fsyncs ran inline. */
 class World {
   syncMicros = 300;
   #nowMicros = 1;
@@ -35,7 +35,7 @@ class World {
     this.#syncs.push(isNow);
   };
 
-  /** Appends one after the other; answers how many of the syncs held up the process. */
+  /** Appends sequentially and returns how many of the fsyncs ran inline. */
   async append(times: number, log = 0): Promise<number> {
     for (let time = 0; time < times; time++) await this.logs[log]!.append([{ payload: PAYLOAD }]);
     return this.heldUp();
@@ -48,7 +48,7 @@ class World {
 
 const PAYLOAD = new Uint8Array(10);
 
-Deno.test("a disk that takes 10 ms holds up the process once, or never", async () => {
+Deno.test("a disk with 10 ms fsyncs blocks the process at most once", async () => {
   const world = await World.open();
   assertEquals(await world.append(104), 100, "a quick one is known after 4");
   world.syncMicros = 10_000;
@@ -62,7 +62,7 @@ Deno.test("a disk that takes 10 ms holds up the process once, or never", async (
   await slow.store.close();
 });
 
-Deno.test("a disk that takes 10 ms every 20th time holds up the process twice in all", async () => {
+Deno.test("a disk that is slow every 20th fsync blocks the process only twice", async () => {
   const world = await World.open();
   let slow = 0;
   for (let round = 0; round < 200; round++) {
@@ -75,7 +75,7 @@ Deno.test("a disk that takes 10 ms every 20th time holds up the process twice in
   await world.store.close();
 });
 
-Deno.test("a quick disk that is slow once in a long while is still taken for quick", async () => {
+Deno.test("a fast disk with rare slow fsyncs still syncs inline", async () => {
   const world = await World.open();
   let quick = 0;
   for (let round = 0; round < 8; round++) {
@@ -88,7 +88,7 @@ Deno.test("a quick disk that is slow once in a long while is still taken for qui
   await world.store.close();
 });
 
-Deno.test("a flush that was delayed by 3 ms costs no more than four quick ones", async () => {
+Deno.test("a 3 ms delay suspends inline syncs for only four flushes", async () => {
   const world = await World.open();
   await world.append(4);
   for (let round = 0; round < 8; round++) {
@@ -100,7 +100,7 @@ Deno.test("a flush that was delayed by 3 ms costs no more than four quick ones",
   await world.store.close();
 });
 
-Deno.test("what several wait for, or nobody, holds up nothing", async () => {
+Deno.test("a flush with several waiters, or none, never runs inline", async () => {
   const world = await World.open();
   await world.append(4);
   const together = async (other: number): Promise<number[]> =>

@@ -1,6 +1,6 @@
-// Records read as bodies: what a reader of a stream sees of a log, without an object for each
-// record or a copy of any: a body is made where its records were read. Rules: only verified records
-// come in, each is read no more once it is in a body, and no body spans a gap in what is seen.
+// Converts stored records into bodies (length-prefixed payloads) for stream readers, in place in
+// the read buffer, with no per-record object or copy. Input records must be verified and cannot be
+// parsed again afterwards. A body never spans a gap in the visible offsets.
 
 import { decodeCommitEvent } from "../format/commit_body.ts";
 import { decodeExtension } from "../format/extension.ts";
@@ -18,34 +18,34 @@ import { RecordRun } from "../format/record_run.ts";
 import type { FileWindow } from "../recovery/file_window.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Bounds of each body. */
+/** Limits on each body. */
 export interface BodyShape {
-  /** Records; 1 or more. */
+  /** Maximum records; 1 or more. */
   readonly maxRecords: number;
-  /** Payload bytes; a single record may exceed them. */
+  /** Maximum payload bytes; a single record may exceed it. */
   readonly maxBytes: number;
-  /** Whether all records of a body were appended at the same time, which it then tells. */
+  /** If set, each body holds only records with the same append time, and reports that time. */
   readonly isTimed?: boolean;
 }
 
 /** Consecutive records of a log. */
 export interface LogBody {
-  /** Offset of the first one. */
+  /** Offset of the first record. */
   readonly first: number;
-  /** Records; 1 or more. */
+  /** Number of records; 1 or more. */
   readonly count: number;
-  /** Sum of their own bytes. */
+  /** Total payload size. */
   readonly payloadBytes: number;
-  /** When they were appended, microseconds since 1970; 0 where nobody asked. */
+  /** Append time in Unix microseconds; 0 unless `isTimed` was set. */
   readonly timestampMicros: number;
   /**
-   * `BODY_HEADROOM_BYTES` free bytes, then the records to its end, each a big-endian u32 length and
-   * that many bytes. Nobody else writes there; the buffer it lies in holds all bodies of its page.
+   * `BODY_HEADROOM_BYTES` free bytes, then each record as a big-endian u32 length and its payload.
+   * The caller owns this range; the underlying buffer is shared by all bodies of the page.
    */
   readonly storage: Uint8Array;
-  /** Who published them all; absent: that was not recorded. */
+  /** The publisher of all the records; absent if not recorded. */
   readonly publisher?: string;
-  /** Key and headers of each, laid out as the records are; absent: none has any. */
+  /** Each record's key and headers, length-prefixed like the payloads; absent if none has any. */
   readonly blocks?: Uint8Array;
 }
 
@@ -55,7 +55,7 @@ const NO_EXTENSION = { publisher: null, block: NOTHING };
 /** Gathers records into bodies. */
 export class BodyCollector {
   readonly bodies: LogBody[] = [];
-  /** The run that the next body is made of: records back to back in `#bytes`. */
+  /** The pending records for the next body lie back to back in `#bytes`. */
   #bytes: Uint8Array = NOTHING;
   #view: DataView = new DataView(NOTHING.buffer);
   #start = 0;
@@ -64,12 +64,12 @@ export class BodyCollector {
   #payloadBytes = 0;
   #timestampMicros = 0;
   #publisher: string | null = null;
-  /** Of the records that have one, by their place in the run: views that making the body spoils. */
+  /** Key and header blocks by record index. These are views that `extractBody` overwrites. */
   #blocks: Uint8Array[] = [];
 
   constructor(private readonly shape: BodyShape) {}
 
-  /** Takes in the record that `cursor` describes, whole at `position` in `window`. */
+  /** Adds the record that `cursor` describes, which lies entirely in `window` at `position`. */
   take(cursor: RecordCursor, window: FileWindow, position: number): void {
     const { kind, offset } = cursor;
     if (!holdsEvent(kind)) return this.finish();
@@ -97,7 +97,7 @@ export class BodyCollector {
     this.#payloadBytes += payloadBytes;
   }
 
-  /** The same where bodies are timed. */
+  /** Like `take`, but starts a new body whenever the timestamp changes. */
   takeTimed(cursor: RecordCursor, window: FileWindow, position: number): void {
     if (cursor.timestampMicros !== this.#timestampMicros) {
       this.finish();
@@ -106,7 +106,7 @@ export class BodyCollector {
     this.take(cursor, window, position);
   }
 
-  /** Makes a body of what was gathered. */
+  /** Turns the pending records into a body. */
   finish(): void {
     const count = this.#count;
     if (count === 0) return;
@@ -125,7 +125,7 @@ export class BodyCollector {
     this.#payloadBytes = 0;
   }
 
-  /** A body of one payload. */
+  /** Adds a body with a single payload. */
   #add(first: number, payload: Uint8Array): void {
     const storage = new Uint8Array(RECORD_HEADER_BYTES + payload.length);
     new DataView(storage.buffer).setUint32(BODY_HEADROOM_BYTES, payload.length);
@@ -148,17 +148,17 @@ export class BodyCollector {
   }
 }
 
-/** Gathers records, all from one window, for another log. */
+/** Collects records from one window into a `RecordRun`, for appending to another log. */
 export class RunCollector {
   #window: FileWindow | null = null;
   #start = 0;
   readonly #times: number[] = [];
   readonly #kinds: RecordKind[] = [];
   readonly #tags: BatchTag[] = [];
-  /** Copies, of the records that have one, by their place in the run. */
+  /** Copies of the extensions, by record index. */
   readonly #extensions: Uint8Array[] = [];
 
-  /** Takes in the record that `cursor` describes, whole at `position` in `window`. */
+  /** Adds the record that `cursor` describes, which lies entirely in `window` at `position`. */
   take(cursor: RecordCursor, window: FileWindow, position: number): void {
     const at = position - window.start;
     if (this.#window === null) {
@@ -173,7 +173,7 @@ export class RunCollector {
     if (tag !== null) this.#tags.push(tag);
   }
 
-  /** What was gathered; the memory is nobody else's. */
+  /** Returns the collected records. The caller owns their memory. */
   finish(): RecordRun {
     const count = this.#times.length;
     if (this.#window === null) return new RecordRun(0, NOTHING);
@@ -188,7 +188,7 @@ export class RunCollector {
   }
 }
 
-/** What a reader sees of a commit: only its event (spec/storage.md §3.3). */
+/** The event of a commit record, the only part that readers see (spec/storage.md §3.3). */
 function eventOf(cursor: RecordCursor, window: FileWindow, at: number): Uint8Array {
   const { offset, payload } = cursor.record(window.bytes, window.view, at);
   const event = decodeCommitEvent(payload);

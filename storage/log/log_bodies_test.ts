@@ -1,5 +1,5 @@
-// Reading as bodies gives what reading records gives, as a reader of a stream sees it, whatever the
-// kinds, sizes, segments and bounds are (spec/storage.md §3.3, §9).
+// `readBodies` returns the same reader-visible data as `read`, for all record kinds, sizes,
+// segments and limits (spec/storage.md §3.3, §9).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import fc from "fast-check";
@@ -31,7 +31,7 @@ function open(disk: SimulatedDisk, settings: Partial<LogSettings> = {}) {
   return SegmentLog.open(environment, "/log", "l");
 }
 
-/** Pages until `until`: each moves on, and is made of bodies within the bounds. */
+/** Reads pages up to `until`, checking that each makes progress and respects the limits. */
 async function bodiesOf(log: SegmentLog, from: number, maxBytes: number, until = log.tail) {
   const bodies: LogBody[] = [];
   for (let next = from; next < until;) {
@@ -41,7 +41,7 @@ async function bodiesOf(log: SegmentLog, from: number, maxBytes: number, until =
       assert(count >= 1 && count <= SHAPE.maxRecords);
       assert(count === 1 || payloadBytes <= SHAPE.maxBytes);
       assertEquals(storage.length, BODY_HEADROOM_BYTES + 4 * count + payloadBytes);
-      // What is written there must not reach into another body.
+      // Writing to the headroom must not overwrite another body.
       storage.fill(0xee, 0, BODY_HEADROOM_BYTES);
     }
     bodies.push(...page.bodies);
@@ -55,7 +55,7 @@ const seen = (bodies: readonly LogBody[]) =>
     payloadsOf(storage, BODY_HEADROOM_BYTES).map((payload, at) => ({ offset: first + at, payload }))
   );
 
-/** One append of a kind, by number. */
+/** Builds an append whose record kind is selected by `kind`. */
 function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   if (kind === 0) return [{ payload: new Uint8Array(8), kind: RecordKind.generationStart }];
   if (kind === 1) {
@@ -67,7 +67,7 @@ function appendOf(kind: number, payload: Uint8Array): NewRecord[] {
   return [{ payload, tag }, { payload, kind: RecordKind.batchContinuation }];
 }
 
-Deno.test("bodies hold what records say: every kind, from every offset, over rolls", async () => {
+Deno.test("bodies match records for every kind and offset, across rolls", async () => {
   const one = fc.tuple(
     fc.nat(6),
     fc.oneof(
@@ -100,7 +100,7 @@ Deno.test("bodies hold what records say: every kind, from every offset, over rol
   );
 });
 
-Deno.test("records that lie across the end of a window are read whole", async () => {
+Deno.test("records that span a read window boundary are read in full", async () => {
   const log = await open(new SimulatedDisk());
   const payloads = Array.from({ length: 1200 }, (_, at) => new Uint8Array(3000).fill(at));
   await log.append(payloads.map((payload) => ({ payload })));
@@ -109,7 +109,7 @@ Deno.test("records that lie across the end of a window are read whole", async ()
   await log.close();
 });
 
-Deno.test("damage is found by place, and what is gone is said to be", async () => {
+Deno.test("reads report the location of damage, and trimmed offsets", async () => {
   const disk = new SimulatedDisk();
   const log = await open(disk, { segmentBytes: 400 });
   const stage = (size: number) => log.append([{ payload: new Uint8Array(size) }]);

@@ -22,7 +22,7 @@ import type { StoredPage } from "./stored_records.ts";
 export interface ReadLimits {
   /** Payload bytes after which the page ends; it holds one record at least. 1 MiB when absent. */
   readonly maxBytes?: number;
-  /** Records; the store's `maxRecordsPerRead` when absent. */
+  /** Maximum records; defaults to the store's `maxRecordsPerRead`. */
   readonly maxRecords?: number;
   /** Offset before which the page ends. */
   readonly until?: number;
@@ -32,7 +32,7 @@ export interface ReadLimits {
 export interface LogPage {
   /** As stored, consecutive from the offset that was asked for. */
   readonly records: LogRecord[];
-  /** Offset to go on from. */
+  /** Offset at which to continue reading. */
   readonly next: number;
 }
 
@@ -42,17 +42,17 @@ const MAX_WINDOW_BYTES = 1024 * 1024;
 
 /** Records of a log as bodies. */
 export interface BodyPage {
-  /** In order; a break in offsets lies between two, never inside one. */
+  /** In offset order. Offsets are consecutive within a body but may skip between bodies. */
   readonly bodies: readonly LogBody[];
-  /** Offset to go on from. */
+  /** Offset at which to continue reading. */
   readonly next: number;
 }
 
-/** Records of a log for another one. */
+/** A page of records for appending to another log. */
 export interface RunPage {
   /** Consecutive from the offset that was asked for. */
   readonly records: RecordRun;
-  /** Offset to go on from. */
+  /** Offset at which to continue reading. */
   readonly next: number;
 }
 
@@ -61,14 +61,14 @@ interface Budget {
   records: number;
   readonly until: number;
   readonly windowBytes: number;
-  /** The page ends where the first window does, rather than read another one for its rest. */
+  /** End the page with the first window instead of issuing another disk read. */
   readonly oneWindow: boolean;
 }
 
-/** What is done with each record of a page, whole at `position` in `window`. */
+/** Callback for each record of a page, which lies entirely in `window` at `position`. */
 type Take = (cursor: RecordCursor, window: FileWindow, position: number) => void;
 
-/** Reads from `start` on; `TrimmedError` when that is gone, an empty page at the end. */
+/** Reads from `start`. Throws `TrimmedError` below the base; returns an empty page at the tail. */
 export function readLog(state: LogState, start: number, limits: ReadLimits): Promise<LogPage> {
   return untilNotCut(state, start, async () => {
     const records: LogRecord[] = [];
@@ -93,7 +93,7 @@ export async function readSome(
   throw state.failure ?? new StorageError("busy", `${state.label} was truncated`);
 }
 
-/** Shows `observer` every record from `from` to before `until`. */
+/** Passes every record in [from, until) to `observer`. */
 export async function observeLog(
   state: LogState,
   observer: { observe(offset: number, record: LogRecord): void },
@@ -108,8 +108,8 @@ export async function observeLog(
 }
 
 /**
- * Reads what readers of a stream see: payloads, of a commit its event, of a generation start
- * nothing. Otherwise as `readLog`, but a page also ends where going on would cost another read.
+ * Like `readLog`, but returns what stream readers see: payloads, only the event of a commit, and no
+ * generation starts. The page also ends where continuing would need another disk read.
  */
 export function readBodies(
   state: LogState,
@@ -128,7 +128,7 @@ export function readBodies(
   });
 }
 
-/** Reads records as they are stored, with one look into each segment. */
+/** Reads records with all their metadata, using one disk read per segment. */
 export function readRun(state: LogState, start: number, limits: ReadLimits): Promise<RunPage> {
   return untilNotCut(state, start, async () => {
     const runs: RecordRun[] = [];
@@ -167,7 +167,7 @@ export function readStored(
   });
 }
 
-/** Reads again what a truncation or reset overtook. */
+/** Retries a read that failed because of a concurrent truncation or reset. */
 async function untilNotCut<Page>(
   state: LogState,
   start: number,
@@ -199,7 +199,7 @@ async function readOnce(
 ): Promise<number> {
   state.checkHeld(start);
   const { until = Infinity } = limits;
-  // Who asks for records that a failed log withholds would ask for ever after an empty page.
+  // A failed log hides unsynced records; throw, or the caller would retry empty pages forever.
   const isWithheld = start >= state.readable && start < until && until <= state.tail;
   if (isWithheld) state.check();
   const { settings, counters } = state.environment;
@@ -217,9 +217,9 @@ async function readOnce(
   };
   let next = start;
   while (next < budget.until && budget.bytes > 0 && budget.records > 0) {
-    // What retention removes meanwhile is a typed error of the next page, never a skip in this one.
+    // Retention passed this read: end the page, so the next one fails instead of skipping records.
     if (next < state.base) break;
-    // A segment is left at its end; a page that ends before that is full.
+    // Continue only at a segment boundary; stopping mid-segment means that the page is full.
     if (oneWindow && next > start && next !== state.segmentOf(next).base) break;
     const segment = state.segmentOf(next);
     if (next >= segment.next) await outwaitCut(state);
@@ -231,8 +231,8 @@ async function readOnce(
 }
 
 /**
- * A cut removes segments before it moves the tail, so a read may fall between those that are left.
- * `untilNotCut` repeats it once the cut has ended.
+ * Waits for a truncation to end, then throws so that `untilNotCut` retries. A truncation removes
+ * segments before it moves the tail, so a read can fall into the gap.
  */
 async function outwaitCut(state: LogState): Promise<never> {
   await state.restructuring;
@@ -271,7 +271,7 @@ async function loadIndex(state: LogState, segment: Segment, file: DiskFile): Pro
   return index ?? await rebuildIndex(state, segment, file);
 }
 
-/** Whether an index entry is the record that it claims to be. */
+/** Whether an index entry points to a valid record with the right offset. */
 async function landsOn(
   window: FileWindow,
   segment: Segment,

@@ -1,5 +1,5 @@
-// What an open log holds, for the files of this folder that work on it. Rule: `sealed` and `active`
-// together cover every offset in [base, tail) once, in order (README S1).
+// The state of an open log, shared by the files in this folder. Together, `sealed` and `active`
+// cover every offset in [base, tail) exactly once, in order (README S1).
 
 import { StorageError, TrimmedError } from "../storage_error.ts";
 import type { Generations } from "./metadata/generations.ts";
@@ -10,14 +10,14 @@ import type { ProducerTable } from "../producers/producer_table.ts";
 import type { ActiveSegment, Segment } from "./segment.ts";
 import type { LogEnvironment } from "./settings.ts";
 
-/** The segments of an open log and what is known of them. */
+/** The segments and metadata of an open log. */
 export class LogState {
   /** Segments that are not written to any more, oldest first; each holds a record or more. */
   sealed: Segment[];
   active: ActiveSegment;
-  /** Segments that readers have lost and that are still to be unlinked, oldest first. */
+  /** Segments that are no longer readable and await unlinking, oldest first. */
   condemned: Segment[] = [];
-  /** Why the log takes nothing any more; cleared only by opening it again. */
+  /** The error that failed the log; cleared only by reopening it. */
   failure: StorageError | null = null;
   /** The first read that met corruption or an I/O error. */
   readFailure: StorageError | null = null;
@@ -26,23 +26,23 @@ export class LogState {
   closed = false;
   /** Id of the next segment file; no id is used twice while the log is open. */
   nextId: number;
-  /** Counts truncations and resets, so that a read knows that it was overtaken. */
+  /** Changes with each truncation or reset, so that a concurrent read can detect it. */
   cuts = 0;
-  /** The sync that runs on the active file. */
+  /** The fsync in progress on the active file. */
   syncing: Promise<void> | null = null;
-  /** A roll or a cut at work: no sync may begin. */
+  /** The roll or truncation in progress; no sync may start during it. */
   restructuring: Promise<void> | null = null;
   /** Snapshots that are being read: no record from their positions on may be removed. */
   readonly readers: Set<{ readonly position: number }> = new Set();
   readonly commits: GroupCommit;
-  /** What the records say of idempotent producers; `null`: nobody asked to know. */
+  /** Idempotent-producer state; `null` if the log was opened without tracking it. */
   producers: ProducerTable | null = null;
   /** The newest trim and commit among the records. */
   landmarks: Landmarks = new Landmarks();
-  /** Who wrote the records and what this replica has promised; set when the log is opened. */
+  /** The generation history, ballot and commit offset; set when the log is opened. */
   generations!: Generations;
 
-  /** A log whose bytes are all on the device. */
+  /** All bytes of the given segments must already be fsynced. */
   constructor(
     readonly label: string,
     readonly directory: string,
@@ -83,13 +83,13 @@ export class LogState {
     return this.failure === null ? this.tail : Math.min(this.tail, this.commits.durable);
   }
 
-  /** Refuses when the log was closed or has failed. */
+  /** Throws if the log is closed or has failed. */
   check(): void {
     if (this.closed) throw new StorageError("closed", `${this.label}: the log is closed`);
     if (this.failure !== null) throw this.failure;
   }
 
-  /** Fails the log for good: what it would answer from now on could not be believed. */
+  /** Permanently fails the log, because its on-disk state can no longer be trusted. */
   poison(what: string, cause: unknown): StorageError {
     const reason = cause instanceof Error ? cause.message : String(cause);
     this.failure ??= new StorageError("sync_failed", `${this.label}: ${what}: ${reason}`, {
@@ -118,7 +118,7 @@ export class LogState {
     const { active, environment } = this;
     environment.counters.writeFailed(reason);
     this.noteWriteFailure(reason);
-    // Nothing has landed in a file that is busy, and it cannot be cut either.
+    // `busy` means that nothing was written, and the file could not be truncated anyway.
     if (reason instanceof StorageError && reason.code === "busy") return;
     try {
       active.file.truncate(active.bytes);
@@ -141,14 +141,14 @@ export class LogState {
     return sealed[low]!;
   }
 
-  /** Refuses an offset that is no longer held. */
+  /** Throws `TrimmedError` for an offset below the base. */
   checkHeld(offset: number): void {
     if (offset < this.base) throw new TrimmedError(this.label, offset, this.base);
   }
 
   /**
-   * Makes everything written so far durable; resolves to the bound. A failure poisons the log.
-   * `isForOne`: nobody else may come to share the flush, so it need not leave the turn.
+   * Fsyncs all writes so far and resolves to the durable offset. A failure poisons the log.
+   * `isForOne`: the flush serves a single waiter, so it may run inline.
    */
   async sync(isForOne = false): Promise<number> {
     while (this.restructuring !== null) await this.restructuring;
@@ -175,12 +175,12 @@ export class LogState {
     return next;
   }
 
-  /** Runs a roll or a cut while no sync runs and none can begin. */
+  /** Runs a roll or truncation, mutually exclusive with syncs. */
   async restructure<Result>(work: () => Promise<Result>): Promise<Result> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.restructuring = promise;
     try {
-      // Its failure is its own caller's to hear.
+      // A sync failure is reported to that sync's caller.
       await this.syncing?.catch(() => {});
       this.check();
       return await work();

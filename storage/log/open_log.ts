@@ -1,5 +1,5 @@
-// Opening a log: its directory is recovered, then what the records lead to is restored
-// (spec/storage.md §10.3). Rule: when that fails no file stays open.
+// Opens a log: recovers its directory, then restores the state derived from its records
+// (spec/storage.md §10.3). On failure, no file stays open.
 
 import { applyPlan, planOf } from "../recovery/recover.ts";
 import type { RecoveryPlan } from "../recovery/recovery_plan.ts";
@@ -12,7 +12,7 @@ import { createSegment, segmentOf } from "./segment.ts";
 import { checkLogSettings } from "./settings.ts";
 import type { LogEnvironment } from "./settings.ts";
 
-/** What `SegmentLog.open` makes a log of, and what had to be done for it. */
+/** Returns the state for `SegmentLog.open`, and the recovery plan that was applied. */
 export async function openLog(
   environment: LogEnvironment,
   directory: string,
@@ -44,7 +44,7 @@ export async function openLog(
   let mark: MarkFile | null = null;
   try {
     if (!plan.isSettled) {
-      // What a killed process left in the page cache is vouched for only after a sync.
+      // A killed process may have left unsynced data; fsync it before the mark covers it.
       await active.file.sync();
       await disk.syncDirectory(directory);
     }

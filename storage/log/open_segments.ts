@@ -1,20 +1,20 @@
-// The segment files that a store keeps open for reading, each with its index, least recently used
-// closed first. Rule: a file in use is never closed, so the bound may be passed by as many files as
-// are being read; beyond it neither a descriptor nor an index is held, however long a log is.
+// A store's LRU cache of segment files open for reading, with their indexes. A file in use is never
+// closed, so active reads may exceed the limit; otherwise descriptors and index memory stay bounded
+// however long a log is.
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import type { SparseIndex } from "../format/sparse_index.ts";
 
-/** A file that is open. */
+/** A cached segment file. */
 export interface OpenSegment {
   readonly file: DiskFile;
-  /** Of a sealed segment, once somebody needed it. */
+  /** The index of a sealed segment, loaded on first use. */
   index: SparseIndex | null;
 }
 
 interface OpenFile extends OpenSegment {
   users: number;
-  /** Closed as soon as nobody reads it. */
+  /** Close the file when its last reader finishes. */
   dropped: boolean;
 }
 
@@ -24,12 +24,12 @@ export class OpenSegments {
 
   readonly #limit: number | (() => number);
 
-  /** Keeps at most `limit` files that nobody uses. */
+  /** Caches at most `limit` idle files. */
   constructor(readonly disk: Disk, limit: number | (() => number) = 256) {
     this.#limit = limit;
   }
 
-  /** Files that may stay open now. */
+  /** The current limit on open files. */
   get limit(): number {
     return typeof this.#limit === "number" ? this.#limit : this.#limit();
   }

@@ -1,16 +1,16 @@
-// Operations on one log in the order in which they were asked for. Rule: an operation that needs no
-// waiting runs at once, in the caller's turn, unless another one is still at work.
+// Runs a log's operations in submission order. An operation starts synchronously unless another is
+// still in progress.
 
 /** Runs operations one after the other. */
 export class OperationQueue {
   #last: Promise<void> | null = null;
 
-  /** Whether an operation is at work or waits. */
+  /** Whether an operation is running or queued. */
   get busy(): boolean {
     return this.#last !== null;
   }
 
-  /** Runs `operation` after those before it; its result comes at once when nothing had to wait. */
+  /** Runs `operation` after all earlier ones; synchronously if the queue is idle. */
   run<Result>(operation: () => Result | Promise<Result>): Result | Promise<Result> {
     if (this.#last !== null) return this.#track(this.#last.then(operation));
     const result = operation();

@@ -1,11 +1,11 @@
-// Removes a log with all its files. Rule: once its mark is durable the log is gone, whatever a
-// crash leaves of the rest; the next start goes on with it.
+// Removes a log and all its files. Once the `removed` marker file is durable, the log counts as
+// deleted; after a crash, the next start finishes the removal.
 
 import type { Disk } from "../disk/disk.ts";
 
 const MARK = "removed";
 
-/** Removes the directory of a log that is closed; nothing when there is none. */
+/** Removes the directory of a closed log, if it exists. */
 export async function removeLog(disk: Disk, directory: string): Promise<void> {
   const names = disk.list(directory);
   if (names === null) return;
@@ -18,7 +18,7 @@ export async function removeLog(disk: Disk, directory: string): Promise<void> {
   await disk.syncDirectory(directory.slice(0, directory.lastIndexOf("/")));
 }
 
-/** Goes on with the removals that a crash cut short, in each of these roots. */
+/** Finishes the removals that a crash interrupted under each of `roots`. */
 export async function finishRemovals(disk: Disk, roots: readonly string[]): Promise<void> {
   for (const root of roots) {
     for (const name of disk.list(root) ?? []) {

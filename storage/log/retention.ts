@@ -1,42 +1,42 @@
-// Removing the head of a log: by offset, or by a stream's retention (spec/storage.md §12). Rules:
-// whole sealed segments, oldest first, each unlink made durable, so a crash leaves a longer log
-// without a gap; readers lose a segment before its file goes; the active segment stays until it has
-// been left for a new one, which a policy asks for long before the segment is full.
+// Removes a log's oldest records, by offset or by retention policy (spec/storage.md §12). Only
+// whole sealed segments are removed, oldest first and each durably, so a crash never leaves a gap.
+// A segment becomes unreadable before it is unlinked. The active segment is never removed, so a
+// retention policy rolls it long before it is full.
 
 import { moveRecordedBase } from "./metadata/base_marker.ts";
 import { removeSegment } from "./cut.ts";
 import type { LogState } from "./log_state.ts";
 import type { Segment } from "./segment.ts";
 
-/** How much of a log is kept; a bound that is absent does not bound. */
+/** Retention limits of a log; an absent limit means unlimited. */
 export interface RetentionPolicy {
-  /** Most bytes of a log's segments; 1 or more. */
+  /** Maximum total size of a log's segments; 1 or more. */
   readonly maxBytes?: number;
-  /** Most age of a segment's newest record, microseconds; 1 or more. */
+  /** Maximum age of a segment's newest record, in microseconds; 1 or more. */
   readonly maxAgeMicros?: number;
 }
 
 /**
- * Asked before records below `until` are removed; answers the lowest offset that is still needed.
+ * Called before records below `until` are removed; returns the lowest offset that is still needed.
  * `hasHeaders`: some of those records may have keys or headers.
  */
 export type RetentionGuard = (until: number, hasHeaders: boolean) => Promise<number>;
 
 /**
- * Segments that a log within its bounds has, about: so much of what is to be kept may go with the
- * oldest one.
+ * Approximate number of segments in a log at its retention limit. Removing the oldest one can
+ * therefore drop up to 1/PARTS of the data that the policy allows.
  */
 const PARTS = 8;
-/** No segment is left for its size alone below this: making one costs some flushes. */
+/** Minimum size for a retention-driven roll, since each roll costs several fsyncs. */
 const MIN_PART_BYTES = 64 * 1024;
 
-/** Size at which a segment is left for a new one, which is `segmentBytes` at most. */
+/** The segment size at which to roll under this policy; at most `segmentBytes`. */
 export function partBytes({ maxBytes }: RetentionPolicy, segmentBytes: number): number {
   if (maxBytes === undefined) return segmentBytes;
   return Math.min(segmentBytes, Math.max(MIN_PART_BYTES, Math.ceil(maxBytes / PARTS)));
 }
 
-/** Whether the active segment has to be left for a new one; `sinceMicros`: of its first record. */
+/** Whether the active segment must be rolled. `sinceMicros` is its first record's time. */
 export function isRollDue(
   activeBytes: number,
   sinceMicros: number,
@@ -48,10 +48,10 @@ export function isRollDue(
   return sinceMicros > 0 && nowMicros - sinceMicros > maxAgeMicros / PARTS;
 }
 
-/** What retention needs to know of a segment. */
+/** The segment fields that retention uses. */
 export type RetainedSegment = Pick<Segment, "bytes" | "newestTimestampMicros">;
 
-/** How many of `sealed`, oldest first, have to go; `activeBytes` counts and stays. */
+/** How many of the oldest `sealed` segments have expired. `activeBytes` counts toward the size. */
 export function countExpired(
   sealed: readonly RetainedSegment[],
   activeBytes: number,
@@ -65,7 +65,7 @@ export function countExpired(
     const tooMany = policy.maxBytes !== undefined && bytes > policy.maxBytes;
     const age = nowMicros - segment.newestTimestampMicros;
     const tooOld = policy.maxAgeMicros !== undefined && age > policy.maxAgeMicros;
-    // A time that is not known is no reason to delete.
+    // Never expire a segment whose time is unknown.
     if (!tooMany && !(tooOld && segment.newestTimestampMicros > 0)) break;
     bytes -= segment.bytes;
     count++;
@@ -74,8 +74,8 @@ export function countExpired(
 }
 
 /**
- * Takes the `count` oldest sealed segments from readers and puts them up for removal, but for those
- * that hold records which are not committed yet, or which a snapshot has yet to read.
+ * Hides the `count` oldest sealed segments from readers and queues them for removal, except those
+ * with records that are uncommitted or that a snapshot has yet to read.
  */
 export function condemn(state: LogState, count: number): number {
   const unread = Array.from(state.readers, ({ position }) => position);
@@ -91,7 +91,7 @@ export function countBelow(state: LogState, offset: number): number {
   return count;
 }
 
-/** Unlinks what was put up for removal; what fails stays up for the next time. */
+/** Unlinks the segments queued for removal. On failure, the rest stay queued. */
 export async function removeCondemned(state: LogState): Promise<number> {
   let bytes = 0;
   let recorded = -1;
@@ -102,7 +102,7 @@ export async function removeCondemned(state: LogState): Promise<number> {
       await moveRecordedBase(state.environment.disk, state.directory, recorded);
     }
     await removeSegment(state, segment);
-    // A cut may have taken it meanwhile.
+    // A concurrent truncation may already have removed it.
     state.condemned = state.condemned.filter((other) => other !== segment);
     bytes += segment.bytes;
   }

@@ -1,6 +1,6 @@
-// Leaving a full segment for a new one (spec/storage.md §7.3). Rules: the old one is on the device
-// before the new one exists; a seal that fails is a failed flush and poisons the log, a new segment
-// that cannot be made (disk full) only refuses the append, and the next append tries again.
+// Rolls to a new segment (spec/storage.md §7.3). The old segment is fsynced before the new one is
+// created. A failed seal is a failed flush and poisons the log. A failure to create the new segment
+// (disk full) only rejects the append; the next append retries.
 
 import { StorageError } from "../storage_error.ts";
 import { saveLandmarks } from "./metadata/landmark_state.ts";
@@ -10,7 +10,7 @@ import { createSegment, writeFileSynced } from "./segment.ts";
 import type { ActiveSegment } from "./segment.ts";
 import { SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
 
-/** Seals the active segment and goes on in a new one of `version` or newer. */
+/** Seals the active segment and starts a new one of `version` or newer. */
 export async function rollSegment(state: LogState, version: number): Promise<void> {
   const { counters } = state.environment;
   await state.restructure(async () => {
@@ -34,7 +34,7 @@ export async function rollSegment(state: LogState, version: number): Promise<voi
     old.file.close();
     const { file: _file, index: _index, ...sealed } = old;
     state.active = active;
-    // Left for its version alone it is empty; a sealed segment holds a record or more.
+    // A roll that only upgrades the version can leave an empty segment, which must not be sealed.
     const empty = old.next === old.base;
     (empty ? state.condemned : state.sealed).push(sealed);
     if (!empty) await writeIndex(state, old);
@@ -62,7 +62,7 @@ export async function newActive(
       indexSpacingBytes: settings.indexSpacingBytes,
     });
   } catch (error) {
-    // What was made of it could not be taken back: it could come between two segments some day.
+    // The partial file could not be removed and might later lie between two valid segments.
     if (error instanceof StorageError && error.code !== "sync_failed") throw error;
     throw state.poison("a new segment was left incomplete", error);
   }
@@ -72,7 +72,7 @@ async function writeIndex(state: LogState, segment: ActiveSegment): Promise<void
   try {
     await writeFileSynced(state.environment.disk, segment.indexPath, segment.index.encode());
   } catch (error) {
-    // Recovery makes it again.
+    // Recovery rebuilds the index.
     if (!(error instanceof StorageError)) throw error;
     state.environment.counters.indexWriteFailures++;
   }

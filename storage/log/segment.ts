@@ -1,6 +1,5 @@
-// One segment of an open log: where its file is, what it holds, and the making of a new one. Rule:
-// a segment file is on the device, name and header, before any record goes into it
-// (spec/storage.md §3.1, §7.3).
+// Describes and creates the segments of an open log. A segment's directory entry and header are
+// fsynced before any record is written to it (spec/storage.md §3.1, §7.3).
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { encodeSegmentHeader, SEGMENT_HEADER_BYTES } from "../format/segment_header.ts";
@@ -30,7 +29,7 @@ export interface ActiveSegment extends Segment {
   readonly index: SparseIndex;
 }
 
-/** A segment as recovery found it. */
+/** Converts a segment found by recovery to a `Segment`. */
 export function segmentOf(found: FoundSegment, directory: string): Segment {
   const { id, version, base, next, bytes, newestTimestampMicros } = found;
   const path = `${directory}/${segmentFileName(id)}`;
@@ -38,7 +37,7 @@ export function segmentOf(found: FoundSegment, directory: string): Segment {
   return { id, path, indexPath, version, base, next, bytes, newestTimestampMicros };
 }
 
-/** What a new segment is made of. */
+/** The parameters of a new segment. */
 export interface SegmentPlan {
   readonly directory: string;
   readonly id: number;
@@ -49,8 +48,8 @@ export interface SegmentPlan {
 }
 
 /**
- * Makes a segment file; on failure what was made of it is removed again, durably. `sync_failed`
- * says that even that failed.
+ * Creates a segment file. On failure, durably removes the partial file, and throws `sync_failed` if
+ * that fails too.
  */
 export async function createSegment(disk: Disk, plan: SegmentPlan): Promise<ActiveSegment> {
   const { directory, id, version, base, createdAtMicros } = plan;
@@ -113,7 +112,7 @@ export function writeAll(
   }
 }
 
-/** Writes a small file whole and makes it durable, name included. */
+/** Creates or replaces a small file and fsyncs it. The caller syncs the directory. */
 export async function writeFileSynced(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   if (disk.fileSize(path) !== null) disk.unlink(path);
   const file = disk.open(path, "create");

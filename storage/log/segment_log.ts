@@ -1,7 +1,7 @@
-// One append-only log: segments in a directory, appended to in batches, read by offset, made
-// durable in groups (spec/storage.md §6-§9). Rules: an offset names one record for ever; `commit`
-// resolves only when the mode's promise is kept; an operation that failed either changed nothing or
-// says, by poisoning the log, that its outcome is known only after the next open.
+// An append-only log: segments in a directory, with batched appends, reads by offset and group
+// commit (spec/storage.md §6-§9). An offset always identifies the same record. `commit` resolves
+// only once the fsync mode's guarantee holds. A failed operation either changed nothing or poisons
+// the log, and then its outcome is known only after reopening.
 
 import type { LogEnvironment } from "./settings.ts";
 import { LogSnapshot } from "../backup/log_snapshot.ts";
@@ -55,27 +55,27 @@ const FULL_REPLICAS = {
 export class SegmentLog {
   /** Whether a guard held the log above its size limit at the last retention pass. */
   isOverfull = false;
-  /** Where a cache keeps its index. */
+  /** The file in which a cache stores its index snapshot. */
   readonly snapshotFile: SnapshotFile;
   readonly #state: LogState;
   readonly #operations = new OperationQueue();
   #removal: Promise<void> = Promise.resolve();
   #closing: Promise<void> | null = null;
   #change: PromiseWithResolvers<void> | null = null;
-  /** A segment is left for a new one before it outgrows this. */
+  /** The log rolls to a new segment before the active one exceeds this size. */
   segmentBytes: number;
-  /** Another log leads: nothing is staged but runs of that one (`stale_generation`). */
+  /** Set on a follower: only replicated runs may be staged; others fail with `stale_generation`. */
   isFollowing = false;
-  /** Told of every append, with its times. A body that is staged meanwhile must never change. */
+  /** Called after each append, with timestamps. While set, a staged body must never be modified. */
   onAppend: ((first: number, records: RecordRun) => void) | null = null;
-  /** Time of the first record of the active segment, as far as it is known; 0: it is not. */
+  /** Approximate time of the active segment's first record; 0 if unknown. */
   #sinceMicros: number;
-  /** What `checkSpace` asks. */
+  /** The space check behind `checkSpace`. */
   #reserve: LogEnvironment["reserve"] | typeof FULL_REPLICAS;
 
   private constructor(
     state: LogState,
-    /** What opening the log had to do to it. */
+    /** The repairs made when the log was opened. */
     readonly recovery: Pick<RecoveryPlan, "removals" | "cuts">,
   ) {
     this.#state = state;
@@ -86,9 +86,9 @@ export class SegmentLog {
   }
 
   /**
-   * Recovers the log of a directory, made if it is missing, and opens it. `label` names it in
-   * errors; a new log begins at offset `base`. With `producers` it keeps account of idempotent
-   * producers. Corruption is refused with `CorruptionError`.
+   * Recovers and opens the log in `directory`, creating it at offset `base` if missing. `label`
+   * names it in errors; `producers` enables idempotent-producer tracking. Throws `CorruptionError`
+   * if the log is corrupt.
    */
   static async open(
     environment: LogEnvironment,
@@ -101,7 +101,7 @@ export class SegmentLog {
     return new SegmentLog(state, { removals: plan.removals, cuts: plan.cuts });
   }
 
-  /** What the log is called in errors. */
+  /** The log's name in errors. */
   get label(): string {
     return this.#state.label;
   }
@@ -111,7 +111,7 @@ export class SegmentLog {
     return this.#state.tail;
   }
 
-  /** The oldest offset that is held; the tail when there is none. */
+  /** The oldest retained offset; the tail if the log is empty. */
   get base(): number {
     return this.#state.base;
   }
@@ -121,7 +121,7 @@ export class SegmentLog {
     return this.#state.active.newestTimestampMicros;
   }
 
-  /** Every record below is on the device. */
+  /** All records below this offset are fsynced. */
   get durable(): number {
     return this.#state.commits.durable;
   }
@@ -131,7 +131,7 @@ export class SegmentLog {
     return this.#state.readable;
   }
 
-  /** What the records say of idempotent producers; `null` when the log was not opened to know. */
+  /** Idempotent-producer state; `null` if the log was opened without tracking it. */
   get producers(): ProducerTable | null {
     return this.#state.producers;
   }
@@ -147,7 +147,7 @@ export class SegmentLog {
     return this.#state.landmarks;
   }
 
-  /** Which leadership generations wrote the records, and what this replica has promised. */
+  /** The generation history, ballot and commit offset. */
   get generations(): Generations {
     return this.#state.generations;
   }
@@ -157,7 +157,7 @@ export class SegmentLog {
     return this.#state.bytes;
   }
 
-  /** Bytes of the records from `offset` on; those of a segment are taken to be of one size. */
+  /** Estimated size of the records from `offset` on, using each segment's average record size. */
   bytesFrom(offset: number): number {
     let sum = 0;
     for (const { base, next, bytes } of [...this.#state.sealed, this.#state.active]) {
@@ -167,12 +167,12 @@ export class SegmentLog {
     return sum;
   }
 
-  /** Segment files. */
+  /** Number of segment files. */
   get segments(): number {
     return this.#state.sealed.length + 1;
   }
 
-  /** Why the log takes nothing any more; `null` while it is well. */
+  /** The error that permanently failed the log; `null` while it is healthy. */
   get failure(): StorageError | null {
     return this.#state.failure;
   }
@@ -187,7 +187,7 @@ export class SegmentLog {
     return this.#state.environment.settings.fsync === "on_commit";
   }
 
-  /** Why the disk refused the latest append, if it did and that has not been asked yet. */
+  /** Returns and clears the disk error of the latest append, if any. */
   takeWriteFailure(): StorageError | null {
     const { writeFailure } = this.#state;
     this.#state.writeFailure = null;
@@ -195,8 +195,9 @@ export class SegmentLog {
   }
 
   /**
-   * Call before staging `bytes` of new data, which may not use the disk's reserve; staging itself
-   * does not check, so that trims and deletes can. @throws {StorageError} `full`
+   * Checks that `bytes` of new data fit outside the disk reserve. Call it before staging, which
+   * skips the check so that trims and deletes can use the reserve.
+   * @throws {StorageError} `full`
    */
   checkSpace(bytes: number, isFollower = false): void {
     this.#reserve?.check(bytes, isFollower);
@@ -212,9 +213,9 @@ export class SegmentLog {
   }
 
   /**
-   * Writes `records` at consecutive offsets, in one write, without waiting for the device. The
-   * answer comes at once unless a new segment has to be made first. With `at` only if that is the
-   * tail (`OffsetMismatchError`). Errors: `full` and `io` (nothing was written), `too_large`,
+   * Writes `records` at consecutive offsets in one write, without an fsync. Returns synchronously
+   * unless a segment must be rolled first. `at`, if given, must equal the tail
+   * (`OffsetMismatchError`). Errors: `full` and `io` (nothing was written), `too_large`,
    * `invalid_range` (no records), `closed`, `sync_failed` (poisoned).
    */
   stage(records: NewRecords, at?: number): StagedAppend | Promise<StagedAppend> {
@@ -224,10 +225,9 @@ export class SegmentLog {
   }
 
   /**
-   * Stages plain records from a body: `count` of them back to back, each a big-endian u32 length
-   * and that many bytes. The same as `stage`, without an object for each record. When the answer is
-   * a promise, `body` must not change until it resolves. `invalid_range` also when `body` is not
-   * `count` records and nothing else.
+   * Like `stage`, without an object per record: `body` holds `count` plain records, each a
+   * big-endian u32 length and its payload. If a promise is returned, `body` must not change until
+   * it resolves. Also fails with `invalid_range` unless `body` holds exactly `count` records.
    */
   stageBody(body: Uint8Array, count: number, at?: number): StagedAppend | Promise<StagedAppend> {
     this.#checkLeading();
@@ -240,19 +240,22 @@ export class SegmentLog {
     return this.#operations.run(() => this.#stage(batch, batch.first));
   }
 
-  /** The records that the log has now, kept until they are read. @throws {StorageError} */
+  /** Pins the current records against removal until they are read. @throws {StorageError} */
   snapshot(): LogSnapshot {
     return new LogSnapshot(this.#state);
   }
 
-  /** Resolves when the mode's promise is kept below `next`. `isAlone`: a quick sync may block. */
+  /**
+   * Resolves once the records below `next` are as durable as the fsync mode requires. `isAlone`
+   * allows a fast fsync to run inline.
+   */
   commit({ next }: Pick<StagedAppend, "next">, isAlone = true): Promise<void> {
     const { environment, commits, failure } = this.#state;
     if (environment.settings.fsync === "on_commit") return commits.wait(next, isAlone);
     return failure === null ? Promise.resolve() : Promise.reject(failure);
   }
 
-  /** Resolves when all that was staged or cut before has taken its place. */
+  /** Resolves when all earlier appends and truncations have been applied. */
   async settled(): Promise<void> {
     await this.#operations.run(() => {});
   }
@@ -264,7 +267,7 @@ export class SegmentLog {
     return staged;
   }
 
-  /** Makes everything written so far durable, whatever the mode; resolves to the bound. */
+  /** Fsyncs all writes so far, regardless of the fsync mode. Resolves to the durable offset. */
   async flush(): Promise<number> {
     this.#state.check();
     await this.#state.commits.wait(this.tail);
@@ -282,14 +285,14 @@ export class SegmentLog {
   }
 
   /**
-   * The same as bodies of `shape`, as readers of a stream see it: of a commit its event, of a
-   * generation start nothing. A page may end before its budget does, but moves on.
+   * Reads what stream readers see, as bodies of `shape`: only the event of a commit, and no
+   * generation starts. A page may end short of its limits but always makes progress.
    */
   readBodies(start: number, limits: ReadLimits, shape: BodyShape): Promise<BodyPage> {
     return readBodies(this.#state, start, limits, shape);
   }
 
-  /** The same as a run for another log. A page may end before its budget does, but moves on. */
+  /** Reads records for appending to another log. A page may be short but always makes progress. */
   readRun(start: number, limits: ReadLimits = {}): Promise<RunPage> {
     return readRun(this.#state, start, limits);
   }
@@ -299,7 +302,7 @@ export class SegmentLog {
     return verifyMetadata(this.#state);
   }
 
-  /** Resolves at the next append, cut or close. Ask for it before reading. */
+  /** Resolves at the next append, truncation or close. Call before reading, to miss no change. */
   nextChange(): Promise<void> {
     this.#change ??= Promise.withResolvers<void>();
     return this.#change.promise;
@@ -322,8 +325,8 @@ export class SegmentLog {
   }
 
   /**
-   * Removes what `policy` lets go at `nowMicros`, and what a trim has hidden for good; resolves to
-   * the bytes that this freed. An active segment that is due is sealed, so that it can go later.
+   * Removes the segments that `policy` expires at `nowMicros` or that a committed trim hides, and
+   * resolves to the bytes freed. Rolls the active segment if due, so that it can be removed later.
    */
   async retain(
     policy: RetentionPolicy,
@@ -356,9 +359,9 @@ export class SegmentLog {
   }
 
   /**
-   * Begins a leadership generation: accepts it, notes where it begins and appends its record, each
-   * durable before the next; resolves to where it began. One that has begun already is left as it
-   * is; `stale_generation` when a newer one was accepted.
+   * Starts a leader generation and resolves to its start offset: durably accepts it, adds it to the
+   * history and appends its start record, in that order. Idempotent. Fails with `stale_generation`
+   * if a newer one was accepted.
    */
   async beginGeneration(generation: number): Promise<number> {
     return await this.#operations.run(async () => {
@@ -371,7 +374,7 @@ export class SegmentLog {
     });
   }
 
-  /** Removes every record from `offset` on; `outside_log` below the base, `below_commit`. */
+  /** Removes every record from `offset` on. Errors: `outside_log`, `below_commit`. */
   async truncate(offset: number): Promise<void> {
     await this.#operations.run(async () => {
       this.#state.check();
@@ -380,7 +383,9 @@ export class SegmentLog {
     this.#changed();
   }
 
-  /** Removes every record; the next gets offset `base`, behind all that is committed. */
+  /**
+   * Removes every record. The next gets offset `base`, which must not be below the commit offset.
+   */
   async reset(base: number): Promise<void> {
     await this.#operations.run(async () => {
       this.#state.check();
@@ -389,7 +394,7 @@ export class SegmentLog {
     this.#changed();
   }
 
-  /** Flushes and closes; every later call is refused with `closed`. Twice does no harm. */
+  /** Flushes and closes the log; later calls fail with `closed`. Idempotent. */
   close(): Promise<void> {
     return this.#closing ??= this.#close();
   }

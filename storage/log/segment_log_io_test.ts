@@ -1,5 +1,5 @@
-// What an open log promises, on a real disk: appends, reads, rolls, cuts, retention, refusals
-// (spec/storage.md §6-§12). What survives a crash is in tests/simulation.
+// The guarantees of an open log on a real disk: appends, reads, rolls, truncation, retention and
+// errors (spec/storage.md §6-§12). Crash tests are in tests/simulation.
 
 import { assert, assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
@@ -83,7 +83,7 @@ Deno.test("offsets are consecutive, and what is appended is read back after a re
   });
 });
 
-Deno.test("a batch is in one segment; one that outgrows a segment has one alone", async () => {
+Deno.test("a batch never spans segments; an oversized one gets its own", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment({ segmentBytes: 128 }), directory, "l");
     await log.append([plain("a")]);
@@ -120,7 +120,7 @@ Deno.test("a read is bounded in bytes and records, but one record is always read
   });
 });
 
-Deno.test("kinds need their segment version: the log moves on to a newer segment", async () => {
+Deno.test("the log rolls to a newer segment version when a record needs it", async () => {
   await withFolder(async (directory) => {
     const shared = environment();
     let log = await SegmentLog.open(shared, directory, "l");
@@ -145,7 +145,7 @@ Deno.test("kinds need their segment version: the log moves on to a newer segment
   });
 });
 
-Deno.test("refusals change nothing", async () => {
+Deno.test("rejected operations change nothing", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "l");
     assertThrows(() => log.stage([]), StorageError, "no records");
@@ -180,7 +180,7 @@ Deno.test("where segments are smaller than a record, each record has one", async
   });
 });
 
-Deno.test("trimming takes whole sealed segments from the head", async () => {
+Deno.test("trimming removes the oldest whole sealed segments", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 100 });
     let log = await SegmentLog.open(shared, directory, "l");
@@ -200,7 +200,7 @@ Deno.test("trimming takes whole sealed segments from the head", async () => {
   });
 });
 
-Deno.test("retention goes by bytes or age, oldest first, and leaves the active segment", () => {
+Deno.test("size and age retention remove the oldest segments, never the active", () => {
   const sealed = [10, 20, 30].map((time) => ({ bytes: 100, newestTimestampMicros: time }));
   assertEquals(countExpired(sealed, 50, {}, 1e9), 0);
   assertEquals(countExpired(sealed, 50, { maxBytes: 350 }, 0), 0);
@@ -213,7 +213,7 @@ Deno.test("retention goes by bytes or age, oldest first, and leaves the active s
   assertEquals(countExpired(unknown, 0, { maxAgeMicros: 5 }, 99), 0);
 });
 
-Deno.test("a bound is kept whatever the size of segments, also on a log at rest", async () => {
+Deno.test("retention limits hold for any segment size, even on an idle log", async () => {
   for (const policy of [{ maxBytes: 1_000_000 }, { maxAgeMicros: 1_000_000 }]) {
     await withFolder(async (directory) => {
       let nowMicros = 1_000_000;
@@ -257,7 +257,7 @@ Deno.test("a truncation at any offset leaves exactly the records before it", asy
   }
 });
 
-Deno.test("a read that meets a truncation half done waits for it", async () => {
+Deno.test("a read during a truncation waits for it to finish", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 100 });
     const log = await SegmentLog.open(shared, directory, "l");
@@ -276,7 +276,7 @@ Deno.test("a read that meets a truncation half done waits for it", async () => {
   });
 });
 
-Deno.test("a reset begins anew at another offset", async () => {
+Deno.test("a reset restarts the log at another offset", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 100 });
     let log = await SegmentLog.open(shared, directory, "l");
@@ -292,7 +292,7 @@ Deno.test("a reset begins anew at another offset", async () => {
   });
 });
 
-Deno.test("whatever happens to an index file, reads return the same", async () => {
+Deno.test("a damaged or missing index file does not affect reads", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 300, indexSpacingBytes: 1 });
     let log = await SegmentLog.open(shared, directory, "l");
@@ -324,7 +324,7 @@ Deno.test("whatever happens to an index file, reads return the same", async () =
   });
 });
 
-Deno.test("a flipped byte in a sealed segment fails the read that meets it, by name", async () => {
+Deno.test("reading a flipped byte in a sealed segment reports its location", async () => {
   await withFolder(async (directory) => {
     const shared = environment({ segmentBytes: 300, indexSpacingBytes: 1 });
     let log = await SegmentLog.open(shared, directory, "t/n/s/0");
@@ -344,7 +344,7 @@ Deno.test("a flipped byte in a sealed segment fails the read that meets it, by n
   });
 });
 
-Deno.test("a change is heard by whoever asked before it", async () => {
+Deno.test("nextChange resolves for callers that asked before the change", async () => {
   await withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "l");
     const change = log.nextChange();
@@ -356,7 +356,7 @@ Deno.test("a change is heard by whoever asked before it", async () => {
   });
 });
 
-Deno.test("a commit of records that a cut removes is rejected, before or after the cut", () =>
+Deno.test("committing truncated records fails, before or after the truncation", () =>
   withFolder(async (directory) => {
     const log = await SegmentLog.open(environment({ fsync: "on_commit" }), directory, "log");
     const refused = (commit: Promise<void>) =>
@@ -367,7 +367,7 @@ Deno.test("a commit of records that a cut removes is rejected, before or after t
     await log.truncate(1);
     await refused(log.commit(late));
 
-    // Other records take the same offsets, and must not pass for the removed ones.
+    // New records reuse the offsets and must not be mistaken for the removed ones.
     for (const cut of [() => log.truncate(1), () => log.reset(100)]) {
       const staged = await log.stage([plain("a"), plain("b")]);
       const cutting = cut();
@@ -378,7 +378,7 @@ Deno.test("a commit of records that a cut removes is rejected, before or after t
     await log.close();
   }));
 
-Deno.test("a loop that reads up to an offset ends when a cut has removed it", () =>
+Deno.test("a read loop ends when its target offset is truncated", () =>
   withFolder(async (directory) => {
     const log = await SegmentLog.open(environment(), directory, "log");
     await log.append([plain("a"), plain("b")]);

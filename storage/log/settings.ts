@@ -1,5 +1,5 @@
-// How logs are kept, as one typed object, and what they share. Rule: a setting is checked once,
-// when the store opens, and named in the refusal (spec/storage.md §18).
+// Log settings, and the environment that a store's logs share. Settings are validated once, when
+// the store opens, and the error names the invalid one (spec/storage.md §18).
 
 import type { Disk } from "../disk/disk.ts";
 import type { DiskReserve } from "../disk_reserve.ts";
@@ -10,22 +10,22 @@ import type { OpenSegments } from "./open_segments.ts";
 import type { StorageCounters } from "./storage_counters.ts";
 import type { InlineSyncPolicy } from "./inline_sync_policy.ts";
 
-/** When written bytes are made to reach the device (spec/storage.md §8.1). */
+/** When writes are fsynced (spec/storage.md §8.1). */
 export type FsyncMode = "none" | "periodic" | "on_commit";
 
-/** How logs are kept. */
+/** Settings of a log. */
 export interface LogSettings {
   /** `on_commit`: before an append is acknowledged. */
   readonly fsync: FsyncMode;
-  /** A segment is left for a new one before it outgrows this, unless it is empty; 1 or more. */
+  /** A non-empty segment is rolled before it exceeds this size; 1 or more. */
   readonly segmentBytes: number;
   /** Bytes between two entries of a sparse index; 1 or more. */
   readonly indexSpacingBytes: number;
-  /** Most records that one read returns; 1 or more. */
+  /** Maximum records returned by one read; 1 or more. */
   readonly maxRecordsPerRead: number;
   /** Read every segment in full when a log opens. */
   readonly verifyAllOnOpen: boolean;
-  /** Cut a last record that does not verify even where it may have been synced. */
+  /** Truncate an invalid last record even if it may have been fsynced. */
   readonly repairChecksumTail: boolean;
 }
 
@@ -48,7 +48,7 @@ export function checkLogSettings(settings: LogSettings): void {
   }
 }
 
-/** What the logs of one store share. */
+/** The resources shared by the logs of one store. */
 export interface LogEnvironment {
   readonly disk: Disk;
   readonly settings: LogSettings;
@@ -57,12 +57,12 @@ export interface LogEnvironment {
   readonly encodeBuffer: EncodeBuffer;
   readonly openSegments: OpenSegments;
   readonly counters: StorageCounters;
-  /** Shared by the logs of one disk; absent: no flush holds up the turn that asks for it. */
+  /** Shared by the logs of one disk. If absent, fsyncs never run inline. */
   readonly pace?: InlineSyncPolicy;
-  /** What `checkSpace` asks; absent: the log may use the reserve. */
+  /** Used by `checkSpace`. If absent, the log may use the reserved space. */
   readonly reserve?: DiskReserve;
-  /** Plans of directories that nobody has changed since, by path; each is used once. */
+  /** Recovery plans of directories unchanged since planning, by path; each is used once. */
   readonly plans?: Map<string, DirectoryPlan>;
-  /** Told what was found wrong and put right. */
+  /** Receives warnings about damage that was found or repaired. */
   readonly warn?: (what: string) => void;
 }

@@ -1,5 +1,4 @@
-// What the logs of a store have done, as plain numbers that a metrics page reads
-// (spec/storage.md §19). Rule: they only rise.
+// Monotonic counters of a store's activity, read by the metrics endpoint (spec/storage.md §19).
 
 import { StorageError } from "../storage_error.ts";
 
@@ -9,7 +8,7 @@ export class StorageCounters {
   appendedBytes = 0;
   syncs = 0;
   syncFailures = 0;
-  /** Records that flushes covered: divided by `syncs`, what one flush pays for. */
+  /** Records covered by fsyncs. Divided by `syncs`, it gives the average group commit size. */
   syncedRecords = 0;
   segmentRolls = 0;
   segmentRollFailures = 0;
@@ -27,7 +26,7 @@ export class StorageCounters {
   /** Writes that were refused because the disk is full. */
   fullWrites = 0;
 
-  /** Counts a write that failed, as far as its reason has a counter. */
+  /** Counts a failed write if the cause was a full disk. */
   writeFailed(reason: unknown): void {
     if (reason instanceof StorageError && reason.code === "full") this.fullWrites++;
   }

@@ -49,7 +49,7 @@ export class StoredCollector {
   /** The page of the records that were added; `next` is the offset after them. */
   finish(next: number): StoredPage {
     const bytes = this.#window.subarray(this.#start, this.#end);
-    // A CRC over data and that data's own CRC is a constant, so the header's is left out.
+    // Skip the header's own CRC: a CRC over data followed by that data's CRC is a constant.
     const head = crc32(this.#window, this.#last, this.#last + RECORD_HEADER_BYTES - 8);
     const sumAt = this.#last + RECORD_HEADER_BYTES - 4;
     return { bytes, next, fingerprint: crc32(this.#window, sumAt, sumAt + 4, head) };
@@ -61,7 +61,7 @@ export class StoredBatch implements AppendBatch {
   count = 0;
   size = 0;
   version: number = PLAIN_VERSION;
-  /** Bytes of the input that were used: those of skipped records, and `size`. */
+  /** Input bytes consumed: `size` plus those of skipped records. */
   consumed = 0;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;

@@ -1,6 +1,6 @@
-// The newest batches of one producer (spec/storage.md §5.4), with consecutive sequences. Rule: a
-// batch takes 24 bytes and the room grows with what is held, because a shard may know thousands of
-// producers most of which wrote once.
+// A producer's most recent batches (spec/storage.md §5.4), which have consecutive sequences. Each
+// takes 24 bytes, and the buffer grows on demand because a shard may track thousands of producers,
+// most of which wrote only once.
 
 import type { RememberedBatch } from "../format/producer_snapshot.ts";
 
@@ -8,12 +8,12 @@ import type { RememberedBatch } from "../format/producer_snapshot.ts";
 const WORDS = 6;
 const TWO_TO_32 = 0x1_0000_0000;
 
-/** A ring of batches; when it is full the oldest makes room. */
+/** A ring buffer of batches that evicts the oldest when full. */
 export class BatchWindow {
   /** Sequence of the newest batch, u64. */
   lastSequence: bigint;
   #words = new Uint32Array(WORDS);
-  /** Place of the oldest batch. */
+  /** Ring index of the oldest batch. */
   #oldest = 0;
   #size = 0;
 
@@ -70,7 +70,7 @@ export class BatchWindow {
     return this.#words.length / WORDS;
   }
 
-  /** Where the words of a batch begin; 0 is the oldest. */
+  /** Position in `#words` of the batch at `index`, where 0 is the oldest. */
   #place(index: number): number {
     return ((this.#oldest + index) % this.#capacity) * WORDS;
   }

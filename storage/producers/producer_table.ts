@@ -1,6 +1,6 @@
-// What a shard knows of its idempotent producers (spec/storage.md §5.4, spec/semantics.md §5.1),
-// and what follows for a batch that is offered. Rule: the state is a fold of the records of the log
-// and of nothing else, so the broker that appended and the one that recovers decide alike.
+// A shard's idempotent-producer state and its deduplication of incoming batches (spec/storage.md
+// §5.4, spec/semantics.md §5.1). The state derives only from the log's records, so a broker decides
+// the same way before and after recovery.
 
 import { BatchDigest, batchDigest } from "../format/crc64.ts";
 import { MAX_PRODUCER_BATCHES, MAX_PRODUCERS } from "../format/producer_snapshot.ts";
@@ -11,29 +11,29 @@ import { BatchWindow } from "./batch_window.ts";
 
 /** A batch as its producer sends it. */
 export interface OfferedBatch {
-  /** u64. */
+  /** Unsigned 64-bit. */
   readonly producerId: bigint;
   /** Number of the batch, per producer and shard from 0; u64. */
   readonly sequence: bigint;
-  /** Of its records, 1 or more. They are read only when something has to be compared. */
+  /** The records' payloads, 1 or more. Read only to compare with an earlier batch. */
   readonly payloads: readonly Uint8Array[];
 }
 
-/** What is to be done with an offered batch (spec/semantics.md §5.1). */
+/** How to handle an incoming producer batch (spec/semantics.md §5.1). */
 export type Admission =
-  /** Append it whole. */
+  /** Append the whole batch. */
   | { readonly kind: "append" }
   /**
-   * Its first `held` records end the log: append the others, as continuations, if nothing was
-   * appended meanwhile; the answer names `first`.
+   * The log ends with the batch's first `held` records. Append the rest as continuations, provided
+   * nothing else was appended meanwhile, and acknowledge with offset `first`.
    */
   | { readonly kind: "resume"; readonly first: number; readonly held: number }
-  /** Append nothing; answer as the first time, once `first + length` is durable (and committed). */
+  /** Append nothing; repeat the original ack once `first + length` is durable and committed. */
   | { readonly kind: "duplicate"; readonly first: number; readonly length: number }
   /**
-   * The sequence was used for other payloads. Append nothing; refuse, or answer as a duplicate
-   * where the client does not know the refusal. `held` is below `length` when the log ends with a
-   * part of the batch.
+   * The sequence was used for different payloads. Reject the batch, or acknowledge it as a
+   * duplicate if the client does not support that error. `held` is below `length` if the log ends
+   * with only part of the original batch.
    */
   | {
     readonly kind: "sequence_reused";
@@ -41,11 +41,11 @@ export type Admission =
     readonly length: number;
     readonly held: number;
   }
-  /** Refuse: batches between are missing; `expected` is the next. */
+  /** Reject: earlier batches are missing, and `expected` is the next sequence. */
   | { readonly kind: "sequence_gap"; readonly expected: bigint }
-  /** Refuse: older than what is remembered. */
+  /** Reject: the sequence is older than the tracked batches. */
   | { readonly kind: "sequence_expired" }
-  /** Refuse: nothing is remembered of the producer, so it has to begin at 0 with a new id. */
+  /** Reject: the producer is not tracked, so it must restart at sequence 0 with a new id. */
   | { readonly kind: "unknown_producer" };
 
 /** The parts of a record that the table looks at. `LogRecord` and `NewRecord` have them. */
@@ -57,9 +57,9 @@ export interface ObservedRecord {
 
 /** Bounds of a table. */
 export interface ProducerLimits {
-  /** Producers remembered; 1 or more. */
+  /** Maximum producers tracked; 1 or more. */
   readonly producers: number;
-  /** Batches remembered of each; 1 to 64. */
+  /** Maximum batches tracked per producer; 1 to 64. */
   readonly batches: number;
 }
 
@@ -69,12 +69,12 @@ export const PRODUCER_LIMITS: ProducerLimits = {
   batches: MAX_PRODUCER_BATCHES,
 };
 
-/** A batch of which records are still to come. */
+/** A partially written batch. */
 interface Opened {
   readonly tag: BatchTag;
   readonly first: number;
   held: number;
-  /** `null`: restored without one. */
+  /** `null` if restored from a snapshot without digests. */
   readonly digest: BatchDigest | null;
 }
 
@@ -83,27 +83,27 @@ interface Opened {
  * offset order, when it is appended and when it is recovered; other records may be left out.
  */
 export class ProducerTable {
-  /** In order of the newest batch, oldest first. */
+  /** Least recently active first. */
   readonly #producers = new Map<bigint, BatchWindow>();
   #opened: Opened | null = null;
-  /** Every record below has been seen. */
+  /** All records below this offset have been observed. */
   #seenBelow = 0;
 
   constructor(private readonly limits: ProducerLimits = PRODUCER_LIMITS) {}
 
-  /** Producers remembered. */
+  /** Number of producers tracked. */
   get size(): number {
     return this.#producers.size;
   }
 
-  /** Whether no mark has left anything, so that there is nothing to save. */
+  /** Whether there is no producer state to save. */
   get isEmpty(): boolean {
     return this.#producers.size === 0 && this.#opened === null;
   }
 
   /**
-   * Takes in the record at `offset`. Records below what was seen before are passed over, so a
-   * restored table may be fed from any offset at or below its snapshot's.
+   * Applies the record at `offset`. Offsets already seen are ignored, so a restored table may be
+   * fed from any offset at or below its snapshot's.
    */
   observe(offset: number, record: ObservedRecord): void {
     if (offset < this.#seenBelow) return;
@@ -128,8 +128,8 @@ export class ProducerTable {
   }
 
   /**
-   * What to do with a batch when the log ends before offset `tail`. Changes nothing: it is
-   * `observe` that remembers, once the records are in the log.
+   * Decides how to handle a batch, given the log's `tail`. Changes nothing: `observe` updates the
+   * state once the records are in the log.
    *
    * @throws {StorageError} `invalid_range` when the batch has no records.
    */
@@ -153,8 +153,8 @@ export class ProducerTable {
   }
 
   /**
-   * The batch whose first records are the last of a log that ends before offset `tail`; `null`
-   * when the log ends with anything else. Only the batch returned may be continued.
+   * The partially written batch that ends at the log's `tail`, or `null`. Only this batch may be
+   * continued.
    */
   openBatch(tail: number): OpenBatch | null {
     const opened = this.#opened;
@@ -164,8 +164,8 @@ export class ProducerTable {
   }
 
   /**
-   * Forgets the batches that begin below offset `base`, where the log now begins, and the producers
-   * of whose batches none is left. The state is then what the records from `base` on lead to.
+   * Drops the batches that start below the log's new `base`, and producers left without any. The
+   * result equals replaying the records from `base` on.
    */
   forgetBelow(base: number): void {
     for (const [producerId, window] of this.#producers) {
@@ -175,7 +175,9 @@ export class ProducerTable {
     if (this.#opened !== null && this.#opened.first < base) this.#opened = null;
   }
 
-  /** The state as of `asOf`, the offset before which the log ends: every mark below was fed. */
+  /**
+   * Captures the state as of the log's tail `asOf`. All earlier records must have been observed.
+   */
   snapshot(asOf: number): ProducerSnapshot {
     const producers = Array.from(this.#producers, ([producerId, window]) => {
       return { producerId, lastSequence: window.lastSequence, batches: window.batches() };
@@ -212,10 +214,10 @@ export class ProducerTable {
     return table;
   }
 
-  /** A batch is held: all its records are in the log. */
+  /** Records a batch whose records are now all in the log. */
   #remember({ tag: { producerId, sequence }, first, held, digest }: Opened): void {
     let window = this.#producers.get(producerId);
-    // A sequence that does not follow was admitted from a state in which the producer was unknown.
+    // A non-consecutive sequence means that the producer was unknown when it was admitted.
     if (window === undefined || window.lastSequence + 1n !== sequence) {
       window = new BatchWindow(sequence, this.limits.batches);
     }
@@ -230,7 +232,7 @@ export class ProducerTable {
   }
 }
 
-/** A batch offered again of which the log holds the first records, and ends with them. */
+/** Decides on a retry of the batch that is partially written at the end of the log. */
 function admitOpen(open: OpenBatch, payloads: readonly Uint8Array[]): Admission {
   const { first, length, held, digest } = open;
   const same = length === payloads.length &&

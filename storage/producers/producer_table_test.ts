@@ -50,7 +50,7 @@ class Shard {
     for (const record of records) this.table.observe(this.log.push(record) - 1, record);
   }
 
-  /** Admits and appends; `stopAfter` records the leader stops. */
+  /** Admits and appends a batch, simulating a leader crash after `stopAfter` records. */
   publish(batch: OfferedBatch, stopAfter = Infinity): Admission {
     const admission = this.table.admit(batch, this.tail);
     const from = admission.kind === "append"
@@ -62,7 +62,7 @@ class Shard {
     return admission;
   }
 
-  /** The state that the records from the base on lead to. */
+  /** The state rebuilt by replaying the retained records. */
   rebuilt(): ProducerTable {
     const table = new ProducerTable(this.limits);
     this.log.forEach((record, offset) => {
@@ -76,7 +76,7 @@ class Shard {
   }
 }
 
-Deno.test("ID1, ID7: a batch sent again is the first one, also after a restart", () => {
+Deno.test("ID1, ID7: a retried batch is a duplicate, also after a restart", () => {
   const shard = new Shard();
   assertEquals(shard.publish(offer(1n, 0, "a", "b")), { kind: "append" });
   const duplicate: Admission = { kind: "duplicate", first: 0, length: 2 };
@@ -86,7 +86,7 @@ Deno.test("ID1, ID7: a batch sent again is the first one, also after a restart",
   assertEquals(shard.tail, 2);
 });
 
-Deno.test("ID2: a batch too far ahead is told what is next", () => {
+Deno.test("ID2: a sequence gap is rejected with the expected sequence", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a"));
   assertEquals(shard.publish(offer(1n, 2, "c")), { kind: "sequence_gap", expected: 1n });
@@ -109,7 +109,7 @@ Deno.test("ID4: 64 batches are remembered", () => {
   assertEquals(shard.tail, 71);
 });
 
-Deno.test("ID5: a sequence used for other payloads is seen", () => {
+Deno.test("ID5: reusing a sequence for other payloads is detected", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a", "b"));
   const reused: Admission = { kind: "sequence_reused", first: 0, length: 2, held: 2 };
@@ -119,7 +119,7 @@ Deno.test("ID5: a sequence used for other payloads is seen", () => {
   assertEquals(shard.tail, 2);
 });
 
-Deno.test("ID8: a producer of whose batches none is retained is unknown", () => {
+Deno.test("ID8: a producer with no retained batches is unknown", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a", "b"));
   shard.publish(offer(1n, 1, "c"));
@@ -131,7 +131,7 @@ Deno.test("ID8: a producer of whose batches none is retained is unknown", () => 
   assertEquals(shard.publish(offer(1n, 2, "d")), { kind: "unknown_producer" });
 });
 
-Deno.test("ID9: of 4097 producers the one whose newest batch is oldest is forgotten", () => {
+Deno.test("ID9: the least recently active of 4097 producers is evicted", () => {
   const shard = new Shard();
   for (let id = 1n; id <= 4096n; id++) shard.publish(offer(id, 0, "a"));
   shard.publish(offer(1n, 1, "b"));
@@ -142,7 +142,7 @@ Deno.test("ID9: of 4097 producers the one whose newest batch is oldest is forgot
   assertEquals(shard.publish(offer(3n, 1, "b")), { kind: "append" });
 });
 
-Deno.test("ID10: of a batch half in the log the missing part is appended", () => {
+Deno.test("ID10: retrying a partially written batch appends the rest", () => {
   const shard = new Shard();
   shard.append({ payload: text("before") });
   shard.publish(offer(1n, 0, "a", "b", "c"), 2);
@@ -154,7 +154,7 @@ Deno.test("ID10: of a batch half in the log the missing part is appended", () =>
   assertEquals(shard.publish(offer(1n, 0, "a", "b", "c")), duplicate);
 });
 
-Deno.test("a batch half in the log that begins otherwise is other payloads", () => {
+Deno.test("a retry that differs from a partial batch is sequence_reused", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a", "b", "c"), 2);
   const reused: Admission = { kind: "sequence_reused", first: 0, length: 3, held: 2 };
@@ -163,7 +163,7 @@ Deno.test("a batch half in the log that begins otherwise is other payloads", () 
   assertEquals(shard.publish(offer(1n, 0, "a", "b", "x")).kind, "resume");
 });
 
-Deno.test("a batch half in the log that something follows is not held", () => {
+Deno.test("a partial batch followed by another record is forgotten", () => {
   const followers: NewRecord[] = [
     { payload: text("plain") },
     { payload: text("generation"), kind: RecordKind.generationStart },
@@ -179,7 +179,7 @@ Deno.test("a batch half in the log that something follows is not held", () => {
   }
 });
 
-Deno.test("records without a mark need not be fed", () => {
+Deno.test("records outside producer batches need not be observed", () => {
   const table = new ProducerTable();
   const [first, second] = recordsOf(offer(1n, 0, "a", "b"));
   table.observe(5, first!);
@@ -189,7 +189,7 @@ Deno.test("records without a mark need not be fed", () => {
   assertEquals(table.isEmpty, true);
 });
 
-Deno.test("without a digest nothing is held against a batch", () => {
+Deno.test("without a digest, a retry's payloads are not compared", () => {
   const shard = new Shard();
   shard.publish(offer(1n, 0, "a"));
   shard.publish(offer(2n, 0, "b", "c"), 1);
@@ -209,7 +209,7 @@ Deno.test("a batch without records is refused", () => {
   assertThrows(() => new ProducerTable().admit(offer(1n, 0), 0), StorageError);
 });
 
-/** Every answer there is: random histories have to lead to all of them. */
+/** Every admission result; the random histories must produce them all. */
 const allKinds: Admission["kind"][] = [
   "append",
   "duplicate",
@@ -222,12 +222,12 @@ const allKinds: Admission["kind"][] = [
 
 interface Publish {
   readonly producer: number;
-  /** Distance from the sequence that is next. */
+  /** Distance from the expected sequence. */
   readonly ahead: number;
   readonly payloads: readonly Uint8Array[];
   /** Records after which the leader stops. */
   readonly stopAfter: number;
-  /** Sent once more at once, as by a client that had no answer. */
+  /** Retry immediately, like a client that received no response. */
   readonly again: boolean;
 }
 type Step = Publish | "plain" | "generation" | "retention" | "restart" | "snapshot";
@@ -299,7 +299,7 @@ Deno.test("the state is a function of the retained records, however it was reach
   assertEquals([...seen].sort(), allKinds);
 });
 
-/** What is to be done with a batch, read off the whole log; no producer was ever forgotten. */
+/** Reference implementation of `admit` from the whole log, assuming no evictions. */
 function admissionByLog(log: readonly NewRecord[], batch: OfferedBatch, limit: number): Admission {
   const starts = [...log.keys()].filter((at) => log[at]!.tag?.producerId === batch.producerId);
   const found = starts.map((first) => {
@@ -334,7 +334,7 @@ function admissionByLog(log: readonly NewRecord[], batch: OfferedBatch, limit: n
     : { kind: "sequence_reused", first, length, held };
 }
 
-Deno.test("every answer is the one that the whole log gives", () => {
+Deno.test("every admission matches a reference that scans the whole log", () => {
   const seen = new Set<string>();
   const steps = fc.array(
     fc.oneof({ weight: 9, arbitrary: publishes }, fc.constant("plain" as const)),

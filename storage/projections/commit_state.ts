@@ -1,6 +1,7 @@
-// The keyed state that the commits of a stream's log add up to (spec/semantics.md §5.3). Rules: it
-// is brought up to what readers see when it is asked, so an event is never ahead of its changes;
-// keys are in memory, values in the log; what retention removes takes its state along.
+// The keyed state built from a stream's commit records (spec/semantics.md §5.3). Each read first
+// catches up with the offset visible to readers, so an event is never visible before its state
+// changes. Keys are in memory and values in the log; state is lost when retention removes its
+// commit.
 
 import { decodeCommitBody } from "../format/commit_body.ts";
 import type { CommitOperation } from "../format/commit_body.ts";
@@ -9,9 +10,9 @@ import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError, TrimmedError } from "../storage_error.ts";
 
-/** What a key holds. */
+/** A key's value and version. */
 export interface StateValue {
-  /** `null`: nothing. */
+  /** `null` if the key has no value. */
   readonly value: Uint8Array | null;
   /** Offset of the commit that wrote it. */
   readonly version: number | null;
@@ -19,12 +20,12 @@ export interface StateValue {
   readonly asOf: number | null;
 }
 
-/** The state of one log, of which nothing that was asked about is ever cut off. */
+/** The commit state of one log. Records that were queried must never be truncated. */
 export class CommitState {
   readonly #log: SegmentLog;
   /** The commit that wrote each key, oldest first. */
   readonly #versions = new Map<string, number>();
-  /** Where the log began when keys were last forgotten. */
+  /** The log's base when old keys were last dropped. */
   #base = 0;
   /** Every record below has been applied. */
   #next = 0;
@@ -36,7 +37,7 @@ export class CommitState {
     this.#log = log;
   }
 
-  /** What `key` holds once the records below `until` are applied. @throws {StorageError} */
+  /** The value of `key` after applying the records below `until`. @throws {StorageError} */
   async get(key: string, until: number): Promise<StateValue> {
     for (;;) {
       try {
@@ -45,7 +46,7 @@ export class CommitState {
         }
         return await this.#lookUp(key);
       } catch (error) {
-        // Retention was quicker.
+        // Retention removed the record during the read; retry.
         if (!(error instanceof TrimmedError)) throw error;
       }
     }

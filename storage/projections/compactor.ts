@@ -1,7 +1,7 @@
-// Compaction of a derived log (spec/storage.md §14): what is still live below a cut is written
-// again above it, then everything below goes. Rules: nothing is removed before what restates it is
-// on the device, and on a majority's where there are copies; a write never waits for a pass; a pass
-// that cannot finish leaves a longer log.
+// Log compaction (spec/storage.md §14): the live records below a cut offset are appended again,
+// then everything below the cut is removed. Nothing is removed until the new records are fsynced,
+// on a majority if the log is replicated. Writes never wait for a pass, and an unfinished pass only
+// leaves a longer log.
 
 import type { SegmentLog } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
@@ -23,34 +23,36 @@ export interface Snapshots {
   ): Promise<void>;
 }
 
-/** What is compacted. */
+/** A projection whose log can be compacted. */
 export interface Compactable {
   /** Absent or `null`: its index is always replayed. */
   readonly snapshots?: Snapshots | null;
-  /** Writes again what is live below `cut`; `spend` after each step, stop when aborted. */
+  /**
+   * Re-appends the live records below `cut`. Calls `spend` after each step; it rejects on abort.
+   */
   copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void>;
   /** Whether anything live still lies below `cut`. */
   holdsBelow(cut: number): boolean;
-  /** Resolves when nobody reads a record any more that was replaced before the call. */
+  /** Resolves when no read of a record replaced before this call is still in flight. */
   readersGone(): Promise<unknown>;
 }
 
-/** What the compactions of one broker share. */
+/** The resources shared by a broker's compactions. */
 export interface CompactionEnvironment {
   readonly pace: Throttle;
-  /** Told why a pass of the log called `label` failed; it is tried again when the log has grown. */
+  /** Called when a pass over the log `label` fails. It is retried once the log has grown. */
   readonly onCompactionFailed: (label: string, error: unknown) => void;
-  /** Compact logs larger than this; by default what spec/storage.md §14.1 says. */
+  /** Compact logs larger than this; for the default, see spec/storage.md §14.1. */
   readonly compactionFloorBytes?: number;
 }
 
-/** Keeps one log from growing for ever. */
+/** Schedules and runs the compaction of one log. */
 export class Compactor {
   /** Payload bytes of all records of the log. */
   logBytes = 0;
-  /** Payload bytes of those that are live. */
+  /** Payload bytes of the live records. */
   liveBytes = 0;
-  /** Passes that removed what they set out to. */
+  /** Number of completed passes. */
   passes = 0;
 
   readonly #log: SegmentLog;
@@ -58,10 +60,10 @@ export class Compactor {
   readonly #environment: CompactionEnvironment;
   readonly #stop = new AbortController();
   #running: Promise<void> | null = null;
-  /** After a pass that failed: size at which the next one is tried. */
+  /** Log size at which a failed pass is retried. */
   #retryBytes = 0;
 
-  /** `floorBytes`: a smaller log is left alone, unless the environment says otherwise. */
+  /** Logs below `floorBytes` are not compacted; the environment may override it. */
   constructor(log: SegmentLog, floorBytes: number, environment: CompactionEnvironment) {
     this.#log = log;
     this.#floorBytes = environment.compactionFloorBytes ?? floorBytes;
@@ -81,7 +83,7 @@ export class Compactor {
     }
   }
 
-  /** The log has been read anew: of what was read some may be gone by now. */
+  /** Caps `logBytes` after a replay, since some replayed records may have been removed since. */
   begin(): void {
     this.logBytes = Math.min(this.logBytes, this.#log.bytes);
   }
@@ -91,7 +93,7 @@ export class Compactor {
     while (this.#running !== null) await this.#running;
   }
 
-  /** Ends a pass at its next step and lets no other begin. */
+  /** Stops the current pass at its next step and prevents new ones. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.idle();
@@ -128,7 +130,7 @@ export class Compactor {
   async #pass(target: Compactable, writes: OrderedWrites): Promise<boolean> {
     const { signal } = this.#stop;
     const below = Promise.withResolvers<number>();
-    // Handled below, but not when the log cannot be sealed.
+    // Avoid an unhandled rejection if `seal` throws before this promise is awaited.
     below.promise.catch(() => {});
     const cut = await writes.seal((failure) => {
       if (failure === null) below.resolve(this.logBytes);
@@ -152,7 +154,7 @@ function stopped(): StorageError {
   return new StorageError("closed", "the compaction was stopped");
 }
 
-/** What comes of `work`, which may wait for others for long. */
+/** Awaits `work`, which may wait long for other replicas, but rejects on abort. */
 async function unlessAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
   const { promise, reject } = Promise.withResolvers<void>();
   const stop = (): void => reject(stopped());

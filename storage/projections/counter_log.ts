@@ -1,6 +1,6 @@
-// One shard of a cache's counters read from its log (spec/storage.md §13.2, spec/semantics.md §7):
-// the sum of each key, built by replaying the log and kept in step with it. Rule: a sum is what is
-// kept adds up to, over restarts and compactions, and never leaves 64 bits.
+// One shard of a cache's counters, as a projection of its log (spec/storage.md §13.2,
+// spec/semantics.md §7). Each key's sum equals the total of its committed adds, across restarts and
+// compactions, and always fits in 64 bits.
 
 import { decodeCounterRecord, encodeCounterRecord } from "../format/counter_record.ts";
 import { RecordKind } from "../format/record.ts";
@@ -22,7 +22,7 @@ interface Counter {
   sum: bigint;
   /** Offset of the oldest record that the sum needs. */
   since: number;
-  /** Payload bytes of one record of it. */
+  /** Payload size of one record of this key. */
   readonly bytes: number;
 }
 
@@ -30,9 +30,9 @@ interface Counter {
 export class CounterLog implements Compactable {
   readonly #log: SegmentLog;
   readonly #counters = new Map<string, Counter>();
-  /** Sum of each key with everything that is in the log. */
+  /** Each key's newest write that is in the log but not applied yet. */
   readonly #staged = new Map<string, CounterWrite>();
-  /** How it stands to its log. */
+  /** Keeps the sums in sync with the log. */
   readonly projection: Projection;
 
   private constructor(log: SegmentLog, environment: CompactionEnvironment) {
@@ -44,8 +44,8 @@ export class CounterLog implements Compactable {
   }
 
   /**
-   * Builds the sums of an open log, to which nobody else appends. `StorageError` `corruption` when
-   * a record is no counter record.
+   * Builds the sums of an open log, which must have no other writer. Throws `StorageError`
+   * `corruption` for an invalid record.
    */
   static async open(log: SegmentLog, environment: CompactionEnvironment): Promise<CounterLog> {
     const counters = new CounterLog(log, environment);
@@ -53,17 +53,17 @@ export class CounterLog implements Compactable {
     return counters;
   }
 
-  /** The same of a log that another broker writes: it answers nothing before `projection.begin`. */
+  /** Creates the counters of a follower's log. They serve nothing until `projection.begin`. */
   static follow(log: SegmentLog, environment: CompactionEnvironment): CounterLog {
     return new CounterLog(log, environment);
   }
 
-  /** Keys that were ever added to. */
+  /** Number of keys that were ever added to. */
   get size(): number {
     return this.#counters.size;
   }
 
-  /** Compactions that removed something. */
+  /** Number of compactions that removed something. */
   get compactions(): number {
     return this.projection.compactor.passes;
   }
@@ -73,7 +73,7 @@ export class CounterLog implements Compactable {
     return this.#counters.get(key)?.sum ?? null;
   }
 
-  /** The sum after every add that was asked for before: waits until that is kept. */
+  /** The sum of a key after all earlier adds; waits for them to commit. */
   getInOrder(key: string): Promise<bigint | null> {
     return new Promise((resolve, reject) => {
       const prepare = (): null => {
@@ -87,8 +87,8 @@ export class CounterLog implements Compactable {
   }
 
   /**
-   * Adds to a key. Resolves to the sum with it when it is kept, or to `null` when that would leave
-   * 64 bits: then nothing is written. Rejects with a `StorageError`.
+   * Adds to a key and resolves to the new sum once committed. On a 64-bit overflow, writes nothing
+   * and resolves to `null`. Rejects with a `StorageError`.
    */
   add(key: string, delta: bigint): Promise<bigint | null> {
     try {
@@ -104,12 +104,12 @@ export class CounterLog implements Compactable {
     return this.projection.compactor.idle();
   }
 
-  /** Ends compaction; the log is closed by whoever opened it. */
+  /** Stops compaction. The caller closes the log. */
   close(): Promise<void> {
     return this.projection.compactor.stop();
   }
 
-  /** For compactions. */
+  /** Appends a checkpoint for each sum that needs records below `cut`. For compaction. */
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
     const below = [...this.#counters].filter(([, { since }]) => since < cut);
     for (let at = 0; at < below.length; at += CHECKPOINTS_PER_STEP) {
@@ -119,13 +119,13 @@ export class CounterLog implements Compactable {
     }
   }
 
-  /** For compactions. */
+  /** Whether any sum needs records below `cut`. For compaction. */
   holdsBelow(cut: number): boolean {
     for (const { since } of this.#counters.values()) if (since < cut) return true;
     return false;
   }
 
-  /** For compactions: sums are in memory. */
+  /** Resolves immediately: sums are in memory, so no read uses the log. For compaction. */
   readersGone(): Promise<unknown> {
     return Promise.resolve();
   }
@@ -179,7 +179,7 @@ interface CounterRequest {
   readonly key: string;
   /** `null`: a checkpoint of the sum. */
   readonly delta: bigint | null;
-  /** The sum with everything that is in the log. */
+  /** The key's sum including staged writes. */
   readonly newest: () => bigint;
   readonly apply: (write: CounterWrite, offset: number) => void;
   readonly staged: Map<string, CounterWrite>;
@@ -187,11 +187,11 @@ interface CounterRequest {
   readonly reject: (error: StorageError) => void;
 }
 
-/** One record on its way into a counter log. */
+/** One pending write to a counter log. */
 class CounterWrite implements Write {
-  /** The sum with it. */
+  /** The key's sum after this write. */
   sum = 0n;
-  /** Of its payload. */
+  /** Payload size. */
   bytes = 0;
   readonly #request: CounterRequest;
   #previous: CounterWrite | null = null;
@@ -202,7 +202,7 @@ class CounterWrite implements Write {
     this.#request = request;
   }
 
-  /** Calls `listener` when it is kept, or with why it may not be. */
+  /** Calls `listener` once the write commits, or with the error if it fails. */
   onSettled(listener: (error: StorageError | null) => void): void {
     (this.#listeners ??= []).push(listener);
   }

@@ -1,4 +1,4 @@
-// What counters on a log promise (spec/semantics.md §7, spec/storage.md §13.2, §14).
+// The guarantees of a counter log (spec/semantics.md §7, spec/storage.md §13.2, §14).
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { SimulatedDisk } from "../disk/simulated_disk.ts";
@@ -26,7 +26,7 @@ async function open(disk: SimulatedDisk): Promise<{ counters: CounterLog; store:
   return { counters: await CounterLog.open(log, environment), store };
 }
 
-Deno.test("CA29: adds answer the sum with them; a key never added to has none", async () => {
+Deno.test("CA29: an add returns the new sum; an untouched key has none", async () => {
   const { counters, store } = await open(new SimulatedDisk());
   assertEquals(await counters.add("k", 5n), 5n);
   assertEquals(await counters.add("k", -2n), 3n);
@@ -69,7 +69,7 @@ Deno.test("CA30: sums are exact over compactions and restarts", async () => {
   await store.close();
 });
 
-Deno.test("an add that would leave 64 bits is refused and writes nothing", async () => {
+Deno.test("an add that overflows 64 bits is rejected and writes nothing", async () => {
   const disk = new SimulatedDisk();
   const { counters, store } = await open(disk);
   const top = 2n ** 63n - 1n;
@@ -100,7 +100,7 @@ Deno.test("an add that the disk refuses leaves the sums as they were", async () 
   await store.close();
 });
 
-Deno.test("a get in order sees the adds before it and none behind it", async () => {
+Deno.test("an ordered get sees earlier adds and no later ones", async () => {
   const { counters, store } = await open(new SimulatedDisk());
   const work = [
     counters.getInOrder("k"),

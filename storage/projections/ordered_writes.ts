@@ -1,27 +1,31 @@
-// The write shape of everything that is derived from a log (spec/storage.md §13.6, §13.7): writes
-// of one turn go to the log together, share its flush, and are applied in the order of their
-// offsets. Rule: what the log refused, or may have lost, is never applied.
+// The write path of all log projections (spec/storage.md §13.6, §13.7). Writes submitted in the
+// same tick are appended together, share one flush, and are applied in offset order. A write that
+// the log rejected or may have lost is never applied.
 
 import type { NewRecord } from "../format/record.ts";
 import type { SegmentLog, StagedAppend } from "../log/segment_log.ts";
 import { StorageError } from "../storage_error.ts";
 
-/** Bounds of one write to the log; one record may exceed the second. */
+/** Limits of one batch; its last record may exceed the byte limit. */
 const MAX_BATCH_RECORDS = 1024;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
-/** Says when what is in a log is kept. */
+/** Decides when a log's records are committed. */
 export interface LogCommitter {
-  /** Resolves when everything below `next` is. @throws {StorageError} nobody can say */
+  /**
+   * Resolves when all records below `next` are committed.
+   * @throws {StorageError} outcome unknown
+   */
   commit(staged: Pick<StagedAppend, "next">): Promise<void>;
   /**
-   * Resolves when everything below `next` is in whatever log may be gone on from: what it restates
-   * can be removed. @throws {StorageError}
+   * Resolves when all records below `next` would survive a crash or failover, so that the records
+   * they supersede can be removed.
+   * @throws {StorageError}
    */
   secure(next: number): Promise<void>;
 }
 
-/** The committer of a log that has no copies. */
+/** The committer of an unreplicated log. */
 export function localCommitter(log: SegmentLog): LogCommitter {
   return {
     commit: (staged) => log.commit(staged),
@@ -29,17 +33,16 @@ export function localCommitter(log: SegmentLog): LogCommitter {
   };
 }
 
-/** One write on its way into the log and from there into an index. */
+/** A write that is appended to the log and then applied to an index. */
 export interface Write {
   /**
-   * Called once, in the order of `submit`, when everything before it is in the log. Answers the
-   * payload of the record that gets `offset`, or `null`: there is nothing to write after all, and
-   * neither `apply` nor `fail` follows.
+   * Called once, in `submit` order, after all earlier writes are staged. Returns the payload of the
+   * record at `offset`, or `null` to write nothing; then neither `apply` nor `fail` is called.
    */
   prepare(offset: number): Uint8Array | null;
-  /** The record is kept, and everything before it has been applied. */
+  /** Called once the record is committed and all earlier ones are applied. */
   apply(offset: number): void;
-  /** The record was refused, or it is unknown whether it is kept. Newest first. */
+  /** Called, newest write first, if the record was rejected or its outcome is unknown. */
   fail(error: StorageError): void;
 }
 
@@ -54,7 +57,7 @@ interface Waiter {
   readonly done: (failure: StorageError | null) => void;
 }
 
-/** The writes of one log; nobody else appends to it. */
+/** Batches and orders the writes of one log, which must have no other writer. */
 export class OrderedWrites {
   /** Every record below has been applied. */
   applied: number;
@@ -68,10 +71,10 @@ export class OrderedWrites {
   /** In the log and not applied, oldest first. */
   #batches: Batch[] = [];
   #waiters: Waiter[] = [];
-  /** Something else is done to the log: writes gather until it is. */
+  /** Another log operation in progress; writes queue until it ends. */
   #busy: Promise<void> | null = null;
 
-  /** `onApplied` is called after writes were applied; `log` has been applied as far as it goes. */
+  /** `log` must be applied up to its tail. `onApplied` is called after writes are applied. */
   constructor(log: SegmentLog, onApplied: () => void) {
     this.#log = log;
     this.applied = log.tail;
@@ -79,20 +82,18 @@ export class OrderedWrites {
     this.#committer = localCommitter(log);
   }
 
-  /**
-   * The log has been applied as far as it goes; from now on `committer` says when writes are kept.
-   */
+  /** Switches to `committer`. The log must be applied up to its tail. */
   begin(committer: LogCommitter): void {
     this.#committer = committer;
     if (this.#batches.length === 0) this.applied = this.#log.tail;
   }
 
-  /** Resolves when what is in the log stays whoever goes on from it. @throws {StorageError} */
+  /** Resolves when the log's records would survive a crash or failover. @throws {StorageError} */
   secure(): Promise<void> {
     return this.#committer.secure(this.#log.tail);
   }
 
-  /** Resolves when everything that was submitted before has its outcome. */
+  /** Resolves when all earlier writes have been applied or have failed. */
   settled(): Promise<void> {
     return new Promise((resolve) => {
       const prepare = (offset: number): null => {
@@ -103,7 +104,7 @@ export class OrderedWrites {
     });
   }
 
-  /** Nothing is written until the answer is called: a record that is no write comes in between. */
+  /** Pauses writes until the returned function is called, to let a control record be appended. */
   pause(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#hold(promise);
@@ -114,13 +115,13 @@ export class OrderedWrites {
     };
   }
 
-  /** Takes a write in; it reaches the log at the end of the turn. */
+  /** Queues a write; it is appended in a microtask, batched with others. */
   submit(write: Write): void {
     this.#gathered.push(write);
     if (this.#gathered.length === 1 && this.#busy === null) queueMicrotask(this.#stageGathered);
   }
 
-  /** Calls `done` in the turn in which everything below `target` is applied or never will be. */
+  /** Calls `done` as soon as all records below `target` are applied, or never will be. */
   whenApplied(target: number, done: (failure: StorageError | null) => void): void {
     if (this.applied >= target) return done(null);
     if (this.#log.failure !== null) return done(this.#log.failure);
@@ -128,8 +129,8 @@ export class OrderedWrites {
   }
 
   /**
-   * Seals the newest segment of the log and resolves to the first offset after it. `applied` is
-   * called in the turn in which everything below has been applied and nothing from there on.
+   * Seals the active segment and resolves to its end offset. `applied` is called at the point where
+   * all records below that offset, and none after, have been applied.
    */
   async seal(applied: (failure: StorageError | null) => void): Promise<number> {
     while (this.#busy !== null) await this.#busy;
@@ -173,13 +174,13 @@ export class OrderedWrites {
     }
   }
 
-  /** The log took nothing of a batch; what waits for its records waits in vain. */
+  /** Fails a batch that the log rejected, and the waiters for its offsets. */
   #refused(batch: Batch, error: unknown): void {
     failAll(batch, error);
     this.#settleWaiters(batch.first, storageError(error));
   }
 
-  /** Nothing is staged until `work`, which does not reject, is done. */
+  /** Holds back staging until `work` resolves. It must not reject. */
   #hold(work: Promise<void>): void {
     const busy: Promise<void> = Promise.all([this.#busy, work]).then(() => {
       if (this.#busy !== busy) return;
@@ -210,7 +211,7 @@ export class OrderedWrites {
     this.#onApplied();
   }
 
-  /** The log failed: whether any of these is on the device is known only after a restart. */
+  /** Fails all unapplied batches after a failed commit; their outcome is unknown. */
   #lost(error: unknown): void {
     this.#apply();
     const unsure = this.#batches;
@@ -220,7 +221,7 @@ export class OrderedWrites {
     this.#settleWaiters(this.applied, storageError(error));
   }
 
-  /** Answers who waits for no more than what is applied, and who waits for more than `lost`. */
+  /** Resolves the waiters whose target is applied, and fails those with a target above `lost`. */
   #settleWaiters(lost = Infinity, failure: StorageError | null = null): void {
     if (this.#waiters.length === 0) return;
     const waiting = this.#waiters;

@@ -1,5 +1,5 @@
-// What everything that is derived from a log has in common: it is read up to where the log is known
-// to stay, written to in order once this broker leads, and compacted (spec/storage.md §13, §14).
+// The common lifecycle of state derived from a log (spec/storage.md §13, §14): replay of the
+// committed records, ordered writes once this broker leads, and compaction.
 
 import type { SegmentLog } from "../log/segment_log.ts";
 import { Compactor } from "./compactor.ts";
@@ -9,18 +9,18 @@ import type { LogCommitter } from "./ordered_writes.ts";
 import { Replay } from "./replay.ts";
 import type { Replayed } from "./replay.ts";
 
-/** An open log and how far it has been read. */
+/** Connects an open log to the state derived from it. */
 export class Projection {
-  /** For what is derived. */
+  /** The write path, for use by the derived state. */
   readonly writes: OrderedWrites;
-  /** Likewise. */
+  /** The log's compactor, for use by the derived state. */
   readonly compactor: Compactor;
   readonly #log: SegmentLog;
   readonly #replay: Replay;
   readonly #consider: () => void;
   #isBegun = false;
 
-  /** `floorBytes`: a smaller log is not compacted. What is derived from it is empty. */
+  /** Logs below `floorBytes` are not compacted. The derived state must be empty. */
   constructor(
     log: SegmentLog,
     floorBytes: number,
@@ -35,12 +35,12 @@ export class Projection {
     this.writes = new OrderedWrites(log, this.#consider);
   }
 
-  /** Whether this is the log. */
+  /** Whether this is a projection of `log`. */
   isOn(log: SegmentLog): boolean {
     return this.#log === log;
   }
 
-  /** Reads on to `until`, below which nothing is cut any more. @throws {StorageError} */
+  /** Replays up to `until`, below which the log is never truncated. @throws {StorageError} */
   catchUp(until: number): Promise<void> {
     return this.#replay.catchUp(until);
   }
@@ -59,7 +59,7 @@ export class Projection {
     this.#consider();
   }
 
-  /** Nothing is written until the answer is called: a record that is no write comes in between. */
+  /** Pauses writes until the returned function is called, to let a control record be appended. */
   pause(): () => void {
     return this.writes.pause();
   }

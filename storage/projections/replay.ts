@@ -1,22 +1,22 @@
-// Reads a log into an index, as far as it is told (spec/storage.md §13.1): a copy that follows its
-// leader keeps the index ready, and the leader's own is read to its end. Rule: where the log has
-// begun anew, so does the index: what is live is there again behind the new begin.
+// Replays a log into an index up to a given offset (spec/storage.md §13.1), so that a follower
+// keeps its index ready for failover. If the log's base passes the replay position, the index is
+// rebuilt from the new base, after which compaction has rewritten all live records.
 
 import type { LogRecord } from "../format/record.ts";
 import type { SegmentLog } from "../log/segment_log.ts";
 import { TrimmedError } from "../storage_error.ts";
 
-/** What a log is read into. */
+/** An index that a log is replayed into. */
 export interface Replayed {
-  /** The next record. */
+  /** Applies the next record. */
   replay(record: LogRecord): void;
-  /** Forgets all of them. */
+  /** Empties the index. */
   clear(): void;
-  /** Fills the empty index up to an offset at or before `until`, and returns that; `null`: no. */
+  /** Loads a snapshot that ends at or before `until`. Returns its end offset; `null` if none. */
   restore?(until: number): Promise<number | null>;
 }
 
-/** How far an index is. */
+/** Tracks how far a log has been replayed into an index. */
 export class Replay {
   readonly #log: SegmentLog;
   readonly #index: Replayed;
@@ -31,7 +31,7 @@ export class Replay {
     this.#next = log.base;
   }
 
-  /** Reads on to `until`, which no cut of the log will go below. @throws {StorageError} */
+  /** Replays up to `until`, below which the log is never truncated. @throws {StorageError} */
   catchUp(until: number): Promise<void> {
     const reading = this.#reading.then(() => this.#read(until));
     this.#reading = reading.catch(() => {});
@@ -55,7 +55,7 @@ export class Replay {
         for (const record of records) this.#index.replay(record);
         this.#next = next;
       } catch (error) {
-        // Compaction was faster.
+        // Compaction removed the records during the read; restart from the new base.
         if (!(error instanceof TrimmedError) || this.#log.base <= this.#next) throw error;
       }
     }

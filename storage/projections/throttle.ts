@@ -1,15 +1,15 @@
-// How fast compactions may read and write: one allowance of bytes per second for all logs of a
-// store (spec/storage.md §14.2), so that background work leaves the disk to those who wait for it.
+// Limits compaction I/O to one bytes-per-second rate for all logs of a store (spec/storage.md
+// §14.2), so that background work does not starve client requests.
 
-/** An allowance that is spent as it accrues. */
+/** A byte rate limiter. */
 export class Throttle {
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
   readonly #sleep: (ms: number, signal: AbortSignal) => Promise<void>;
-  /** When everything spent so far has accrued. */
+  /** The time at which the rate will have covered all bytes spent so far. */
   #paidAtMs = 0;
 
-  /** `bytesPerSecond`: 0 = no bound. `sleep` ends early, without an error, when it is aborted. */
+  /** `bytesPerSecond`: 0 = unlimited. `sleep` must resolve early, without an error, on abort. */
   constructor(
     bytesPerSecond: number,
     nowMs: () => number,
@@ -20,12 +20,12 @@ export class Throttle {
     this.#sleep = sleep;
   }
 
-  /** Lets other work run, also where there is no bound. */
+  /** Yields to other work, even if the rate is unlimited. */
   rest(signal: AbortSignal): Promise<void> {
     return this.#sleep(0, signal);
   }
 
-  /** Spends `bytes` and waits until they have accrued. */
+  /** Charges `bytes` and waits until the rate covers them. */
   async spend(bytes: number, signal: AbortSignal): Promise<void> {
     if (this.#bytesPerSecond === 0) return;
     const now = this.#nowMs();

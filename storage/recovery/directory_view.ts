@@ -1,13 +1,13 @@
-// A log's directory as a recovery plan sees it: the segment files there are, less those the plan
-// removes, as long as the plan leaves them. Rule: looking changes nothing on the disk.
+// A read-only view of a log's directory for recovery planning: its segment files as they will be
+// after the planned removals and truncations.
 
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { readWhole } from "../disk/whole_file.ts";
 
-/** Bytes of a file that a plan cuts off. */
+/** A planned truncation of a segment file. */
 export interface PlannedCut {
   readonly segment: number;
-  /** Length that stays. */
+  /** Length after the truncation. */
   readonly length: number;
   readonly discardedBytes: number;
   readonly cause: string;
@@ -39,7 +39,7 @@ export class DirectoryView {
   readonly #lengths = new Map<number, number>();
   readonly #files = new Map<number, DiskFile>();
 
-  /** `directory` may be missing, which is an empty one. */
+  /** A missing `directory` is treated as empty. */
   constructor(readonly disk: Disk, readonly directory: string) {
     this.#ids = segmentIds(disk.list(directory) ?? []);
     for (const id of this.#ids) {
@@ -47,12 +47,12 @@ export class DirectoryView {
     }
   }
 
-  /** Segments that the plan leaves, ascending. */
+  /** Ids of the segments not planned for removal, ascending. */
   get ids(): readonly number[] {
     return this.#ids;
   }
 
-  /** Bytes that the plan leaves of a segment. */
+  /** A segment's length after any planned truncation. */
   length(segment: number): number {
     return this.#lengths.get(segment) ?? 0;
   }
@@ -78,7 +78,7 @@ export class DirectoryView {
     this.#ids = this.#ids.filter((id) => id !== segment);
   }
 
-  /** Plans to cut a segment. */
+  /** Plans to truncate a segment. */
   cut(segment: number, length: number, cause: string): void {
     const discardedBytes = this.length(segment) - length;
     this.cuts.push({ segment, length, discardedBytes, cause });

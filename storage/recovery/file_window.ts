@@ -32,10 +32,10 @@ export class FileWindow {
   /** Brings `[position, position + count)`, which lies within `length`, into the window. */
   async load(position: number, count: number): Promise<void> {
     const size = Math.max(count, Math.min(this.windowBytes, this.length - position));
-    // A new buffer each time: payloads that were handed out are views of the one before.
+    // Allocate a new buffer each time: returned payloads are views of the previous one.
     this.bytes = new Uint8Array(size);
     this.view = new DataView(this.bytes.buffer);
-    // A scan has nobody to share the thread with.
+    // Small scan reads are synchronous, since a scan need not yield to other work.
     const atOnce = this.windowBytes === SCAN_WINDOW_BYTES && size <= SMALL_BYTES;
     let filled = 0;
     while (filled < size) {

@@ -1,6 +1,5 @@
-// Opening a log's directory: plan, then carry the plan out (spec/storage.md §10.3 A, B, I, J).
-// Rule: carried out in an order in which a crash anywhere leaves a directory with the same plan's
-// end.
+// Recovers a log's directory: makes a plan, then applies it (spec/storage.md §10.3 A, B, I, J). The
+// steps are ordered so that, after a crash at any point, recovery reaches the same result.
 
 import type { Disk } from "../disk/disk.ts";
 import type { StorageCounters } from "../log/storage_counters.ts";
@@ -10,7 +9,7 @@ import { DirectoryView, indexFileName, segmentFileName } from "./directory_view.
 import { isSettled, planRecovery } from "./recovery_plan.ts";
 import type { DirectoryPlan, RecoveryPlan, RecoverySettings } from "./recovery_plan.ts";
 
-/** The plan that was made of a directory when the store was looked through, else a new one. */
+/** The directory's plan cached by `LogStore.verify`, or else a new one. */
 export async function planOf(
   { disk, settings, plans }: {
     readonly disk: Disk;
@@ -23,12 +22,12 @@ export async function planOf(
   const known = plans?.get(directory);
   if (known === undefined) return await planDirectory(disk, directory, settings, label);
   plans!.delete(directory);
-  // What is not listed need not be looked for.
+  // Prime the disk's listing cache, which saves checking for each missing file.
   disk.list(directory);
   return known;
 }
 
-/** What recovery would do to a directory, and whether that is nothing; reads only. */
+/** Plans a directory's recovery without changing anything. */
 export async function planDirectory(
   disk: Disk,
   directory: string,
@@ -45,7 +44,7 @@ export async function planDirectory(
   }
 }
 
-/** Makes a directory exactly what `plan` says; the newest segment's length is synced. */
+/** Applies `plan` to a directory, fsyncing each truncated segment. */
 export async function applyPlan(
   disk: Disk,
   directory: string,
@@ -75,8 +74,7 @@ export async function applyPlan(
     counters.recoveryTruncatedBytes += cut.discardedBytes;
   }
   if (plan.newest === null) {
-    // The log begins anew, and its first segment must not be judged by what the old mark vouches
-    // for.
+    // The log restarts empty; the old mark must not apply to its new first segment.
     if (removeIfThere(disk, `${directory}/${MARK_FILE}`)) await disk.syncDirectory(directory);
     return;
   }

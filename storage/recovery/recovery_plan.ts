@@ -1,6 +1,6 @@
-// Decides what opening a log directory has to do to it: the procedure of spec/storage.md §10.3,
-// step by step under its letters. Rule: it reads and decides; nothing is changed here, and a
-// directory that cannot be proved whole is refused with segment, position and kind.
+// Plans the recovery of a log directory, following the lettered steps of spec/storage.md §10.3.
+// Read-only. A directory that cannot be proved intact is rejected with the segment, position and
+// kind of the corruption.
 
 import { syncedThrough, unsyncedFrom } from "../format/durable_mark.ts";
 import type { DurableMark } from "../format/durable_mark.ts";
@@ -11,16 +11,16 @@ import type { DirectoryView, PlannedCut } from "./directory_view.ts";
 import { readSegmentHeader, scanSegment } from "./segment_scan.ts";
 import type { SegmentScan, TailRepair } from "./segment_scan.ts";
 
-/** How careful a recovery is. */
+/** The settings that control recovery. */
 export interface RecoverySettings {
-  /** Cut a last record that does not verify even where it may have been synced. */
+  /** Truncate an invalid last record even if it may have been fsynced. */
   readonly repairChecksumTail: boolean;
   /** Scan every segment in full. */
   readonly verifyAllOnOpen: boolean;
   readonly indexSpacingBytes: number;
 }
 
-/** A segment that is found whole. */
+/** A segment that recovery found intact. */
 export interface FoundSegment {
   readonly id: number;
   readonly version: number;
@@ -29,28 +29,28 @@ export interface FoundSegment {
   readonly next: number;
   readonly bytes: number;
   readonly newestTimestampMicros: number;
-  /** Made by a full scan; `null` where the file on the disk is good. */
+  /** Built by a full scan; `null` if the index file is valid. */
   readonly index: SparseIndex | null;
-  /** Offset of the first record with a producer mark that a full scan met. */
+  /** Offset of the first producer-batch, commit or trim record that the scan saw. */
   readonly firstMark: number | null;
 }
 
-/** What has to be done, in this order: removals, index files, cuts. */
+/** The recovery steps, applied in this order: removals, index files, truncations. */
 export interface RecoveryPlan {
   readonly removals: readonly number[];
   readonly cuts: readonly PlannedCut[];
-  /** Sealed segments whose index file has to be written anew. */
+  /** Sealed segments whose index file must be rewritten. */
   readonly indexes: readonly FoundSegment[];
   /** Oldest first. */
   readonly sealed: readonly FoundSegment[];
-  /** The segment to go on with; `null`: the log is empty and has no file. */
+  /** The segment to append to; `null` if the log has no files. */
   readonly newest: FoundSegment | null;
 }
 
-/** A plan, and whether opening the log changes nothing. */
+/** A recovery plan; `isSettled` if opening the log needs no writes. */
 export type DirectoryPlan = RecoveryPlan & { readonly isSettled: boolean };
 
-/** Whether there is nothing to do, and the mark vouches for every byte of the newest segment. */
+/** Whether no repair is needed and the mark covers every byte of the newest segment. */
 export function isSettled(plan: RecoveryPlan, mark: DurableMark | null): boolean {
   const { removals, cuts, indexes, newest } = plan;
   return removals.length + cuts.length + indexes.length === 0 && newest !== null &&
@@ -126,7 +126,7 @@ class Planner {
     });
   }
 
-  /** The base that a segment's header gives; `null` when there is no good header. */
+  /** The base offset in a segment's header; `null` if the header is invalid. */
   async #base(segment: number): Promise<number | null> {
     try {
       const { base } = await this.#header(segment);
@@ -142,7 +142,7 @@ class Planner {
     return readSegmentHeader(this.#view.file(segment), length, this.#label, segment);
   }
 
-  /** No header at all: shorter than one, or its bytes are zero. */
+  /** Whether a segment has no header: it is too short, or the header is all zeroes. */
   #blank(segment: number): boolean {
     if (this.#view.length(segment) < SEGMENT_HEADER_BYTES) return true;
     const bytes = new Uint8Array(SEGMENT_HEADER_BYTES);
@@ -150,7 +150,7 @@ class Planner {
     return bytes.every((byte) => byte === 0);
   }
 
-  /** C: files of a lost roll between two segments that meet exactly. */
+  /** Step C: removes the files of a failed roll between two contiguous segments. */
   async #removeBlankInterior(): Promise<void> {
     const view = this.#view;
     const ids = view.ids;
@@ -178,7 +178,9 @@ class Planner {
     }
   }
 
-  /** D: newest files that no record ever went into and that do not follow the one before. */
+  /**
+   * Step D: removes trailing files that hold no record and do not continue the previous segment.
+   */
   async #removeUninstalled(): Promise<void> {
     const view = this.#view;
     while (view.ids.length > 1) {
@@ -195,8 +197,8 @@ class Planner {
   }
 
   /**
-   * E: the only segment, whose header was never written: a new log, or one that was being reset
-   * (which is why it need not be segment 0).
+   * Step E: removes a sole segment whose header was never written. The log was being created or
+   * reset, so it need not be segment 0.
    */
   #removeBlankFirst(): void {
     const view = this.#view;
@@ -206,7 +208,7 @@ class Planner {
     if (syncedThrough(this.#mark, only) <= SEGMENT_HEADER_BYTES) view.remove(only);
   }
 
-  /** G: every segment is whole and begins where the one before ends. */
+  /** Step G: checks that every segment is intact and starts where the previous one ends. */
   async #chain(): Promise<Chain> {
     const ids = this.#view.ids;
     const sealed: FoundSegment[] = [];
@@ -245,7 +247,7 @@ class Planner {
         const scan = await this.#scan(id, null, last);
         if (scan.next > last.offset) return { segment: found(id, scan), rebuilt: false };
       } catch (error) {
-        // The index may be what is wrong: a full scan tells.
+        // The index itself may be wrong; a full scan decides.
         if (!(error instanceof CorruptionError)) throw error;
       }
     }
@@ -253,7 +255,7 @@ class Planner {
     return { segment: found(id, scan), rebuilt: true };
   }
 
-  /** H: the segment before the newest was retired before its last bytes were synced. */
+  /** Step H: handles a second-newest segment that was rolled before its last bytes were synced. */
   async #chainOrFinishSeal(): Promise<Chain> {
     try {
       return await this.#chain();

@@ -1,6 +1,6 @@
-// Reads a segment from its head or from a known record to its end and says where the valid bytes
-// stop and why (spec/storage.md §10.2). Rule: only what is provably an unfinished write at the end
-// is called torn, everything else that does not verify is corruption. It never writes.
+// Scans a segment, read-only, and reports where its valid bytes end and why (spec/storage.md
+// §10.2). Only a provably incomplete write at the end counts as torn; all other invalid data is
+// corruption.
 
 import type { DiskFile } from "../disk/disk.ts";
 import { RECORD_HEADER_BYTES, RecordCursor, RecordKind } from "../format/record.ts";
@@ -11,12 +11,12 @@ import { CorruptionError } from "../storage_error.ts";
 import type { FormatKind } from "../storage_error.ts";
 import { FileWindow } from "./file_window.ts";
 
-/** A trim has the bit of a commit too. */
+/** This also matches trims, whose kind includes the commit bit. */
 const MARKS = RecordKind.batchStart | RecordKind.batchContinuation | RecordKind.commit;
 
-/** What may be taken for an unfinished write. */
+/** Which invalid data may be treated as a torn write. */
 export interface TailRepair {
-  /** A last record that does not verify may be cut, though it could have been synced. */
+  /** An invalid last record may be truncated even if it could have been fsynced. */
   readonly checksumTail: boolean;
   /** Bytes from here on were never reported synced; `null`: that is not known. */
   readonly unsyncedFrom: number | null;
@@ -27,9 +27,9 @@ export interface ScanRequest {
   readonly label: string;
   readonly segment: number;
   readonly file: DiskFile;
-  /** Bytes to look at; the file's size, or less when a cut is planned. */
+  /** Bytes to scan: the file's size, or less if a truncation is planned. */
   readonly length: number;
-  /** A record to begin at; the head when absent. */
+  /** The record to start at; defaults to the first. */
   readonly from?: { readonly offset: number; readonly position: number };
   /** `null`: nothing may be repaired. */
   readonly repair: TailRepair | null;
@@ -42,7 +42,7 @@ export interface TornTail {
   readonly discardedBytes: number;
 }
 
-/** What a scan found. */
+/** The result of a segment scan. */
 export interface SegmentScan {
   readonly header: SegmentHeader;
   /** Offset after the last valid record. */
@@ -51,14 +51,14 @@ export interface SegmentScan {
   readonly validBytes: number;
   /** Time of the newest record; 0 when none was seen. */
   readonly newestTimestampMicros: number;
-  /** Made from the head only. */
+  /** The rebuilt index; `null` unless the scan started at the first record. */
   readonly index: SparseIndex | null;
   readonly torn: TornTail | null;
-  /** Offset of the first record seen that carries a producer mark, or is a commit or a trim. */
+  /** Offset of the first producer-batch, commit or trim record seen. */
   readonly firstMark: number | null;
 }
 
-/** Reads and judges the header of a segment file. */
+/** Reads and validates the header of a segment file. */
 export function readSegmentHeader(
   file: DiskFile,
   length: number,
@@ -108,7 +108,7 @@ export async function scanSegment(request: ScanRequest): Promise<SegmentScan> {
   };
 }
 
-/** What is wrong with a record. */
+/** Why a record is invalid. */
 export interface RecordFailure {
   readonly kind: FormatKind;
   /** Size of the record by its verified header; 0 when the header does not verify. */
@@ -116,9 +116,9 @@ export interface RecordFailure {
 }
 
 /**
- * Reads and verifies the record at `position`, which has to be number `expected`; `cursor` then
- * describes it and it is whole in the window. `null`: it is good. The answer comes at once when the
- * window holds the record.
+ * Reads and verifies the record at `position`, whose offset must be `expected`. Returns `null` if
+ * it is valid; it is then entirely in the window and described by `cursor`. Synchronous if the
+ * window already holds the record.
  */
 export function readRecord(
   window: FileWindow,
@@ -162,7 +162,7 @@ async function loadAndRead(
 
 const TRUNCATED: RecordFailure = { kind: "Truncated", claimed: 0 };
 
-/** Whether what failed is an unfinished write. */
+/** Decides whether an invalid record is a torn write; `null` means corruption. */
 async function judge(
   { repair, length }: ScanRequest,
   window: FileWindow,

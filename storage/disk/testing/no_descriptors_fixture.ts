@@ -1,5 +1,5 @@
-// A program for tests: it uses up the descriptors of its process, works on files in the directory
-// that it is given while they are synced, and writes what came of it as JSON.
+// A test program that exhausts its file descriptors, uses files in the given directory during an
+// fsync, and prints the results as JSON.
 
 import type { StorageError } from "../../storage_error.ts";
 import type { DiskFile } from "../disk.ts";
@@ -22,7 +22,7 @@ function useUp(): void {
   try {
     for (;;) held.push(Deno.openSync(`${root}/file`));
   } catch {
-    // That was the last one.
+    // No descriptors are left.
   }
 }
 

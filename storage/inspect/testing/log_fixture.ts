@@ -1,5 +1,4 @@
-// A small log on a simulated disk, for the tests of this folder. Rule: the same at every run, four
-// segments of which the last is the newest.
+// A small deterministic log of four segments on a simulated disk, for the tests in this folder.
 
 import type { Disk } from "../../disk/disk.ts";
 import type { SimulatedDisk } from "../../disk/simulated_disk.ts";
@@ -56,7 +55,7 @@ export function flipBit(disk: SimulatedDisk, path: string, position: number): vo
   disk.setBytes(path, bytes);
 }
 
-/** Puts bytes behind a file's end, or cuts as many off when `count` is negative. */
+/** Appends `count` bytes to a file, or truncates it if `count` is negative. */
 export function lengthen(disk: SimulatedDisk, path: string, count: number): void {
   const bytes = disk.bytes(path);
   const changed = new Uint8Array(bytes.length + count).fill(7);

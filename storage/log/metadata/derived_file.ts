@@ -1,18 +1,18 @@
-// Small files that spare reading the sealed segments of a log. Rules: the records decide, so one
-// that cannot be written is done without; one that has to go is gone for good before anything else.
+// Small derived files that save scanning a log's sealed segments. The records are authoritative, so
+// a failure to write one is tolerated. A stale one is durably removed before anything else changes.
 
 import { readWhole } from "../../disk/whole_file.ts";
 import { StorageError } from "../../storage_error.ts";
 import type { LogState } from "../log_state.ts";
 import { writeFileSynced } from "../segment.ts";
 
-/** The bytes of the file `name`; `null`: there is none. What a crash left of a newer one goes. */
+/** Reads the file `name`; `null` if absent. Removes any temporary file left by a crash. */
 export async function readDerived(state: LogState, name: string): Promise<Uint8Array | null> {
   await removeDerived(state, `${name}.tmp`);
   return await readWhole(state.environment.disk, `${state.directory}/${name}`);
 }
 
-/** Replaces it in one step; `false`: that failed, and the one before it is still true. */
+/** Replaces the file atomically. Returns `false` on failure; the old file remains valid. */
 export async function saveDerived(
   { environment: { disk }, directory }: LogState,
   name: string,
@@ -30,7 +30,7 @@ export async function saveDerived(
   }
 }
 
-/** Removes it, durably. */
+/** Durably removes the file `name`, if it exists. */
 export async function removeDerived(
   { environment: { disk }, directory }: LogState,
   name: string,

@@ -1,8 +1,8 @@
-// What a replicated log knows beside its records, in small files: which leadership generation wrote
-// which of them (`epochs`), and what this replica has promised (`ballot`, `replica`;
-// spec/storage.md §5.2, §5.3, §5.6, §11). Rules: a promise is on the device before what relies on
-// it; the commit offset never falls and never leads the durable records; no generation is known to
-// begin at or behind the tail once a log was opened.
+// A replicated log's metadata files: which leader generation wrote which records (`epochs`), and
+// this replica's ballot and commit offset (`ballot`, `replica`; spec/storage.md §5.2, §5.3, §5.6,
+// §11). A ballot is fsynced before anything relies on it. The commit offset never decreases and is
+// never saved ahead of the durable records. Opening a log drops generations that start at or after
+// the tail.
 
 import type { Disk } from "../../disk/disk.ts";
 import { readWhole } from "../../disk/whole_file.ts";
@@ -23,26 +23,26 @@ import type { GroupCommit } from "../group_commit.ts";
 import { writeFileSynced } from "../segment.ts";
 import type { LogEnvironment } from "../settings.ts";
 
-/** Name of the generation history. */
+/** Name of the generation history file. */
 export const EPOCHS_FILE = "epochs";
-/** Name of the file of promises. */
+/** Name of the file with the accepted generation and the commit offset. */
 export const REPLICA_FILE = "replica";
 
-/** Name of the file that says who is obeyed. */
+/** Name of the file with the accepted leader. */
 export const BALLOT_FILE = "ballot";
 
-/** Time between two writes of a commit offset. */
+/** Minimum interval between writes of the commit offset. */
 const SAVE_MICROS = 1_000_000;
 
-/** What a replica has promised: the ballot is at the generation that was accepted. */
+/** A replica's ballot for its highest accepted generation, and its commit offset. */
 export interface Promises extends Ballot {
   /** One past the last record known to be committed. */
   readonly commit: number;
 }
 
 /**
- * What the replica of a directory has promised, for a log whose records end at `tail`. Refused with
- * `corruption` when a file cannot be believed, or when records below its commit are missing.
+ * Reads the ballot and commit offset of a log whose records end at `tail`. Throws `corruption` if a
+ * file is invalid or committed records are missing.
  */
 export async function readPromises(
   disk: Disk,
@@ -70,12 +70,12 @@ export async function readPromises(
     const held = `the log ends at ${tail}, offset ${commit} was committed`;
     throw new StorageError("corruption", `${label}: records are missing: ${held}`);
   }
-  // The ballot is written first: one that is behind names nobody at the newer generation.
+  // The ballot is written first, so an older one means that the newer generation has no leader.
   if (ballot.generation >= replica.generation) return { ...ballot, commit };
   return { ...ballot, generation: replica.generation, leader: null, commit };
 }
 
-/** The log that generations and promises are about. */
+/** The parts of an open log that `Generations` uses. */
 export interface PromisedLog {
   readonly label: string;
   readonly directory: string;
@@ -85,24 +85,24 @@ export interface PromisedLog {
   readonly base: number;
   /** Offset of the next record. */
   readonly tail: number;
-  /** Refuses when the log was closed or has failed. */
+  /** Throws if the log is closed or has failed. */
   check(): void;
-  /** Fails the log for good. */
+  /** Permanently fails the log. */
   poison(what: string, cause: unknown): StorageError;
 }
 
-/** The generations and promises of an open log. */
+/** The generation history, ballot and commit offset of an open log. */
 export class Generations {
   /** Oldest first. */
   #history: readonly Epoch[];
-  /** Whether the file of the history names a generation that never came about. */
+  /** Whether the history file lists a generation that failed to start. */
   #isStale = false;
   #isLost = false;
   #promises: Promises;
-  /** What the files say. */
+  /** The state as last written to disk. */
   #saved: Promises;
   #savedMicros = -Infinity;
-  /** Writes of the files, one after the other. */
+  /** Serializes the file writes. */
   #writing: Promise<void> = Promise.resolve();
 
   private constructor(readonly state: PromisedLog, history: readonly Epoch[], promises: Promises) {
@@ -111,8 +111,8 @@ export class Generations {
   }
 
   /**
-   * What the files of a log say. A history that does not verify is none; of one that does, what
-   * begins at or behind the tail never came about and is dropped durably.
+   * Loads the generation history, treating an invalid file as empty. Generations that start at or
+   * after the tail never wrote a record and are durably dropped.
    */
   static async open(state: PromisedLog, promises: Promises): Promise<Generations> {
     const { environment: { disk, warn }, directory, label } = state;
@@ -126,10 +126,10 @@ export class Generations {
     const isLost = isDamaged && state.tail > state.base;
     if (isDamaged) {
       warn?.(`${label}: the file of its generations does not verify; its history is not known`);
-      // It stays until a leader has written: without it the next start would find nothing amiss.
+      // Leave the damaged file until a leader writes, so that a restart still detects the loss.
       if (!isLost) await remove(disk, directory, `${directory}/${EPOCHS_FILE}`);
     }
-    // What retention took while it waited for the commit was committed, whatever a crash took back.
+    // With `holds`, retention removed only committed records, even if the saved commit lags.
     const commit = promises.holds ? Math.max(promises.commit, state.base) : promises.commit;
     const known = { ...promises, commit };
     const generations = new Generations(state, pruneEpochs(found, state.base), known);
@@ -143,24 +143,24 @@ export class Generations {
     return this.#history.at(-1);
   }
 
-  /** Generations that wrote what is held, oldest first. */
+  /** The generations that wrote the retained records, oldest first. */
   get history(): readonly Epoch[] {
     const { base, tail } = this.state;
     const history = pruneEpochs(this.#history, base);
     const newest = history.at(-1);
-    // One that has begun without a record yet is known to nobody.
+    // Hide a generation that has started but has no record yet.
     return newest === undefined || newest.start < tail ? history : cutEpochs(history, tail);
   }
 
   /**
-   * Whether nobody knows who wrote the newest records, because the file was damaged: how far this
-   * log is cannot be compared with another until a leader has written to it.
+   * Whether the history file was damaged, so that the generation of the newest records is unknown.
+   * The log cannot be compared with another replica's until a leader writes to it.
    */
   get isLost(): boolean {
     return this.#isLost;
   }
 
-  /** Whether `settle` has to come before the next append. */
+  /** Whether `settle` must be called before the next append. */
   get isStale(): boolean {
     return this.#isStale;
   }
@@ -170,7 +170,7 @@ export class Generations {
     return this.#promises.generation;
   }
 
-  /** Node id of the leader that is obeyed at that generation; `null`: of nobody yet. */
+  /** Node id of the accepted leader of that generation; `null` if there is none yet. */
   get leader(): string | null {
     return this.#promises.leader;
   }
@@ -180,26 +180,26 @@ export class Generations {
     return this.#promises.commit;
   }
 
-  /** Nothing from here on may be removed by retention or compaction. */
+  /** Retention and compaction must not remove records at or above this offset. */
   get floor(): number {
     return this.#promises.holds ? this.#promises.commit : Infinity;
   }
 
-  /** The generation that wrote the record at `offset`; `null` when the history does not say. */
+  /** The generation that wrote the record at `offset`; `null` if unknown. */
   of(offset: number): number | null {
     if (offset < this.state.base || offset >= this.state.tail) return null;
     return this.history.findLast(({ start }) => start <= offset)?.generation ?? null;
   }
 
-  /** Whether a leader of this generation is still to be obeyed. */
+  /** Whether this generation and leader are compatible with the current ballot. */
   accepts(generation: number, leader: string | null = null): boolean {
     if (generation !== this.accepted) return generation > this.accepted;
     return leader === null || this.leader === null || this.leader === leader;
   }
 
   /**
-   * Promises to take nothing of a generation below, nor of this one from anybody but `leader`;
-   * durable on return, and never taken back. `stale_generation` where that was promised before.
+   * Durably and irrevocably promises to reject older generations, and other leaders of this one.
+   * Throws `stale_generation` if that conflicts with an earlier promise.
    */
   async accept(generation: number, leader: string | null = null): Promise<void> {
     this.state.check();
@@ -209,7 +209,7 @@ export class Generations {
       throw new StorageError("stale_generation", `${this.state.label}: ${accepted}`);
     }
     const saved = this.#saved;
-    // Every batch of a leader asks for this again.
+    // Fast path: this is called for every batch from the leader.
     const isKept = generation === saved.generation && generation === this.accepted &&
       (leader === null || leader === saved.leader);
     if (isKept) return;
@@ -218,7 +218,7 @@ export class Generations {
     await this.#serially(() => this.#save());
   }
 
-  /** Keeps retention and compaction from what is not committed, or does not; durable on return. */
+  /** Durably sets whether retention and compaction must retain uncommitted records. */
   async hold(holds: boolean): Promise<void> {
     this.state.check();
     if (this.#promises.holds === holds && this.#saved.holds === holds) return;
@@ -227,8 +227,8 @@ export class Generations {
   }
 
   /**
-   * Raises the commit offset, to the tail at most; what is below is ignored. It is written once in
-   * a while and when the log is closed: what a crash takes back only weakens a guard.
+   * Raises the commit offset, up to the tail; lower values are ignored. It is saved only
+   * periodically and on close, since losing an update in a crash merely weakens a safety check.
    */
   async advance(commit: number): Promise<void> {
     const { tail, environment: { nowMicros } } = this.state;
@@ -243,8 +243,8 @@ export class Generations {
   }
 
   /**
-   * Notes who wrote the records from offset `from` on: what was known of those is forgotten, and of
-   * `epochs`, oldest first, what is not newer than the rest is ignored. Durable on return.
+   * Durably replaces the history from offset `from` on with `epochs`, oldest first. Entries that
+   * are not newer than the remaining history are ignored.
    */
   async label(from: number, epochs: readonly Epoch[]): Promise<void> {
     this.state.check();
@@ -256,18 +256,18 @@ export class Generations {
     });
   }
 
-  /** Forgets generations that begin at the tail: opening the log would not find them either. */
+  /** Drops, in memory, the generations that start at the tail, as reopening the log would. */
   forget(): void {
     this.#history = cutEpochs(this.#history, this.state.tail);
     this.#isStale = true;
   }
 
-  /** Writes down what was forgotten, before a record could be taken for that generation's. */
+  /** Persists `forget`, so that new records are not attributed to a dropped generation. */
   async settle(): Promise<void> {
     await this.#serially(() => this.#saveHistory(this.#history));
   }
 
-  /** Forgets the generations that begin at `offset` or behind it, durably. */
+  /** Durably drops the generations that start at or after `offset`. */
   async cut(offset: number): Promise<void> {
     await this.#serially(async () => {
       const history = cutEpochs(this.#history, offset);
@@ -275,12 +275,12 @@ export class Generations {
     });
   }
 
-  /** Writes what was promised and is not on the device yet. */
+  /** Saves any unsaved ballot or commit offset. */
   async close(): Promise<void> {
     await this.#serially(() => this.#save());
   }
 
-  /** Refuses a removal of every record from `offset` on that would take a committed one. */
+  /** Throws `below_commit` if truncating at `offset` would remove a committed record. */
   checkCut(offset: number): void {
     if (offset >= this.commit) return;
     const committed = `everything below ${this.commit} is committed`;
@@ -290,13 +290,13 @@ export class Generations {
 
   async #saveHistory(history: readonly Epoch[]): Promise<void> {
     if (history.length > 0) await this.#write(EPOCHS_FILE, encodeEpochs(history));
-    // A damaged file stays until there is a history: without one nobody would know that it is lost.
+    // Leave a damaged file until there is a new history: it is the only evidence of the loss.
     else if (!this.#isLost) await this.#removeHistory();
     this.#history = history;
     this.#isStale = false;
   }
 
-  /** A commit offset on the device vouches for records that are there too. */
+  /** Saves the ballot and the commit offset, which is capped at the durable records. */
   async #save(): Promise<void> {
     const { commit: raised, ...ballot } = this.#promises;
     const { generation, leader, holds } = ballot;
@@ -333,7 +333,7 @@ export class Generations {
     try {
       await disk.syncDirectory(directory);
     } catch (error) {
-      // Which file a restart finds is not known any more.
+      // It is now unknown whether a restart would find the old or the new file.
       throw this.state.poison("replication state could not be made durable", error);
     }
   }

@@ -1,6 +1,6 @@
-// The landmarks of an open log: found when it opens, saved when a segment is left (spec/storage.md
-// §5.7). Rules: a log whose segments are too old to hold any is not looked at; a file that speaks
-// of records which the log has not got is removed before any can take their offsets.
+// Restores a log's landmarks (newest trim and commit) on open and saves them on each roll
+// (spec/storage.md §5.7). Segments of versions too old to hold any are not scanned. A file that
+// covers records missing from the log is removed before their offsets are reused.
 
 import { decodeLandmarks, encodeLandmarks } from "../../format/landmarks.ts";
 import { type LogRecord, RecordKind, versionFor } from "../../format/record.ts";
@@ -14,7 +14,7 @@ import type { LogState } from "../log_state.ts";
 export const LANDMARKS_FILE = "landmarks";
 const MAX_STEP_RECORDS = 64;
 
-/** Makes `state.landmarks` what the records lead to. `firstMark`: as for `openProducers`. */
+/** Rebuilds `state.landmarks` from the log. For `firstMark`, see `openProducers`. */
 export async function openLandmarks(state: LogState, firstMark: number | null): Promise<void> {
   state.landmarks = new Landmarks();
   await findTrimAndCommit(state, firstMark);
@@ -62,7 +62,7 @@ async function findTrimAndCommit(state: LogState, firstMark: number | null): Pro
   if (firstMark !== null) await observeLog(state, landmarks, firstMark, active.next);
 }
 
-/** Saves what is known when nothing of the active segment is among it. */
+/** Saves the landmarks as of the active segment's base. Call before observing its records. */
 export async function saveLandmarks(state: LogState): Promise<void> {
   const { landmarks: { trim, commit }, active: { base: asOf } } = state;
   if ((firstPossible(state) ?? asOf) >= asOf) return;
@@ -70,12 +70,12 @@ export async function saveLandmarks(state: LogState): Promise<void> {
   await saveDerived(state, LANDMARKS_FILE, bytes);
 }
 
-/** Removes the file, durably, when it covers records from offset `cut` on, which are to go. */
+/** Durably removes the file if it covers records from `cut` on, which will be truncated. */
 export async function removeLandmarksAfter(state: LogState, cut: number): Promise<void> {
   await readUpTo(state, cut);
 }
 
-/** What the file says, if that is of records below `end` alone; else it is removed. */
+/** Reads the file if it covers only records below `end`; otherwise removes it. */
 async function readUpTo(state: LogState, end: number) {
   const bytes = await readDerived(state, LANDMARKS_FILE);
   const saved = bytes === null ? null : decodeLandmarks(bytes);
@@ -84,7 +84,7 @@ async function readUpTo(state: LogState, end: number) {
   return null;
 }
 
-/** Where the first segment begins that may hold a commit or a trim; `null`: none may. */
+/** Base of the first segment whose version allows commits or trims; `null` if none does. */
 function firstPossible({ sealed, active }: LogState): number | null {
   const oldest = versionFor(RecordKind.commit);
   return [...sealed, active].find(({ version }) => version >= oldest)?.base ?? null;

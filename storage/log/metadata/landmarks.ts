@@ -1,5 +1,5 @@
-// The newest trim and the newest commit of a log (spec/storage.md §5.7). Pure. Rule: they are what
-// the records say, kept or not; whoever acts on one asks first whether it is there to stay.
+// Tracks a log's newest trim and commit records (spec/storage.md §5.7). Pure. They may not be
+// committed yet, so a caller must check that before acting on one.
 
 import { RecordKind } from "../../format/record.ts";
 import type { NewRecord } from "../../format/record.ts";
@@ -8,7 +8,7 @@ import type { TrimBody } from "../../format/trim_body.ts";
 
 /** A trim record. */
 export interface Trim extends TrimBody {
-  /** Where it lies itself: at `before` or behind it. */
+  /** The trim record's own offset, at or after `before`. */
   readonly offset: number;
 }
 
@@ -17,18 +17,18 @@ export function isControl(kind: RecordKind | undefined): boolean {
   return kind === RecordKind.trim || kind === RecordKind.generationStart;
 }
 
-/** What has to be known of a log without reading it. */
+/** The positions of a log's newest special records, available without reading the log. */
 export class Landmarks {
-  /** The newest trim; `null`: none is held. */
+  /** The newest trim; `null` if the log has none. */
   trim: Trim | null = null;
-  /** Offset of the newest commit; -1: none is held. */
+  /** Offset of the newest commit; -1 if the log has none. */
   commit = -1;
-  /** A follower hears that a trim is committed with the next records, which may end in another. */
+  /** The previous trim: a follower may learn of its commit in a batch that holds a newer one. */
   #earlier: Trim | null = null;
   /** The newest run of control records, from its first offset to after its last. */
   controlRun: { from: number; to: number } = { from: 0, to: 0 };
 
-  /** Takes in the record at `offset`; records come in their order. */
+  /** Observes the record at `offset`. Call in offset order. */
   observe(offset: number, { kind, payload }: Pick<NewRecord, "kind" | "payload">): void {
     if (isControl(kind)) {
       const { from, to } = this.controlRun;
@@ -41,13 +41,13 @@ export class Landmarks {
     this.trim = { ...body, offset };
   }
 
-  /** Below where nothing is read any more, if the records below `settled` are there to stay. */
+  /** The offset below which records are trimmed, counting only trims located below `settled`. */
   hiddenBelow(settled: number): number {
     const trim = [this.trim, this.#earlier].find((each) => each !== null && each.offset < settled);
     return trim?.before ?? 0;
   }
 
-  /** The log begins at `base` now. */
+  /** Drops the landmarks below the log's new `base`. */
   forgetBelow(base: number): void {
     if (this.commit < base) this.commit = -1;
     if (this.trim !== null && this.trim.offset < base) this.trim = this.#earlier = null;

@@ -1,6 +1,6 @@
-// `durable.mark` of one log: how far its newest segment is known to be on the device
-// (spec/storage.md §5.1). Rule: it is written after a flush and may lag, it never leads; so failing
-// to write it costs nothing, unless it has to move backwards.
+// A log's `durable.mark` file: how much of its newest segment is known to be fsynced
+// (spec/storage.md §5.1). It is written after a flush and may lag but never lead, so a failed write
+// is harmless unless the mark has to move backwards.
 
 import type { Disk, DiskFile } from "../../disk/disk.ts";
 import { readWhole } from "../../disk/whole_file.ts";
@@ -33,8 +33,7 @@ export class MarkFile {
   }
 
   /**
-   * Opens or makes the file and puts `mark` into it, durable with its name; `isThere`: it holds
-   * that already.
+   * Opens or creates the file and durably writes `mark`, unless it already holds it (`isThere`).
    */
   static async open(
     disk: Disk,
@@ -60,7 +59,7 @@ export class MarkFile {
     }
   }
 
-  /** Moves the mark anywhere, durably: a mark that is ahead of the log would vouch for nothing. */
+  /** Durably sets the mark, even backwards: it must never be ahead of the log. */
   async moveBack(mark: DurableMark): Promise<void> {
     this.#write(mark);
     await this.#file.sync();

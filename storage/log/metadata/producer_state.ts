@@ -1,7 +1,6 @@
-// The idempotent producers of an open log: restored when it opens, saved when a segment is left
-// (spec/storage.md §5.4). Rules: the records decide, the file only spares reading them; a file that
-// speaks of records which the log has not got is removed, durably, before any can take their
-// offsets.
+// Restores a log's idempotent-producer state on open and saves it on each roll (spec/storage.md
+// §5.4). The records are authoritative; the file only saves a scan. A file that covers records
+// missing from the log is durably removed before their offsets are reused.
 
 import {
   decodeProducerSnapshot,
@@ -18,9 +17,9 @@ import type { LogState } from "../log_state.ts";
 export const PRODUCERS_FILE = "producers";
 
 /**
- * Makes `state.producers` what the records lead to. `firstMark`: offset of the first record of the
- * active segment that carries a producer mark, or is a commit or a trim; `null`: there is none.
- * What had to be read of sealed segments is saved, so that it is read once.
+ * Rebuilds `state.producers` from the log. `firstMark` is the offset of the active segment's first
+ * producer-batch, commit or trim record, or `null`. If sealed segments had to be scanned, the
+ * result is saved so that they are scanned only once.
  */
 export async function openProducers(state: LogState, firstMark: number | null): Promise<void> {
   const snapshot = await readSnapshot(state);
@@ -38,12 +37,12 @@ export async function openProducers(state: LogState, firstMark: number | null): 
   state.producers = table;
 }
 
-/** Saves what is known when a segment has just been left: everything below its end is sealed. */
+/** Saves the producer state just after a roll, when all records are in sealed segments. */
 export async function saveProducers(state: LogState): Promise<void> {
   if (state.producers !== null) await save(state, state.producers, state.active.base);
 }
 
-/** Removes the file, durably, when it covers records from offset `cut` on, which are to go. */
+/** Durably removes the file if it covers records from `cut` on, which will be truncated. */
 export async function removeProducersAfter(state: LogState, cut: number): Promise<void> {
   if (state.producers === null) return;
   const bytes = await readDerived(state, PRODUCERS_FILE);
@@ -53,8 +52,8 @@ export async function removeProducersAfter(state: LogState, cut: number): Promis
 }
 
 /**
- * The snapshot on the disk, if it is one of this log; what is not is removed. Its offset is outside
- * its checksum, but it is one at which a segment was begun.
+ * Reads the snapshot if it matches this log; otherwise removes it. Its offset is not checksummed,
+ * so it is validated by requiring that a segment starts there.
  */
 async function readSnapshot(state: LogState): Promise<ProducerSnapshot | null> {
   const { environment: { warn }, label } = state;

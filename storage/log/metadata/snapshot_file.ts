@@ -1,5 +1,5 @@
-// The file with a cache's index, beside its log (spec/storage.md §13.8). Rule: a snapshot is handed
-// out only if the log still holds exactly the records that it stands for (README S18).
+// The file with a cache's index, next to its log (spec/storage.md §13.8). A snapshot is used only
+// if the log still holds exactly the records that it covers (README S18).
 
 import { readWhole } from "../../disk/whole_file.ts";
 import { crc32 } from "../../format/crc32.ts";
@@ -71,7 +71,7 @@ export class SnapshotFile {
     }
   }
 
-  /** What identifies the records below `next`; `null`: the log does not hold the last of them. */
+  /** Identifies the records below `next`; `null` if the log does not hold the last of them. */
   async #rangeUntil(next: number): Promise<SnapshotRange | null> {
     const state = this.#state;
     if (next <= state.base || next > state.readable) return null;

@@ -1,4 +1,4 @@
-// Verifies what reading records never touches and opening a log depends on: segment headers, the
+// Verifies the data that opening a log needs but record reads never touch: segment headers, the
 // ballot and the commit offset (spec/storage.md §10.5).
 
 import { readSegmentHeader } from "../../recovery/segment_scan.ts";

@@ -1,5 +1,5 @@
-// Bodies for tests: records back to back, each a big-endian u32 length and that many bytes. It is
-// written out here on its own, so that it checks what the log takes and gives.
+// Builds and parses bodies (each record a big-endian u32 length and its payload) for tests. It is
+// independent of the log's implementation, so that it can check it.
 
 /** The body of `payloads`. */
 export function bodyOf(payloads: readonly Uint8Array[]): Uint8Array {

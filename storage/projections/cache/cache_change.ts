@@ -1,5 +1,4 @@
-// A record of a cache's log as the change that it is. Rule: what is no cache record is corruption,
-// never a miss.
+// Decodes a record of a cache log. An invalid record is reported as corruption, never as a miss.
 
 import { decodeCacheRecord } from "../../format/cache_record.ts";
 import type { CacheRecord } from "../../format/cache_record.ts";
@@ -7,10 +6,10 @@ import { RecordKind } from "../../format/record.ts";
 import type { LogRecord } from "../../format/record.ts";
 import { StorageError } from "../../storage_error.ts";
 
-/** Told of a change that is read; `null`: a delete. */
+/** Callback for each replayed change; `value` is `null` for a delete. */
 export type Replayed = (key: string, value: Uint8Array | null, version: number) => void;
 
-/** The change that a record is; `null`: none. `label` names its log. */
+/** Decodes a record's change; `null` for a generation start. `label` names the log in errors. */
 export function decodeChange(record: LogRecord, label: string): CacheRecord | null {
   if (record.kind === RecordKind.generationStart) return null;
   const change = decodeCacheRecord(record.payload);

@@ -1,7 +1,7 @@
-// The entries of a cache log by key, in a `KeyTable`. After a start most of them are still rows of
-// a snapshot; such a row moves to the table when it is first needed. Rules: a key is in the table
-// or in an unused row of the snapshot, never in both; every lookup makes a new `CacheEntry`, so
-// entries are compared by their offsets.
+// The entries of a cache log by key, in a `KeyTable`. After startup most are still rows of a
+// snapshot; a row moves to the table on first access and then counts as used. A key is never both
+// in the table and in an unused row. Every lookup creates a new `CacheEntry`, so entries are
+// compared by offset.
 
 import type { KeySnapshot, SnapshotRow, SnapshotRows } from "../../format/key_snapshot.ts";
 import { CacheEntry } from "./cache_entry.ts";
@@ -23,7 +23,7 @@ export class CacheEntries {
   readonly #table: KeyTable;
   /** By block of the table: no unreported entry in it expires before this. */
   readonly #blockExpiriesMs: number[] = [];
-  /** Where `findExpired` goes on. */
+  /** The block at which `findExpired` resumes. */
   #nextBlock = 0;
   /** `null` once every row is used. */
   #snapshot: KeySnapshot | null = null;
@@ -40,7 +40,7 @@ export class CacheEntries {
     this.#table = new KeyTable(COLUMNS, values.held, (row) => this.#table.drop(row));
   }
 
-  /** Keys, in the table or in the snapshot. */
+  /** Number of keys, in the table or in the snapshot. */
   get size(): number {
     return this.#table.size + this.#unused;
   }
@@ -64,7 +64,7 @@ export class CacheEntries {
     return entry;
   }
 
-  /** Makes this the entry of its key. Returns the `bytes` of the one that it replaces, or 0. */
+  /** Sets the entry of its key. Returns the `bytes` of the entry that it replaces, or 0. */
   set(entry: SnapshotRow): number {
     const known = this.#find(entry.key);
     const row = known === -1 ? this.#table.add(entry.key) : known;
@@ -93,7 +93,7 @@ export class CacheEntries {
     if (cost !== null) this.#table.hold(row, value, cost);
   }
 
-  /** The value of an entry, which becomes the one used last; `null` if memory does not hold it. */
+  /** Returns an entry's value and marks it most recently used; `null` if it is not in memory. */
   use(entry: CacheEntry): Uint8Array | null {
     const row = this.#rowOf(entry);
     if (row === -1) return entry.value;
@@ -106,7 +106,7 @@ export class CacheEntries {
     this.#table.dropAll();
   }
 
-  /** The entries whose keys are in `range`, without values. Nothing may change meanwhile. */
+  /** The entries whose keys are in `range`, without values. Do not write while iterating. */
   *all(range: KeyRange = ALL_KEYS): Generator<CacheEntry> {
     this.loadRows(Infinity);
     const table = this.#table;

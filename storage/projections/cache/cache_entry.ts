@@ -1,8 +1,7 @@
-// What the index of a cache log knows of one key: where its newest value lies, and while there is
-// memory for it the value itself. An entry is replaced, never changed: whoever holds one holds what
-// the key was at that moment.
+// One entry of a cache log's index: the location of a key's newest value, and the value itself if
+// it is in memory. Entries are replaced, never mutated, so each is a point-in-time view of its key.
 
-/** The live put of a key. */
+/** The index entry for a key's latest put. */
 export class CacheEntry {
   /** The value, if memory held it when the entry was looked up; never changed in place. */
   value: Uint8Array | null = null;
@@ -23,7 +22,7 @@ export class CacheEntry {
     readonly bytes: number,
   ) {}
 
-  /** Whether its time has passed (spec/semantics.md §6.1). */
+  /** Whether the entry has expired (spec/semantics.md §6.1). */
   expired(nowMs: number): boolean {
     return this.expiresAtMs !== 0 && this.expiresAtMs <= nowMs;
   }

@@ -1,7 +1,7 @@
-// One shard of a cache read from its log (spec/storage.md §13, spec/semantics.md §6): an index of
-// where each key's newest value lies, built by replaying the log and kept in step with it. Rules:
-// reads and watches see what is kept and nothing else, in offset order; a compaction changes
-// neither a value nor a version, and no watch sees it.
+// One cache shard, as a projection of its log (spec/storage.md §13, spec/semantics.md §6): an index
+// of each key's newest value, built by replay and updated on each commit. Reads and watches see
+// only committed changes, in offset order. Compaction changes no value or version and is invisible
+// to watches.
 
 import type { Allocate } from "../../format/cache_record.ts";
 import type { LogRecord } from "../../format/record.ts";
@@ -26,13 +26,13 @@ import type { ValueMemory } from "./value_memory.ts";
 
 /** A smaller log is not compacted (spec/storage.md §14.1). */
 const FLOOR_BYTES = 1024 * 1024;
-/** Copies that one step of a compaction makes. */
+/** Records processed per compaction step. */
 const COPIES_PER_STEP = 64;
 /** Values at most this many records apart share a read, of at most `RUN_BYTES`. */
 const NEAR_RECORDS = 16;
 const RUN_BYTES = 1024 * 1024;
 
-/** What the cache logs of one broker share. */
+/** The resources shared by a broker's cache logs. */
 export interface CacheEnvironment extends CompactionEnvironment {
   /** Holds the values used most recently. */
   readonly values: ValueMemory;
@@ -47,9 +47,9 @@ export interface CacheEnvironment extends CompactionEnvironment {
   readonly snapshotFloorRecords?: number;
 }
 
-/** What a key holds. */
+/** A key's value and version. */
 export interface VersionedValue {
-  /** Not to be changed. */
+  /** Must not be modified. */
   readonly value: Uint8Array;
   /** Offset of the put that wrote it. */
   readonly version: number;
@@ -62,11 +62,11 @@ export class CacheLog implements CacheIndex, Compactable {
   readonly #entries: CacheEntries | PackedEntries;
   /** `#entries`, unless they are packed. */
   readonly #table: CacheEntries | null;
-  /** `null` where the opener is told every change, which takes the whole log. */
+  /** `null` for a packed log, or if a `replayed` callback needs the whole log replayed. */
   readonly snapshots: IndexSnapshots | null;
-  /** Of a packed log every entry that expires; otherwise only those whose time has passed. */
+  /** For a packed log, every entry with a TTL; otherwise only those that have expired. */
   readonly #expiry: ExpiryQueue;
-  /** How it stands to its log. */
+  /** Keeps the index in sync with the log. */
   readonly projection: Projection;
   readonly #watchers: CacheWatchers;
   #observer: Replayed | null = null;
@@ -92,8 +92,8 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * Builds the index of an open log, to which nobody else appends. `CorruptionError` when a record
-   * is no cache record. `replayed` receives each replayed change. `committer` commits its writes.
+   * Builds the index of an open log, which must have no other writer. Throws `CorruptionError` for
+   * an invalid record. `replayed` receives each replayed change; `committer` commits writes.
    */
   static async open(
     log: SegmentLog,
@@ -106,17 +106,17 @@ export class CacheLog implements CacheIndex, Compactable {
     return cache;
   }
 
-  /** The same of a log that another broker writes: it answers nothing before `projection.begin`. */
+  /** Creates the cache of a follower's log. It serves nothing until `projection.begin`. */
   static follow(log: SegmentLog, environment: CacheEnvironment): CacheLog {
     return new CacheLog(log, environment);
   }
 
-  /** Keys with an entry, expired ones that nobody has removed yet included. */
+  /** Number of keys, including expired ones that are not removed yet. */
   get size(): number {
     return this.#entries.size;
   }
 
-  /** What the log is called in errors. */
+  /** The log's name in errors. */
   get label(): string {
     return this.#log.label;
   }
@@ -126,7 +126,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#log.generations;
   }
 
-  /** Every change below is visible. */
+  /** All changes below this offset are visible. */
   get frontier(): number {
     return this.projection.writes.applied;
   }
@@ -136,12 +136,12 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#log.base;
   }
 
-  /** Watches that are open. */
+  /** Number of open watches. */
   get watches(): number {
     return this.#watchers.size;
   }
 
-  /** Compactions that removed something. */
+  /** Number of compactions that removed something. */
   get compactions(): number {
     return this.projection.compactor.passes;
   }
@@ -163,7 +163,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries.get(key);
   }
 
-  /** Whether an entry is still that of its key. */
+  /** Whether `entry` is still its key's latest entry. */
   isCurrent({ key, offset }: CacheEntry): boolean {
     return this.#entries.get(key)?.offset === offset;
   }
@@ -181,7 +181,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#entries.all(range);
   }
 
-  /** The value of an entry, at once when memory holds it. Not to be changed. */
+  /** An entry's value, returned synchronously if it is in memory. Must not be modified. */
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array> {
     return this.#table?.use(entry) ?? this.#reading(this.#readNow(entry));
   }
@@ -196,7 +196,7 @@ export class CacheLog implements CacheIndex, Compactable {
       try {
         return { value: await this.valueOf(entry), version: entry.version };
       } catch (error) {
-        // A compaction moved the record while it was looked for.
+        // Compaction moved the record during the read; retry.
         if (error instanceof TrimmedError && !this.isCurrent(entry)) continue;
         throw error;
       }
@@ -204,22 +204,23 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * The values of many keys, expired or not, with one read for those that lie close together in the
-   * log. Not to be changed. @throws {StorageError}
+   * The values of many keys, expired or not, with one read for those close together in the log. The
+   * values must not be modified.
+   * @throws {StorageError}
    */
   valuesOf(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
     return this.valuesAt(keys.flatMap((key) => this.#entries.get(key) ?? []));
   }
 
-  /** Like `valuesOf`, for entries that were looked up in this turn. @throws {StorageError} */
+  /** Like `valuesOf`, for entries looked up since the last `await`. @throws {StorageError} */
   valuesAt(entries: readonly CacheEntry[]): Promise<Map<string, Uint8Array>> {
     const sorted = entries.toSorted((one, other) => one.offset - other.offset);
     return this.#reading(this.#readRuns(sorted));
   }
 
   /**
-   * What a key holds after every write that was asked for before, and before every later one:
-   * waits until that is kept.
+   * Reads a key in order with the writes: it waits for all earlier writes to commit and sees no
+   * later ones.
    */
   async getInOrder(key: string, nowMs: number): Promise<VersionedValue | null> {
     const { value, version } = await this.#write({ op: "read", key, nowMs });
@@ -227,16 +228,14 @@ export class CacheLog implements CacheIndex, Compactable {
   }
 
   /**
-   * Stores a copy of `value`. `ttlMs`: life in milliseconds, `null` = no end. Resolves to the
-   * version when it is kept; rejects with a `StorageError`.
+   * Stores a copy of `value`; a `ttlMs` of `null` never expires. Resolves to the version once
+   * committed; rejects with a `StorageError`.
    */
   async put(key: string, value: Uint8Array, ttlMs: number | null, nowMs: number): Promise<number> {
     return (await this.putIf(key, value, ttlMs, null, nowMs)).version!;
   }
 
-  /**
-   * Stores a value if the condition holds, `null` = always, when its turn in the log has come.
-   */
+  /** Stores a value if `condition`, evaluated in log order, holds; always if it is `null`. */
   putIf(
     key: string,
     value: Uint8Array,
@@ -249,7 +248,7 @@ export class CacheLog implements CacheIndex, Compactable {
     } catch (error) {
       return Promise.reject(error);
     }
-    // 0 in a record means never, so a life that ended at once ends a millisecond after the epoch.
+    // An expiry of 0 means never, so clamp to at least 1 ms after the epoch.
     const expiresAtMs = ttlMs === null ? 0 : Math.min(Math.max(1, nowMs + ttlMs), LAST_MS);
     return this.#write({ op: "put", key, value, expiresAtMs, nowMs, condition });
   }
@@ -264,7 +263,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#write({ op: "erase", key });
   }
 
-  /** For the writes. */
+  /** The allocator for encoded records. For `CacheWrite`. */
   get allocate(): Allocate | undefined {
     return this.#environment.packed?.allocate;
   }
@@ -279,7 +278,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#write({ op: "delete", key, nowMs, condition: { version } });
   }
 
-  /** Writes the deletes of up to `max` entries whose time has passed; answers how many. */
+  /** Writes deletes for up to `max` expired entries and returns how many. */
   sweep(nowMs: number, max: number): number {
     for (const entry of this.#table?.findExpired(nowMs, max) ?? []) this.#expiry.add(entry);
     let found = 0;
@@ -296,7 +295,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.#watchers.watch(filter, start, budgetBytes);
   }
 
-  /** Changes of the log from `from` to before `until`, a page of them. */
+  /** Reads one page of the changes in [from, until). */
   async changes(
     from: number,
     until: number,
@@ -305,7 +304,7 @@ export class CacheLog implements CacheIndex, Compactable {
     const changes: CacheChange[] = [];
     for (const record of records) {
       const change = decodeChange(record, this.label);
-      // A copy that a compaction made is no change.
+      // A put that compaction copied is not a change.
       if (change === null || (change.op === "put" && change.version !== null)) continue;
       const { offset } = record;
       const { key } = change;
@@ -318,7 +317,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return { changes, next };
   }
 
-  /** Resolves when everything below `target` is visible; rejects when that can no more happen. */
+  /** Resolves when all changes below `target` are visible; rejects if they never will be. */
   applied(target: number): Promise<void> {
     return new Promise((resolve, reject) => {
       this.projection.writes.whenApplied(
@@ -333,33 +332,33 @@ export class CacheLog implements CacheIndex, Compactable {
     return this.projection.compactor.idle();
   }
 
-  /** Ends watches and compaction; the log is closed by whoever opened it. */
+  /** Ends watches and stops compaction. The caller closes the log. */
   async close(): Promise<void> {
     this.#watchers.close();
     await this.projection.compactor.stop();
     this.#table?.dropValues();
   }
 
-  /** Lets `entry`, whose put is kept, take its key's place; for the writes. */
+  /** Applies a committed put. For `CacheWrite`. */
   replace(entry: CacheEntry, value: Uint8Array): void {
     this.projection.compactor.logBytes += entry.bytes;
     this.#index(entry);
     this.#table?.hold(entry, value);
   }
 
-  /** Takes a key out; its delete, of `bytes`, is kept; for the writes. */
+  /** Applies a committed delete whose record has `bytes`. For `CacheWrite`. */
   remove(key: string, bytes: number): void {
     this.#forget(key);
     this.projection.compactor.logBytes += bytes;
   }
 
-  /** Tells the watches; for the writes. */
+  /** Notifies the observer and the watches of a change. For `CacheWrite`. */
   notify(change: CacheChange): void {
     this.#observer?.(change.key, change.value, change.offset);
     this.#watchers.notify(change);
   }
 
-  /** For compactions: the live puts below `cut` again, in the order of the log. */
+  /** Re-appends the live puts below `cut`, in log order. For compaction. */
   async copyBelow(cut: number, spend: (bytes: number) => Promise<void>): Promise<void> {
     for (let from = this.#log.base; from < cut;) {
       const { records, next } = await this.#log.readSome(from, { until: cut });
@@ -373,19 +372,19 @@ export class CacheLog implements CacheIndex, Compactable {
     }
   }
 
-  /** For compactions. */
+  /** Whether any entry's record is below `cut`. For compaction. */
   holdsBelow(cut: number): boolean {
     if (this.#table !== null) return this.#table.holdsBelow(cut);
     for (const { offset } of this.#entries.all()) if (offset < cut) return true;
     return false;
   }
 
-  /** For compactions. */
+  /** Resolves when the reads in flight have finished. For compaction. */
   readersGone(): Promise<unknown> {
     return Promise.allSettled(this.#reads);
   }
 
-  /** Resolves to the bytes that were written again. */
+  /** Re-appends the live puts among `records` and resolves to their size. */
   async #copy(records: readonly LogRecord[]): Promise<number> {
     const nowMs = this.#environment.nowMs();
     let bytes = 0;
@@ -403,7 +402,7 @@ export class CacheLog implements CacheIndex, Compactable {
     return bytes;
   }
 
-  /** Ends an entry whose time has passed; what fails is tried again by a later sweep. */
+  /** Deletes an expired entry. On failure, a later sweep retries. */
   #expire(entry: CacheEntry): Promise<unknown> {
     return this.#write({ op: "expire", key: entry.key, entry }).catch(() => {
       if (this.isCurrent(entry)) this.#expiry.add(entry);
@@ -487,7 +486,7 @@ export class CacheLog implements CacheIndex, Compactable {
   async #readNow(entry: CacheEntry): Promise<Uint8Array> {
     const { offset, bytes } = entry;
     const { records } = await this.#log.read(offset, { maxRecords: 1, maxBytes: bytes });
-    // A copy: the view would keep the whole page that was read.
+    // Copy the value: a view would keep the whole page in memory.
     const value = this.#valueIn(records[0], entry).slice();
     this.#table?.hold(entry, value);
     return value;

@@ -1,11 +1,11 @@
-// What a cache on a log promises (spec/semantics.md §6, spec/storage.md §13-§14), on a simulated
-// disk: values, lives, deletes, conditions and compaction. Watches are in cache_watchers_test.ts.
+// The guarantees of a cache log (spec/semantics.md §6, spec/storage.md §13-§14) on a simulated
+// disk: values, TTLs, deletes, conditions and compaction. Watches are in cache_watchers_test.ts.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "../../storage_error.ts";
 import { string, T0, text, World } from "./testing/cache_world.ts";
 
-Deno.test("CA1-CA3: a put is read back until its time has passed", async () => {
+Deno.test("CA1-CA3: a put is readable until it expires", async () => {
   const world = await World.open();
   assertEquals(await world.put("k", "v"), 0);
   assertEquals(await world.get("k"), "v");
@@ -23,7 +23,7 @@ Deno.test("CA1-CA3: a put is read back until its time has passed", async () => {
   await world.stop();
 });
 
-Deno.test("CA4, CA5: a restart does not restart a life", async () => {
+Deno.test("CA4, CA5: a restart does not reset a TTL", async () => {
   const world = await World.open();
   await world.put("k", "v", 60_000);
   world.now = T0 + 30_000;
@@ -38,7 +38,7 @@ Deno.test("CA4, CA5: a restart does not restart a life", async () => {
   await world.stop();
 });
 
-Deno.test("CA6, CA7: a put replaces the life, and no sweep ends what was renewed", async () => {
+Deno.test("CA6, CA7: a put replaces the TTL, and sweeps spare renewed keys", async () => {
   const world = await World.open();
   await world.put("for ever", "1", 10_000);
   await world.put("renewed", "1", 10_000);
@@ -57,7 +57,7 @@ Deno.test("CA6, CA7: a put replaces the life, and no sweep ends what was renewed
   await world.stop();
 });
 
-Deno.test("CA8, CA9: a delete answers what it removed, and stays over a restart", async () => {
+Deno.test("CA8, CA9: a delete returns the old value and survives a restart", async () => {
   const world = await World.open();
   await world.put("k", "v");
   await world.put("expired", "v", 10);
@@ -74,7 +74,7 @@ Deno.test("CA8, CA9: a delete answers what it removed, and stays over a restart"
   await world.stop();
 });
 
-Deno.test("a delete behind a put of the same turn answers that put's value", async () => {
+Deno.test("a delete after a put in the same tick returns that put's value", async () => {
   const world = await World.open();
   const put = world.put("k", "v");
   const removed = world.delete("k");
@@ -127,7 +127,7 @@ Deno.test("CA10: a compaction keeps newest values and versions, and removes the 
   await world.stop();
 });
 
-Deno.test("CA12: a put beside a compaction wins over the copy", async () => {
+Deno.test("CA12: a put during compaction wins over the rewritten value", async () => {
   const world = await World.open({ floor: 500 });
   const written: Promise<number>[] = [];
   for (let round = 0; round < 500; round++) {
@@ -170,7 +170,7 @@ Deno.test("CA27, CA28: conditions are decided in the order of the log", async ()
   await world.stop();
 });
 
-Deno.test("a full disk refuses writes, changes nothing, and takes them again later", async () => {
+Deno.test("a full disk rejects writes without effect, and writes resume later", async () => {
   const world = await World.open();
   await world.put("k", "1");
   world.disk.capacityBytes = 1;
@@ -192,7 +192,7 @@ Deno.test("a full disk refuses writes, changes nothing, and takes them again lat
   await world.stop();
 });
 
-Deno.test("a get in order sees the writes before it and none behind it", async () => {
+Deno.test("an ordered get sees earlier writes and no later ones", async () => {
   const world = await World.open();
   const read = async () => string((await world.cache.getInOrder("k", T0))?.value ?? null);
   const reads = [read()];

@@ -1,38 +1,38 @@
-// Watches of a cache shard (spec/semantics.md §6.4): what the watch asked for of the past, then
-// every matching change in offset order. Rule: nothing is missed in silence; a queue that overflows
-// ends its watch and says from where to go on.
+// Watches on a cache shard (spec/semantics.md §6.4). A watch delivers the requested history, then
+// every matching change in offset order. No change is dropped silently: if its queue overflows, the
+// watch ends and reports where to resume.
 
 import { StorageError } from "../../storage_error.ts";
 import type { CacheEntry } from "./cache_entry.ts";
 
 /** Changes that may wait for a slow reader (spec/semantics.md §6.4). */
 const CAPACITY_CHANGES = 1024;
-/** Bytes of current values that are read for a watch at once. */
+/** Maximum bytes of current values read per page. */
 const PAGE_BYTES = 1024 * 1024;
 
 /** One change of a key. */
 export interface CacheChange {
   readonly key: string;
-  /** `null`: removed. Not to be changed. */
+  /** `null` for a removal. Must not be modified. */
   readonly value: Uint8Array | null;
   readonly offset: number;
-  /** Unix milliseconds; 0 = never. Of a removal: when the value expired; 0 = it was deleted. */
+  /** Expiry in Unix milliseconds; 0 = never. For a removal, nonzero only if the value expired. */
   readonly expiresAtMs: number;
 }
 
 /** The cache that is watched. */
 export interface WatchedCache {
-  /** Offset behind the newest change that readers see. */
+  /** Offset after the newest visible change. */
   readonly frontier: number;
-  /** The oldest offset from which every change is there. */
+  /** The oldest offset from which all changes can be replayed. */
   readonly base: number;
-  /** What a key holds at `nowMs`. */
+  /** A key's live entry at `nowMs`. */
   find(key: string, nowMs: number): CacheEntry | null;
-  /** The same, expired or not. */
+  /** A key's entry, expired or not. */
   entryOf(key: string): CacheEntry | undefined;
   entries(range: { readonly prefix: string }): IterableIterator<CacheEntry>;
   valueOf(entry: CacheEntry): Uint8Array | Promise<Uint8Array>;
-  /** Changes from one offset to another, and where to go on. */
+  /** One page of the changes in [from, until), and the offset of the next page. */
   changes(
     from: number,
     until: number,
@@ -42,18 +42,18 @@ export interface WatchedCache {
 /** Which keys are watched. */
 export type KeyFilter = { readonly key: string } | { readonly prefix: string };
 
-/** What comes before the live changes. */
+/** The history that a watch receives before the live changes. */
 export type WatchStart =
   | { readonly kind: "live" }
   /** The current values, at `nowMs`. */
   | { readonly kind: "retained"; readonly nowMs: number }
-  /** Every change from `offset` on; where they are compacted away the current values at `nowMs`. */
+  /** Every change from `offset` on or, if those are compacted, the current values at `nowMs`. */
   | { readonly kind: "from"; readonly offset: number; readonly nowMs: number };
 
-/** What became of a watch. */
+/** The result of starting a watch. */
 export type WatchResult =
   | { readonly kind: "watching"; readonly watch: CacheWatch }
-  /** It asked for changes behind the frontier. */
+  /** The requested offset is beyond the newest change. */
   | { readonly kind: "in_future"; readonly available: number };
 
 type Past =
@@ -70,7 +70,7 @@ export class CacheWatchers {
     this.#cache = cache;
   }
 
-  /** Watches that are open. */
+  /** Number of open watches. */
   get size(): number {
     let size = this.#byPrefix.size;
     for (const watches of this.#byKey.values()) size += watches.size;
@@ -78,8 +78,8 @@ export class CacheWatchers {
   }
 
   /**
-   * Begins a watch, whose queue holds at most `budgetBytes` of keys and values: it gets every
-   * matching change from the frontier on, and before these what `start` asks for.
+   * Starts a watch that delivers the history selected by `start`, then every matching live change.
+   * Its queue holds at most `budgetBytes` of keys and values.
    */
   watch(filter: KeyFilter, start: WatchStart, budgetBytes: number): WatchResult {
     const cache = this.#cache;
@@ -103,14 +103,14 @@ export class CacheWatchers {
     return { kind: "watching", watch };
   }
 
-  /** Offers a change to those whom it concerns. */
+  /** Delivers a change to the matching watches. */
   notify(change: CacheChange): void {
     const watches = this.#byKey.get(change.key);
     if (watches !== undefined) { for (const watch of watches) watch.offer(change); }
     for (const watch of this.#byPrefix) if (watch.matches(change.key)) watch.offer(change);
   }
 
-  /** The cache is gone from here: every watch ends. */
+  /** Ends every watch, because this broker no longer serves the cache. */
   close(): void {
     const open = [...this.#byPrefix, ...[...this.#byKey.values()].flatMap((some) => [...some])];
     for (const watch of open) watch.end();
@@ -141,17 +141,17 @@ interface WatchSettings {
   readonly budgetBytes: number;
 }
 
-/** One watch. Take changes until there are none, `fetch` while it is behind, then wait. */
+/** One watch. Call `take` until it is empty, `fetch` while `behind`, then wait for `onReady`. */
 export class CacheWatch {
-  /** The live changes begin here. */
+  /** Offset at which the live changes start. */
   readonly resumeOffset: number;
   /** The changes asked for are compacted away: current values come first. */
   readonly resnapshot: boolean;
-  /** Current values that come first. */
+  /** Number of current values delivered before the live changes. */
   readonly currentValues: number;
-  /** Called when there is something new to take, or the end. */
+  /** Called when a change is ready to take or the watch has ended. */
   onReady: (() => void) | null = null;
-  /** For `CacheWatchers`. */
+  /** Unregisters the watch. Set by `CacheWatchers`. */
   onClose: (() => void) | null = null;
 
   readonly #cache: WatchedCache;
@@ -177,26 +177,26 @@ export class CacheWatch {
     this.currentValues = past?.kind === "values" ? past.entries.length : 0;
   }
 
-  /** Whether `fetch` brings more of the past; live changes follow when it does not. */
+  /** Whether there is more history to `fetch` before the live changes. */
   get behind(): boolean {
     return this.#past !== null;
   }
 
-  /** The first change that was missed, once everything before it has been taken. */
+  /** Offset of the first missed change; `null` until all earlier changes have been taken. */
   get missed(): number | null {
     const empty = this.#past === null && this.#pageAt === this.#page.length &&
       this.#liveAt === this.#live.length;
     return empty ? this.#missed : null;
   }
 
-  /** Whether the cache is gone from here. */
+  /** Whether the watch ended because this broker no longer serves the cache. */
   get ended(): boolean {
     return this.#ended;
   }
 
   /**
-   * Once it has ended and what is at hand was taken: where the next watch goes on; `null`: it has
-   * to begin with current values again.
+   * Resume offset for a new watch, once this one has ended and is drained; `null` if the new watch
+   * must start from the current values.
    */
   get restart(): number | null {
     const past = this.#past;
@@ -204,12 +204,12 @@ export class CacheWatch {
     return past.kind === "changes" ? past.from : null;
   }
 
-  /** Changes that wait to be taken. */
+  /** Number of changes ready to take. */
   get queued(): number {
     return this.#page.length - this.#pageAt + this.#live.length - this.#liveAt;
   }
 
-  /** The next change; `undefined`: none at hand. */
+  /** The next change; `undefined` if none is ready. */
   take(): CacheChange | undefined {
     if (this.#pageAt < this.#page.length) return this.#page[this.#pageAt++];
     if (this.#past !== null || this.#liveAt === this.#live.length) return undefined;
@@ -223,8 +223,8 @@ export class CacheWatch {
   }
 
   /**
-   * Fetches more of the past, after everything at hand was taken; one call at a time. A past that
-   * cannot be read on ends the watch with `missed`; rejects when the log cannot be read at all.
+   * Fetches the next page of history. Call only when drained, one call at a time. If the history
+   * was compacted, the watch ends with `missed`; other read errors reject.
    */
   async fetch(): Promise<void> {
     const past = this.#past;
@@ -238,12 +238,12 @@ export class CacheWatch {
       this.#past = null;
       this.#live = [];
       this.#liveAt = 0;
-      // Changes are gone on from; of current values there is no middle: the next watch begins anew.
+      // A replay of changes can resume, but a listing of current values must restart.
       this.#lose(past.kind === "changes" ? past.from : 0);
     }
   }
 
-  /** Takes a change in; for `CacheWatchers`. */
+  /** Queues a live change. For `CacheWatchers`. */
   offer(change: CacheChange): void {
     if (this.#missed !== null || this.#ended) return;
     const queued = this.#live.length - this.#liveAt;
@@ -262,7 +262,7 @@ export class CacheWatch {
     return "key" in filter ? key === filter.key : key.startsWith(filter.prefix);
   }
 
-  /** The cache is gone from here. */
+  /** Ends the watch, because this broker no longer serves the cache. */
   end(): void {
     this.close();
     this.#ended = true;
@@ -318,7 +318,7 @@ export class CacheWatch {
   }
 }
 
-/** What a change takes in a queue, its object included. */
+/** Estimated memory use of a queued change, including object overhead. */
 function bytesOf({ key, value }: CacheChange): number {
   return 64 + 2 * key.length + (value?.length ?? 0);
 }

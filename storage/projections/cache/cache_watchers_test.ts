@@ -1,5 +1,5 @@
-// What a watch of a cache promises (spec/semantics.md §6.4): order, the past it asked for, and a
-// loud end when its reader is too slow.
+// The guarantees of a cache watch (spec/semantics.md §6.4): order, the requested history, and an
+// explicit end when its reader is too slow.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { StorageError } from "../../storage_error.ts";
@@ -32,7 +32,7 @@ Deno.test("CA13: of concurrent puts the later one wins; watches see both in orde
   await world.stop();
 });
 
-Deno.test("CA14: what is not kept is an error, not visible and no event", async () => {
+Deno.test("CA14: an uncommitted write fails, is invisible and emits no event", async () => {
   const world = await World.open();
   await world.put("k", "1");
   const watch = world.watch({ prefix: "" });
@@ -43,7 +43,7 @@ Deno.test("CA14: what is not kept is an error, not visible and no event", async 
   assertEquals(await taken(watch), []);
 });
 
-Deno.test("CA16, CA17: a key and a prefix are watched, deletes without a value", async () => {
+Deno.test("CA16, CA17: key and prefix watches work; deletes carry no value", async () => {
   const world = await World.open();
   const key = world.watch({ key: "k" });
   const prefix = world.watch({ prefix: "u:" });
@@ -89,7 +89,7 @@ Deno.test("CA19: changes that are compacted away are answered with current value
   await world.stop();
 });
 
-Deno.test("CA20: retained values come first, none is an answer too", async () => {
+Deno.test("CA20: current values come first, even if there are none", async () => {
   const world = await World.open({ valueBytes: 0 });
   await world.put("a", "1");
   await world.put("b", "2");
@@ -107,7 +107,7 @@ Deno.test("CA20: retained values come first, none is an answer too", async () =>
   await world.stop();
 });
 
-Deno.test("CA23: an overflow ends the watch, and the next one goes on without a gap", async () => {
+Deno.test("CA23: an overflow ends the watch; the next resumes without a gap", async () => {
   const world = await World.open();
   const watch = world.watch({ prefix: "k" });
   await world.put("other", "v");
@@ -148,7 +148,7 @@ Deno.test("CA25: the sweep turns an expiry into a delete that watches see", asyn
   await world.cache.applied(8);
   assertEquals(await taken(watch), ["5 k0 gone", "6 k1 gone", "7 k2 gone"]);
   assertEquals(world.cache.size, 2);
-  // A put that is under way wins over the sweep, whatever the order of their turns.
+  // An in-flight put wins over the sweep, whichever is scheduled first.
   world.now = T0 + 1003;
   const put = world.put("k3", "new");
   world.cache.sweep(world.now, 1000);

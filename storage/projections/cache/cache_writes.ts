@@ -1,6 +1,6 @@
-// The writes of a cache log: what each has to find when its turn comes, and what it leaves behind.
-// Rule: a decision is made against everything that is in the log before it, kept or not; an answer
-// that rests on what is not kept yet waits until it is.
+// The writes of a cache log: their conditions and their effects. A condition is evaluated against
+// all earlier records in the log, committed or not. A response that depends on an uncommitted
+// record waits for its commit.
 
 import { type Allocate, encodeCacheRecord } from "../../format/cache_record.ts";
 import type { StorageError } from "../../storage_error.ts";
@@ -8,30 +8,30 @@ import { CacheEntry } from "./cache_entry.ts";
 import type { CacheChange } from "./cache_watchers.ts";
 import type { Write } from "../ordered_writes.ts";
 
-/** When a conditional write applies: there is no live value, or one of this version. */
+/** The condition of a write: the key has no live value, or has this version. */
 export type CacheCondition = "absent" | { readonly version: number };
 
-/** What a write did. */
+/** The result of a write. */
 export interface WriteResult {
   readonly applied: boolean;
-  /** The version written, or else the one that is there; `null`: none. */
+  /** The version written, or else the existing one; `null` if there is none. */
   readonly version: number | null;
-  /** Of a read what the key holds, of a delete what it removed; `null`: nothing live. */
+  /** For a read, the key's value; for a delete, the removed value. `null` if none was live. */
   readonly value: Uint8Array | null;
 }
 
-/** What a write is to do; `nowMs` decides what is expired. */
+/** An operation on a cache log. Expiry is evaluated at `nowMs`. */
 export type CacheRequest =
   | {
     readonly op: "put";
     readonly key: string;
-    /** Copied. */
+    /** The write copies it. */
     readonly value: Uint8Array;
     readonly expiresAtMs: number;
     readonly nowMs: number;
     readonly condition: CacheCondition | null;
   }
-  /** A compaction's: `value` again, while `entry` is what the key holds. */
+  /** Compaction: re-appends `value` if `entry` is still the key's latest entry. */
   | {
     readonly op: "copy";
     readonly key: string;
@@ -46,9 +46,9 @@ export type CacheRequest =
   }
   /** A delete that does not read what it removes. */
   | { readonly op: "erase"; readonly key: string }
-  /** Writes nothing: answers what the key holds after everything submitted before. */
+  /** Writes nothing; returns the key's value after all earlier writes. */
   | { readonly op: "read"; readonly key: string; readonly nowMs: number }
-  /** The end of `entry`, whose time has passed, while it is what the key holds. */
+  /** Deletes the expired `entry` if it is still the key's latest entry. */
   | { readonly op: "expire"; readonly key: string; readonly entry: CacheEntry };
 
 /** The parts of a cache log that its writes work on. */
@@ -65,7 +65,7 @@ export interface CacheIndex {
   applied(target: number): Promise<void>;
 }
 
-/** What a key holds as far as a decision goes. */
+/** A key's live version and value, including staged writes. */
 interface Live {
   readonly version: number;
   readonly value: () => Uint8Array | Promise<Uint8Array>;
@@ -78,15 +78,15 @@ export class CacheWrite implements Write {
   readonly #request: CacheRequest;
   readonly #done: (result: WriteResult) => void;
   readonly #failed: (error: StorageError) => void;
-  /** The write of the key that was the newest before this one. */
+  /** The previous staged write of this key. */
   #previous: CacheWrite | null = null;
   #offset = -1;
   #settled = false;
   #payload: Uint8Array | null = null;
   #bytes = 0;
-  /** The value of a put or copy, in memory of its own. */
+  /** The value of a put or copy, in a buffer that this write owns. */
   #value: Uint8Array | null = null;
-  /** What a read or delete found. */
+  /** The value that a read or delete found. */
   #held: Uint8Array | Promise<Uint8Array> | null = null;
 
   constructor(
@@ -100,7 +100,7 @@ export class CacheWrite implements Write {
     this.#request = request;
     this.#done = done;
     this.#failed = failed;
-    // What the caller passed is the caller's when this turn is over.
+    // Copy now: the caller may reuse its buffer after this call.
     if (request.op === "put") this.#own(request, null);
   }
 
@@ -197,7 +197,7 @@ export class CacheWrite implements Write {
     return !this.#index.staged.has(this.key) && this.#index.isCurrent(entry);
   }
 
-  /** What the key will hold when everything in the log is applied; `null`: nothing live. */
+  /** The key's state once all staged writes are applied; `null` if it has no live value. */
   #live(nowMs: number): Live | null {
     const index = this.#index;
     const staged = index.staged.get(this.key);
@@ -214,7 +214,7 @@ export class CacheWrite implements Write {
     return { version, value: () => value };
   }
 
-  /** Writes nothing, and says so once what that rests on is kept. */
+  /** Responds without writing, once any staged write of the key is committed. */
   #leave(version: number | null): null {
     const staged = this.#index.staged.get(this.key);
     const answer = (): void => this.#answer(false, version);

@@ -1,5 +1,5 @@
-// The entries of a cache log that expire, soonest first: a binary heap. An entry that was replaced
-// stays in it until it is met or until such entries outnumber the others.
+// A binary heap of a cache log's entries, ordered by expiry. Replaced entries are removed lazily:
+// when they reach the top, or when they outnumber the others.
 
 import type { CacheEntry } from "./cache_entry.ts";
 
@@ -9,7 +9,7 @@ const MIN_CLEAN = 64;
 export class ExpiryQueue {
   readonly #isCurrent: (entry: CacheEntry) => boolean;
   #heap: CacheEntry[] = [];
-  /** Size at which entries that were replaced are removed. */
+  /** Heap size at which replaced entries are purged. */
   #cleanAt = MIN_CLEAN;
 
   /** `isCurrent`: the entry has not been replaced. */
@@ -17,19 +17,19 @@ export class ExpiryQueue {
     this.#isCurrent = isCurrent;
   }
 
-  /** Entries in it, replaced ones included. */
+  /** Number of entries, including replaced ones. */
   get size(): number {
     return this.#heap.length;
   }
 
-  /** Takes in an entry that expires. */
+  /** Adds an entry that has an expiry time. */
   add(entry: CacheEntry): void {
     if (this.#heap.length >= this.#cleanAt) this.#clean();
     this.#heap.push(entry);
     this.#up(this.#heap.length - 1);
   }
 
-  /** Takes out the next entry whose time has passed at `nowMs`; `null` when there is none. */
+  /** Removes and returns the next entry that has expired at `nowMs`; `null` if there is none. */
   takeExpired(nowMs: number): CacheEntry | null {
     for (let first = this.#heap[0]; first?.expired(nowMs); first = this.#heap[0]) {
       this.#removeFirst();

@@ -1,9 +1,8 @@
-// Cache values in memory, in their order of use. A `Uint8Array` of its own costs about 200 bytes,
-// so small values lie side by side in slabs and are known by a number, their handle. Rules: a
-// slab's bytes are never reused, so a view keeps its value for as long as it is held; unused bytes
-// stay below a quarter of the used ones, plus two slabs.
+// In-memory cache values in LRU order. A separate `Uint8Array` costs about 200 bytes, so small
+// values are packed into slabs and identified by a numeric handle. Slab bytes are never reused, so
+// a view stays valid. Unused bytes stay below a quarter of the used bytes plus two slabs.
 
-/** The handle of no value. */
+/** The null handle. */
 export const NO_HANDLE = 0;
 /** A larger value has a buffer of its own. */
 export const MAX_SLAB_VALUE_BYTES = 4096;
@@ -11,7 +10,7 @@ export const MAX_SLAB_VALUE_BYTES = 4096;
 const SLAB_BYTES = 64 * 1024;
 /** In a slab, each value follows its handle and its length. */
 const HEADER_BYTES = 6;
-/** The words of a handle. Those of `NO_HANDLE` close the order of use into a ring. */
+/** Words of metadata per handle. Those of `NO_HANDLE` are the sentinel of the LRU ring. */
 const WORDS = 6;
 const [SLAB, START, NEWER, OLDER, ROW, COST] = [0, 1, 2, 3, 4, 5];
 /** The `START` of a value that has a buffer of its own. */
@@ -30,7 +29,7 @@ interface Slab {
   usedBytes: number;
 }
 
-/** The values of many tables. */
+/** Value storage shared by many key tables. */
 export class HeldValues {
   /** Sum of the costs of the values. */
   costBytes = 0;
@@ -42,7 +41,7 @@ export class HeldValues {
   readonly #large = new Numbered<Uint8Array>();
   /** The slab that is being filled; -1: none. */
   #open = -1;
-  /** Where the search for a sparse slab goes on. */
+  /** Where the search for a sparse slab resumes. */
   #hand = 0;
   #usedBytes = 0;
 
@@ -52,8 +51,8 @@ export class HeldValues {
   }
 
   /**
-   * Holds a value as the one used last, and returns its handle. It copies a value of up to
-   * `MAX_SLAB_VALUE_BYTES`, and keeps a larger one.
+   * Adds a value as the most recently used and returns its handle. A value of up to
+   * `MAX_SLAB_VALUE_BYTES` is copied; a larger one is referenced.
    */
   add(value: Uint8Array, costBytes: number, owner: Evict, row: number): number {
     const handle = this.#free || this.#newHandle();
@@ -81,7 +80,7 @@ export class HeldValues {
     return new Uint8Array(buffer, start, lengthBefore(bytes, start));
   }
 
-  /** Makes a value the one used last. */
+  /** Marks a value as the most recently used. */
   use(handle: number): void {
     this.#unlink(handle);
     this.#link(handle);
@@ -92,7 +91,7 @@ export class HeldValues {
     this.#words[handle * WORDS + ROW] = row;
   }
 
-  /** Has the owner of the value used least recently remove it. There must be one. */
+  /** Evicts the least recently used value through its owner. There must be one. */
   evictOldest(): void {
     const handle = this.#words[NEWER]!;
     this.#owners[handle]!(this.#words[handle * WORDS + ROW]!);
@@ -171,7 +170,7 @@ export class HeldValues {
     while (this.slabBytes > 1.25 * this.#usedBytes + 2 * SLAB_BYTES) this.#evacuate(this.#sparse());
   }
 
-  /** The next closed slab that is a fifth unused. There is one while the average slab is. */
+  /** The next closed slab that is at least a fifth unused. One exists if the average slab is. */
   #sparse(): number {
     for (;;) {
       const number = this.#hand = (this.#hand + 1) % this.#slabs.end;
@@ -202,7 +201,7 @@ function lengthBefore(bytes: Uint8Array, start: number): number {
   return bytes[start - 2]! | bytes[start - 1]! << 8;
 }
 
-/** Items under small numbers, which are reused. */
+/** A set of items identified by small, reusable integers. */
 class Numbered<Item> {
   readonly #items: (Item | null)[] = [];
   readonly #free: number[] = [];
@@ -211,7 +210,7 @@ class Numbered<Item> {
     return this.#items.length - this.#free.length;
   }
 
-  /** Every number is below this. */
+  /** Exclusive upper bound of the numbers in use. */
   get end(): number {
     return this.#items.length;
   }

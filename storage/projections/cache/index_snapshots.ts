@@ -1,5 +1,5 @@
-// When and how a cache log's index is saved and restored (spec/storage.md §13.8). Rule: a snapshot
-// holds what replaying the log up to a sealed segment's end would produce, and nothing else.
+// Saves and restores snapshots of a cache log's index (spec/storage.md §13.8). A snapshot holds
+// exactly what replaying the log up to the end of a sealed segment would produce.
 
 import {
   encodeKeySnapshot,
@@ -19,7 +19,7 @@ const ROWS_PER_STEP = 8192;
 
 /** The snapshots of one cache log. */
 export class IndexSnapshots implements Snapshots {
-  /** Keys that the start took from a snapshot. */
+  /** Number of keys restored from a snapshot at startup. */
   restoredKeys = 0;
   readonly #log: SegmentLog;
   readonly #entries: CacheEntries;
@@ -78,7 +78,7 @@ export class IndexSnapshots implements Snapshots {
     });
   }
 
-  /** False if the log may hold records that the index has not seen: lost, or another leader's. */
+  /** False if the log may hold unindexed records, from a failed write or another leader. */
   #isExact({ hasLostWrites }: OrderedWrites): boolean {
     return !hasLostWrites && !this.#log.isFollowing;
   }

@@ -1,4 +1,4 @@
-// An index snapshot only ever saves time: with it, an index is what a replay makes (README S18).
+// An index restored from a snapshot always equals one built by replay (README S18).
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -81,7 +81,7 @@ class Shard {
     return restored.snapshots!.restoredKeys;
   }
 
-  /** Records of a new leader. */
+  /** Appends records from a new leader. */
   async follow(keys: readonly string[]): Promise<void> {
     await this.log.beginGeneration(this.log.generations.accepted + 1);
     for (const key of keys) {
@@ -96,7 +96,7 @@ class Shard {
   }
 }
 
-Deno.test("S18: cuts, old files and damage never make an index differ from a replay", async () => {
+Deno.test("S18: truncation, stale files and damage never corrupt the index", async () => {
   const kinds = ["put", "expiring", "delete", "sweep", "truncate", "reset", "old", "flip", "tear"];
   const step = fc.record({
     kind: fc.constantFrom("put", "put", "put", "restart", ...kinds),
@@ -123,7 +123,7 @@ Deno.test("S18: cuts, old files and damage never make an index differ from a rep
           if (kind === "reset") await log.reset(pick % 2 === 0 ? log.base : log.tail);
           if (kind === "truncate" || kind === "reset") await shard.follow(keys);
           if (old === undefined || kind === "restart") return;
-          // After a cut too: an earlier release leaves the file where it is.
+          // Restore the old file even after a truncation, since older releases do not remove it.
           if (kind === "flip") old[pick % old.length]! ^= 1 << pick % 8;
           const bytes = kind === "tear" ? old.subarray(0, pick % old.length) : old;
           await writeFileSynced(disk, shard.path, bytes);
@@ -155,7 +155,7 @@ Deno.test("a compaction is followed by a snapshot", async () => {
   assertEquals(await shard.restart(), KEYS.length);
 });
 
-Deno.test("keys that nobody has read since the start expire", async () => {
+Deno.test("restored keys expire even if they are never read", async () => {
   await using shard = await Shard.open();
   await shard.fill(KEYS, 50);
   assertEquals(await shard.restart(), KEYS.length);
@@ -163,7 +163,7 @@ Deno.test("keys that nobody has read since the start expire", async () => {
   assertEquals(sweeps, [0, 5, 4, 0]);
 });
 
-Deno.test("a follower takes no snapshot that reaches past the commit offset", async () => {
+Deno.test("a follower loads no snapshot that extends past the commit offset", async () => {
   await using shard = await Shard.open();
   await shard.fill(KEYS);
   const follower = CacheLog.follow(shard.log, shard.environment);
@@ -171,7 +171,7 @@ Deno.test("a follower takes no snapshot that reaches past the commit offset", as
   assertEquals(follower.size, 3);
 });
 
-Deno.test("an opener that is told every change neither writes nor reads snapshots", async () => {
+Deno.test("a cache with a replay callback neither writes nor reads snapshots", async () => {
   await using journal = await Shard.open(undefined, () => {});
   await journal.fill(KEYS);
   assertEquals(journal.file, null);

@@ -1,16 +1,16 @@
-// Keys as the indexes of caches hold them outside the JavaScript heap: a UTF-16 unit below 0x80 is
-// one byte, any other is 0x80 and two more. Rule: every string comes back as it was, also one that
-// is not well formed. Neither these bytes nor the hash are ever stored.
+// The off-heap key encoding of cache indexes: a UTF-16 unit below 0x80 is one byte, any other is
+// 0x80 plus two bytes. Every string round-trips, even with lone surrogates. Neither this encoding
+// nor the hash is ever persisted.
 
-/** Clients choose keys, and must not be able to choose collisions. */
+/** Random, so that clients cannot choose colliding keys. */
 const SEED = Math.random() * 2 ** 32 | 0;
-/** Bounds the arguments of one call. */
+/** Limits the argument count of one `String.fromCharCode` call. */
 const UNITS_PER_CALL = 4096;
 
 /** The most bytes that one UTF-16 unit takes. */
 export const MAX_UNIT_BYTES = 3;
 
-/** With its version, this finds an entry without its key. It is valid within one process. */
+/** Hashes a key; valid only in this process. Hash and version together identify an entry. */
 export function keyHash(key: string): number {
   let hash = SEED;
   for (let at = 0; at < key.length; at++) {
@@ -44,7 +44,7 @@ export function matchKey(bytes: Uint8Array, start: number, end: number, prefix: 
   return at;
 }
 
-/** Keys with a prefix, between two optional bounds that are themselves outside. */
+/** The keys with a prefix, between two optional exclusive bounds. */
 export interface KeyRange {
   readonly prefix: string;
   readonly after?: string | undefined;
@@ -75,7 +75,7 @@ function compareKey(bytes: Uint8Array, start: number, end: number, other: string
   return index - other.length;
 }
 
-/** The key from `start` to `end`. */
+/** Decodes the key stored in `bytes[start, end)`. */
 export function readKey(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   for (let at = start; at < end;) {

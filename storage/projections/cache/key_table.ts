@@ -1,6 +1,6 @@
-// The keys of one cache shard outside the JavaScript heap: for each a row of numbers and, while
-// memory holds it, a value. A hash table with linear probing finds the row. Rule: the rows are 0 to
-// `size - 1`, without gaps, so removing one moves the last row into its place.
+// An off-heap table of one cache shard's keys. Each key has a row of numbers and optionally an
+// in-memory value, found through a hash table with linear probing. Rows are 0 to `size - 1` without
+// gaps, so a removal moves the last row into the hole.
 
 import { StorageError } from "../../storage_error.ts";
 import { type Evict, type HeldValues, NO_HANDLE } from "./held_values.ts";
@@ -20,7 +20,7 @@ const FIRST_COLUMN = 2;
 const MIN_ROWS = 8;
 const MIN_KEY_BYTES = 128;
 const MAX_KEY_BYTES = 2 ** 32 - 1;
-/** Unused capacity counts for every key, so buffers grow in small steps. */
+/** Growth factor; small, because unused capacity adds to the memory cost per key. */
 const GROWTH = 1.25;
 
 /** The keys and numbers of a `KeyTable` at one moment. */
@@ -32,17 +32,17 @@ export class KeyTable {
   size = 0;
   readonly #values: HeldValues;
   readonly #evict: Evict;
-  /** Doubles in a row, its words included. */
+  /** Row width in doubles, including the 32-bit words. */
   readonly #width: number;
   #doubles: Float64Array<ArrayBuffer>;
   #words: Uint32Array;
-  /** A row plus one, or 0. At least half of them are 0. */
+  /** Hash slots: a row number plus one, or 0 if empty. At least half are empty. */
   #slots = new Uint32Array(2 * MIN_ROWS);
   #keys = new Uint8Array(MIN_KEY_BYTES);
   #keysEnd = 0;
-  /** Those before `#keysEnd` that belong to a row. */
+  /** Bytes of `#keys` used by live rows. */
   #keyBytes = 0;
-  /** The latest lookup: one request asks for its key several times. */
+  /** Caches the latest lookup, since one request looks up its key several times. */
   #lastKey: string | null = null;
   #lastHash = 0;
   #lastRow = -1;
@@ -76,7 +76,7 @@ export class KeyTable {
   }
 
   /**
-   * The row of a key. A new row has zeros and no value.
+   * Finds or adds a key's row. A new row has zeros and no value.
    *
    * @throws {StorageError} `io` when the keys would exceed 4 GiB.
    */
@@ -159,7 +159,7 @@ export class KeyTable {
     this.#words[this.#wordsAt(row) + HANDLE] = this.#values.add(value, costBytes, this.#evict, row);
   }
 
-  /** Makes the value of a row, if it has one, the one used last. */
+  /** Marks a row's value, if it has one, as the most recently used. */
   use(row: number): void {
     const handle = this.#handleAt(row);
     if (handle !== NO_HANDLE) this.#values.use(handle);
@@ -196,7 +196,7 @@ export class KeyTable {
     return this.#words[this.#wordsAt(row) + HANDLE]!;
   }
 
-  /** The first slot from the place of `hash` that has this content. */
+  /** The first slot with this content, probing from the home slot of `hash`. */
   #slotWith(hash: number, content: number): number {
     const mask = this.#slots.length - 1;
     let slot = hash & mask;
@@ -204,7 +204,7 @@ export class KeyTable {
     return slot;
   }
 
-  /** Later slots of the run move up, unless that would put them before their own place. */
+  /** Backward-shift deletion: later entries move up, but never before their home slot. */
   #vacate(hole: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;

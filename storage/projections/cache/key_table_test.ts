@@ -16,7 +16,7 @@ const step = fc.record({
   bytes: fc.constantFrom(...SIZES),
 });
 
-Deno.test("a key table behaves as a map in order of use", () => {
+Deno.test("a key table behaves like an LRU map", () => {
   const property = fc.property(fc.array(step, { maxLength: 40, size: "max" }), (steps) => {
     const values = new HeldValues();
     const table: KeyTable = new KeyTable(1, values, (row) => table.remove(row));
@@ -64,7 +64,7 @@ Deno.test("sparse slabs are freed, and a view keeps its value", () => {
   }
 });
 
-Deno.test("a copy of the rows does not follow the table", () => {
+Deno.test("a copy of the rows is unaffected by later changes", () => {
   const table = new KeyTable(1, new HeldValues(), () => {});
   table.set(table.add("one"), 0, 1);
   const rows = table.copyRows();

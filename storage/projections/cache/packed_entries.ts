@@ -1,7 +1,6 @@
-// The index of a cache log that holds no values in memory, in two buffers outside the JavaScript
-// heap: a hash table with linear probing, and the bytes of the keys. A million entries as objects
-// would take several times the memory, and the collector's time. Rule: `get` makes a new entry each
-// time, so entries are compared by their offsets.
+// An off-heap index for a cache log that holds no values in memory: a hash table with linear
+// probing, and a buffer of key bytes. A million entry objects would take several times the memory
+// and add GC time. `get` creates a new entry each time, so entries are compared by offset.
 
 import { CacheEntry } from "./cache_entry.ts";
 import {
@@ -29,9 +28,9 @@ export class PackedEntries {
   #doubles = new Float64Array(this.#words.buffer);
   #keys = new Uint8Array(MIN_KEY_BYTES);
   #keysEnd = 0;
-  /** Those before `#keysEnd` that belong to an entry. */
+  /** Bytes of `#keys` used by live entries. */
   #keyBytes = 0;
-  /** Few entries expire. */
+  /** Expiry times by key, stored separately because few entries have one. */
   readonly #expiries = new Map<string, number>();
 
   get(key: string): CacheEntry | undefined {
@@ -64,7 +63,7 @@ export class PackedEntries {
     return replacedBytes;
   }
 
-  /** Writes a new key into an empty slot, and returns that. */
+  /** Inserts a new key and returns its slot. */
   #addKey(key: string, hash: number): number {
     const isCrowded = 4 * ++this.size > 3 * this.#mask;
     const maxBytes = MAX_UNIT_BYTES * key.length;
@@ -91,7 +90,7 @@ export class PackedEntries {
     const words = this.#words;
     const mask = this.#mask;
     this.#keyBytes -= words[hole * WORDS + KEY_BYTES]!;
-    // Later slots of the run move up, unless that would put them before their own place.
+    // Backward-shift deletion: later entries move up, but never before their home slot.
     for (let slot = hole + 1 & mask; this.#isUsed(slot); slot = slot + 1 & mask) {
       if ((slot - words[slot * WORDS + HASH]! & mask) < (slot - hole & mask)) continue;
       words.copyWithin(hole * WORDS, slot * WORDS, (slot + 1) * WORDS);
@@ -103,7 +102,7 @@ export class PackedEntries {
     return entry;
   }
 
-  /** The entries whose keys are in `range`. Nothing may change meanwhile. */
+  /** The entries whose keys are in `range`. Do not write while iterating. */
   *all(range: KeyRange = ALL_KEYS): Generator<CacheEntry> {
     for (let slot = 0; slot <= this.#mask; slot++) {
       if (!this.#isUsed(slot)) continue;
@@ -113,7 +112,7 @@ export class PackedEntries {
     }
   }
 
-  /** Forgets everything. */
+  /** Removes all entries. */
   reset(): void {
     this.#words.fill(0);
     this.#expiries.clear();

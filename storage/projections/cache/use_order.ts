@@ -1,7 +1,7 @@
-// Entries in the order in which they were last used. Rule: the links are in the entries themselves,
-// so that a use neither allocates nor looks anything up.
+// An intrusive LRU list: the links are stored in the entries, so a use needs no allocation or
+// lookup.
 
-/** Says which entry is the first to make room. */
+/** Orders entries by last use, for LRU eviction. */
 export class UseOrder<Entry extends { newer: Entry | null; older: Entry | null }> {
   #newest: Entry | null = null;
   #oldest: Entry | null = null;
@@ -11,14 +11,14 @@ export class UseOrder<Entry extends { newer: Entry | null; older: Entry | null }
     return this.#oldest;
   }
 
-  /** Makes `entry`, which is in it, the one used last. */
+  /** Marks `entry`, which must be in the list, as the most recently used. */
   use(entry: Entry): void {
     if (entry === this.#newest) return;
     this.remove(entry);
     this.add(entry);
   }
 
-  /** Takes in `entry` as the one used last. */
+  /** Adds `entry` as the most recently used. */
   add(entry: Entry): void {
     entry.older = this.#newest;
     if (this.#newest !== null) this.#newest.newer = entry;
@@ -26,7 +26,7 @@ export class UseOrder<Entry extends { newer: Entry | null; older: Entry | null }
     this.#oldest ??= entry;
   }
 
-  /** Takes out `entry`, which is in it. */
+  /** Removes `entry`, which must be in the list. */
   remove(entry: Entry): void {
     const { newer, older } = entry;
     if (newer === null) this.#newest = older;

@@ -1,6 +1,5 @@
-// Values of cache entries that are held in memory so that a get need not read the log. Rule: the
-// values held never cost more than the budget; the one used least recently goes first, and only
-// costs a read when it is wanted again.
+// An LRU cache of values, so that a get need not read the log. Its total cost never exceeds the
+// budget. An evicted value is read from the log again when needed.
 
 import type { CacheEntry } from "./cache_entry.ts";
 import { HeldValues } from "./held_values.ts";
@@ -10,9 +9,9 @@ const OVERHEAD_BYTES = 160;
 
 /** The memory for values that all cache logs of a broker share. */
 export class ValueMemory {
-  /** The values; for the indexes of cache logs. */
+  /** The value storage, used by the indexes of cache logs. */
   readonly held: HeldValues = new HeldValues();
-  /** Of the entries that were given to `hold`. */
+  /** Handles of the entries passed to `hold`. */
   readonly #handles = new Map<CacheEntry, number>();
 
   /** `budgetBytes`: 0 or more. */
@@ -45,7 +44,7 @@ export class ValueMemory {
   }
 
   /**
-   * Marks the value that `hold` gave to `entry` as the one used last.
+   * Marks the value that `hold` gave to `entry` as the most recently used.
    *
    * @deprecated A cache log holds its values without entries.
    */
