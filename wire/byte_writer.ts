@@ -1,6 +1,6 @@
-// Where encoders write: one buffer that grows by doubling and is handed out as views. Its owner
-// reuses it (`clear`) or gives it away (`take`); nothing is encoded into a buffer of its own, and
-// an encoder that refuses what it was given leaves nothing behind.
+// The output buffer of all encoders, which grows by doubling. Its owner reuses it (`clear`) or
+// hands it off (`take`). Encoders allocate no buffers of their own, and one that rejects its input
+// leaves no partial output.
 
 const utf8 = new TextEncoder();
 /** Up to this length a loop is cheaper than a call into the runtime. */
@@ -8,7 +8,7 @@ const SHORT_TEXT_UNITS = 32;
 
 /** An append-only buffer of big-endian fields. */
 export class ByteWriter {
-  /** The memory; bytes 0 to `length` are written. */
+  /** The backing buffer; its first `length` bytes are written. */
   buffer: Uint8Array<ArrayBuffer>;
   /** Bytes written. */
   length = 0;
@@ -52,7 +52,7 @@ export class ByteWriter {
     this.length += 4;
   }
 
-  /** Overwrites 32 bits at `at`: a length that is known only at the end. */
+  /** Overwrites 32 bits at `at`, to fill in a length afterwards. */
   u32At(at: number, value: number): void {
     this.#view.setUint32(at, value);
   }
@@ -89,7 +89,7 @@ export class ByteWriter {
     this.length = at;
   }
 
-  /** Appends text as UTF-8; lone surrogates become U+FFFD. Answers how many bytes it took. */
+  /** Appends text as UTF-8; lone surrogates become U+FFFD. Returns the bytes written. */
   utf8(text: string): number {
     this.ensure(text.length * 3);
     if (text.length <= SHORT_TEXT_UNITS && isAscii(text)) {
@@ -107,8 +107,8 @@ export class ByteWriter {
   }
 
   /**
-   * Gives everything written away; the writer goes on with a new buffer, no larger than the last
-   * and sized by what was just taken.
+   * Hands the written bytes to the caller and switches to a new buffer, sized by what was taken and
+   * no larger than the previous one.
    */
   take(): Uint8Array<ArrayBuffer> {
     const taken = this.written();
@@ -119,7 +119,7 @@ export class ByteWriter {
     return taken;
   }
 
-  /** Forgets everything written and keeps the buffer. */
+  /** Discards the written bytes and reuses the buffer. */
   clear(): void {
     this.length = 0;
   }

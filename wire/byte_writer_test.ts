@@ -1,10 +1,10 @@
-// What is appended stands in order, big-endian, through every growth of the buffer.
+// Appended fields stay in order and big-endian as the buffer grows.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ByteWriter } from "./byte_writer.ts";
 
-Deno.test("each kind of field has its bytes", () => {
+Deno.test("each field type encodes to the expected bytes", () => {
   const out = new ByteWriter(1);
   out.u8(0xab);
   out.u16(0x0102);
@@ -24,7 +24,7 @@ Deno.test("each kind of field has its bytes", () => {
   assertEquals(out.written().subarray(0, 6).toHex(), "ab11223344fd");
 });
 
-/** One append and the bytes it stands for. */
+/** One append and its expected bytes. */
 type Append = [(out: ByteWriter) => void, Uint8Array];
 
 function big(bits: number, value: bigint): Uint8Array {
@@ -45,7 +45,7 @@ const append: fc.Arbitrary<Append> = fc.oneof(
     .map((text): Append => [(out) => out.utf8(text), new TextEncoder().encode(text)]),
 );
 
-Deno.test("any row of appends gives its bytes, from any first size", () => {
+Deno.test("any sequence of appends encodes correctly from any initial size", () => {
   fc.assert(fc.property(fc.array(append), fc.integer({ min: 1, max: 64 }), (appends, initial) => {
     const out = new ByteWriter(initial);
     let hex = "";
@@ -72,7 +72,7 @@ Deno.test("a buffer that grows at least doubles, so that appending stays cheap",
   assertEquals(growths, 13);
 });
 
-Deno.test("`take` gives the memory away, `clear` keeps it", () => {
+Deno.test("`take` hands off the buffer, `clear` reuses it", () => {
   const out = new ByteWriter(8);
   out.ascii("first");
   const first = out.take();

@@ -1,5 +1,6 @@
-// Error codes and retry classes, as text and as numbers (spec/wire.md §7). Both are open lists: a
-// reader keeps a code it does not know and obeys its class; an unknown class reads as `fatal`.
+// Error codes and retry classes, as text and as numbers (spec/wire.md §7). Both lists are
+// extensible: a reader preserves an unknown code and follows its retry class, and treats an unknown
+// class as `fatal`.
 
 /** What a client may do after an error (spec/wire.md §7.1). */
 export type RetryClass = "retry" | "retry_after" | "redirect" | "outcome_unknown" | "fatal";
@@ -27,7 +28,7 @@ export type ErrorCode =
   | "stream_has_commits"
   | "below_baseline";
 
-/** In the order of their numbers, from 1. */
+/** Ordered by wire number, starting at 1. */
 const CODES: readonly ErrorCode[] = [
   "unauthenticated",
   "forbidden",
@@ -51,7 +52,7 @@ const CODES: readonly ErrorCode[] = [
   "below_baseline",
 ];
 
-/** In the order of their bytes, from 1. */
+/** Ordered by wire byte, starting at 1. */
 const CLASSES: readonly RetryClass[] = [
   "retry",
   "retry_after",
@@ -62,7 +63,7 @@ const CLASSES: readonly RetryClass[] = [
 
 const NUMBERS: ReadonlyMap<string, number> = new Map(CODES.map((code, index) => [code, index + 1]));
 
-/** The class that goes with a code unless something better is known. */
+/** The default retry class of each error code. */
 export const DEFAULT_RETRY: Readonly<Record<ErrorCode, RetryClass>> = {
   unauthenticated: "fatal",
   forbidden: "fatal",
@@ -86,7 +87,7 @@ export const DEFAULT_RETRY: Readonly<Record<ErrorCode, RetryClass>> = {
   below_baseline: "fatal",
 };
 
-/** The number of a code, also of `code_<n>`; `undefined` where it has none. */
+/** The wire number of an error code, including `code_<n>`; `undefined` if it has none. */
 export function codeNumber(code: string): number | undefined {
   const known = NUMBERS.get(code);
   if (known !== undefined) return known;
@@ -95,7 +96,7 @@ export function codeNumber(code: string): number | undefined {
   return number > CODES.length && number <= 0xffff ? number : undefined;
 }
 
-/** The code of a number; `code_<n>` where this version knows none. */
+/** The error code for a wire number; `code_<n>` if this version does not know it. */
 export function codeName(number: number): string {
   return CODES[number - 1] ?? `code_${number}`;
 }
@@ -105,12 +106,12 @@ export function retryByte(retry: RetryClass): number {
   return CLASSES.indexOf(retry) + 1;
 }
 
-/** The class of a byte; unknown bytes read as `fatal`. */
+/** Decodes a retry class byte; unknown values are `fatal`. */
 export function retryFromByte(byte: number): RetryClass {
   return CLASSES[byte - 1] ?? "fatal";
 }
 
-/** The class of a word; unknown words read as `fatal`. */
+/** Parses a retry class name; unknown names are `fatal`. */
 export function retryFromText(word: string | undefined): RetryClass {
   return CLASSES.find((known) => known === word) ?? "fatal";
 }

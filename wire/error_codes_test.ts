@@ -1,4 +1,4 @@
-// Numbers and names of spec/wire.md §7, and how unknown ones read.
+// The error numbers and names of spec/wire.md §7, and the handling of unknown ones.
 
 import { assertEquals } from "@std/assert";
 import {
@@ -41,12 +41,12 @@ Deno.test("every code has its number and its class", () => {
   }
 });
 
-Deno.test("an unknown number has a name that leads back to it", () => {
+Deno.test("an unknown error number round-trips through its name", () => {
   for (const number of [0, 21, 99, 999, 65535]) {
     assertEquals(codeName(number), `code_${number}`);
     if (number !== 0) assertEquals(codeNumber(`code_${number}`), number);
   }
-  // Known numbers have one name, and what is no number of 16 bits has none.
+  // A known number has only its real name, and a number outside 16 bits has none.
   for (const code of ["code_0", "code_5", "code_65536", "code_", "code_1x", "", "toString"]) {
     assertEquals(codeNumber(code), undefined, code);
   }

@@ -7,7 +7,7 @@ export const FLAG_BINARY_PUBLISH_BATCH = 0x0001;
 export const FLAG_BINARY_EVENT_BATCH = 0x0002;
 /** Base, broker to client: a shared event batch (§5.6). */
 export const FLAG_BINARY_EVENT_BATCH_SHARED = 0x0004;
-/** Modifier of a publish: request id and ack mode in front, an answer is owed (§5.3). */
+/** Modifier of a publish: it has a request id and ack mode, and expects an ack (§5.3). */
 export const FLAG_BINARY_PUBLISH_ACKED = 0x0008;
 /** Base, broker to client: the answer to an acked publish (§5.5). */
 export const FLAG_BINARY_PUBLISH_ACK = 0x0010;
@@ -23,7 +23,7 @@ export const FLAG_BINARY_PUBLISH_IDEMPOTENT = 0x0100;
 export const FLAG_BINARY_PUBLISH_ACK_CODE = 0x0200;
 /** Modifier of a failed ack with a code: error detail. */
 export const FLAG_BINARY_PUBLISH_ACK_DETAIL = 0x0400;
-/** Modifier of an event batch with offsets: offsets just before it that hold no event. */
+/** Modifier of an event batch with offsets: the count of preceding offsets without an event. */
 export const FLAG_EVENT_BATCH_SKIPPED = 0x0800;
 /** Modifier of a successful ack: log offset of the first record. */
 export const FLAG_BINARY_PUBLISH_ACK_OFFSET = 0x1000;
@@ -39,5 +39,5 @@ export const EXTENSION_RECORD_HEADERS = 1;
 
 /** Every bit but `FLAG_EXTENDED`, which is negotiated together with its extensions. */
 export const KNOWN_FLAGS = 0x7fff;
-/** What a peer that advertises nothing supports; frozen for ever. */
+/** The flags supported by a peer that advertises none. Must never change. */
 export const ORIGINAL_FLAGS = 0x0007;

@@ -31,13 +31,13 @@ export function writeFrameHeader(out: ByteWriter, flags: number, payloadBytes: n
   out.u32(payloadBytes);
 }
 
-/** Appends a header whose length comes later; answers what `endFrame` wants. */
+/** Appends a header with a placeholder length. Returns the position to pass to `endFrame`. */
 export function beginFrame(out: ByteWriter, flags: number): number {
   writeFrameHeader(out, flags, 0);
   return out.length;
 }
 
-/** Takes back the frame whose payload began at `start`: its encoder refused what it was given. */
+/** Discards the unfinished frame whose payload began at `start`, after an encoding error. */
 export function abandonFrame(out: ByteWriter, start: number): void {
   out.length = start - HEADER_BYTES;
 }
@@ -52,7 +52,7 @@ export function endFrame(out: ByteWriter, start: number): void {
  * @throws {WireError} `unknown_flags`
  */
 export function assertKnownFlags(flags: number): void {
-  // The three original bases are those that carry records, and only they can be extended.
+  // Only the three original base flags, which carry records, allow `FLAG_EXTENDED`.
   const hasRecords = (flags & ORIGINAL_FLAGS) !== 0 && (flags & FLAG_BINARY_PUBLISH_ACK) === 0;
   const known = hasRecords ? KNOWN_FLAGS | FLAG_EXTENDED : KNOWN_FLAGS;
   if ((flags & ~known) !== 0) {

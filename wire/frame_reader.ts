@@ -1,6 +1,6 @@
-// Turns bytes as they arrive into frames. It owns the memory that reads go into: `space` offers
-// room, `filled` says what came, `next` hands out views. Memory follows the bytes that arrived and
-// never a length that was declared; between frames it holds a read-ahead buffer and nothing more.
+// Splits incoming bytes into frames. The reader owns the read buffer: read into `space`, report the
+// result to `filled`, then take frames from `next`. Memory grows with the bytes received, never
+// with a declared length; between frames only a read-ahead buffer is held.
 
 import { DEFAULT_MAX_PAYLOAD_BYTES, HEADER_BYTES, MAGIC, VERSION } from "./frame.ts";
 import type { Frame } from "./frame.ts";
@@ -10,27 +10,27 @@ import { WireError } from "./wire_error.ts";
 export interface FrameReaderOptions {
   /** Largest payload read; a larger one is refused on its header. Default 16 MiB. */
   readonly maxPayloadBytes?: number;
-  /** Size of the buffer at rest; default 2048. */
+  /** Initial and idle size of the buffer; default 2048. */
   readonly initialBufferBytes?: number;
   /** Size that the buffer may grow to when reads fill it; default 65536. */
   readonly maxBufferBytes?: number;
 }
 
-/** Reads in a row that used little of a grown buffer before it shrinks. */
+/** Consecutive small reads after which a grown buffer shrinks. */
 const SMALL_READS = 16;
-/** Fewer pending bytes are always moved to the front, where a read has the most room. */
+/** Below this size, pending bytes are always moved to the front, to maximize read space. */
 const MOVED_BYTES = 32768;
-/** What a frame that does not fit may take without bytes to show for it. */
+/** Memory that may be allocated for a large frame before its bytes have arrived. */
 const FREE_BYTES = 65536;
 
-/** Cuts a stream of bytes into frames. */
+/** Splits a byte stream into frames. */
 export class FrameReader {
   /** Largest payload read. */
   maxPayloadBytes: number;
   readonly #initialBytes: number;
   readonly #maxBytes: number;
   #buffer: Uint8Array<ArrayBuffer>;
-  /** Bytes of the buffer; the buffer itself has none while a read holds its memory. */
+  /** Buffer size, stored separately because the buffer is detached during a read. */
   #capacity: number;
   /** Unread bytes lie from `#start` to `#end`. */
   #start = 0;
@@ -38,7 +38,9 @@ export class FrameReader {
   /** Size that the buffer has when it holds no unfinished frame. */
   #wantedBytes: number;
   #smallReads = 0;
-  /** Bytes of the large frames that came in a row: what the next one may take at once. */
+  /**
+   * Total size of the latest consecutive large frames; the next may allocate this much up front.
+   */
   #largeBytes = 0;
 
   /** An empty reader. */
@@ -51,12 +53,12 @@ export class FrameReader {
     this.#buffer = new Uint8Array(this.#capacity);
   }
 
-  /** Bytes of a frame that has not arrived whole; 0 = at a frame boundary. */
+  /** Bytes received but not yet returned as a frame; 0 at a frame boundary. */
   get pendingBytes(): number {
     return this.#end - this.#start;
   }
 
-  /** Whether what is pending is less than a header: an end of the stream here is clean (§2.3). */
+  /** Whether less than a header is pending, so that an end of stream here is clean (§2.3). */
   get inHeader(): boolean {
     return this.pendingBytes < HEADER_BYTES;
   }
@@ -66,7 +68,7 @@ export class FrameReader {
     return this.#capacity;
   }
 
-  /** Room to read into, 1 byte or more. Ends the life of every payload view handed out. */
+  /** The buffer to read into, at least 1 byte. Invalidates all earlier payload views. */
   space(): Uint8Array<ArrayBuffer> {
     const pending = this.pendingBytes;
     const needed = this.#capacityFor(pending);
@@ -80,7 +82,8 @@ export class FrameReader {
   }
 
   /**
-   * Says what a read brought: `view` lies where `space` pointed, perhaps in transferred memory.
+   * Reports a completed read. `view` must start where `space` pointed, possibly in a transferred
+   * buffer.
    * @throws {RangeError} `view` lies anywhere else
    */
   filled(view: Uint8Array<ArrayBuffer>): void {
@@ -95,8 +98,8 @@ export class FrameReader {
   }
 
   /**
-   * The next whole frame; `null` = more bytes are needed. Payloads are views that live until the
-   * next `space` (or for good after `keep`).
+   * The next complete frame; `null` if more bytes are needed. Its payload is a view, valid until
+   * the next `space` call, or permanently after `keep`.
    * @throws {WireError} `invalid_magic`, `unsupported_version`, `too_large`
    */
   next(): Frame | null {
@@ -116,7 +119,7 @@ export class FrameReader {
     return { flags, payload: this.#buffer.subarray(from, this.#start) };
   }
 
-  /** Leaves the buffer to the views handed out; what has not been read moves to a new one. */
+  /** Makes the returned payload views permanent by moving the unread bytes to a new buffer. */
   keep(): void {
     this.#move(this.#capacityFor(this.pendingBytes));
   }
@@ -136,14 +139,14 @@ export class FrameReader {
   #capacityFor(pending: number): number {
     if (pending < HEADER_BYTES) return this.#wantedBytes;
     const frame = HEADER_BYTES + this.#checkHeader(this.#start);
-    // A whole frame may be pending when its reader pauses; there has to be room all the same.
+    // A complete frame may be pending while the consumer is paused; still leave space to read.
     if (frame <= pending) return Math.max(this.#wantedBytes, pending * 2);
     if (frame <= this.#wantedBytes) return this.#wantedBytes;
-    // Where large frames follow each other there is room to read ahead: then the next one is seen
-    // in time and finds its buffer in place.
+    // For consecutive large frames, leave space to read ahead, so that the next header arrives
+    // while the large buffer is still allocated.
     const ahead = this.#largeBytes > 0 ? this.#maxBytes : 0;
     const bytes = Math.min(frame + ahead, Math.max(pending * 2, FREE_BYTES, this.#largeBytes));
-    // A buffer is filled before it grows; otherwise every read of a slow sender would be a copy.
+    // Fill a buffer before growing it, or every read from a slow sender would cause a copy.
     const held = this.#capacity;
     return held > pending && held >= FREE_BYTES && held <= bytes * 4 ? held : bytes;
   }
@@ -166,8 +169,8 @@ export class FrameReader {
   }
 
   /**
-   * A read that filled its room asks for more room, a row of small ones for less. Reads within a
-   * frame are not small: Node brings 16 KiB at a time, however much is waiting.
+   * Grows the buffer after a read that filled it and shrinks it after a series of small reads.
+   * Reads within a frame do not count as small: Node delivers at most 16 KiB at a time.
    */
   #adapt(read: number, room: number): void {
     if (read === room) {

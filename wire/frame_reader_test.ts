@@ -1,4 +1,4 @@
-// Frames come out as they went in, however they were cut; memory follows what arrived (W2, W3).
+// Frames survive any chunking, and memory use follows the bytes received (W2, W3).
 
 import { assert, assertEquals, assertLessOrEqual, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -10,7 +10,7 @@ import { WireError } from "./wire_error.ts";
 
 const KIB = 1024;
 
-/** A frame whose payload tells its place: every byte depends on `seed` and its index. */
+/** A recognizable payload: every byte depends on `seed` and its index. */
 function payloadOf(bytes: number, seed: number): Uint8Array {
   const payload = new Uint8Array(bytes);
   for (let at = 0; at < bytes; at++) payload[at] = (at * 31 + (at >> 8) + seed) & 0xff;
@@ -62,13 +62,13 @@ const options = fc.record({
   maxBufferBytes: fc.constantFrom(1, 4096, 65536),
 });
 
-Deno.test("frames come out as they went in, however they were cut", () => {
+Deno.test("frames are reassembled intact from any chunking", () => {
   fc.assert(
     fc.property(framesArbitrary, cuts, options, (frames, lengths, bounds) => {
       const reader = new FrameReader(bounds);
       const bytes = encode(frames);
       const seen: Frame[] = [];
-      // Cuts of a few bytes only would take too many reads.
+      // Tiny chunks would need too many reads.
       const least = bytes.length >> 11;
       for (let at = 0, turn = 0; at < bytes.length; turn++) {
         const most = Math.max(least, lengths[turn % lengths.length]!);
@@ -105,7 +105,7 @@ Deno.test("views live until the next `space` (W3)", () => {
   );
 });
 
-Deno.test("views that were kept stay as they are (W3)", () => {
+Deno.test("views stay valid after `keep` (W3)", () => {
   fc.assert(
     fc.property(
       framesArbitrary,
@@ -149,7 +149,7 @@ function header(magic: number, version: number, length: number): Uint8Array {
   return bytes;
 }
 
-Deno.test("a bad header is refused on its last byte and not before", () => {
+Deno.test("a bad header is rejected only once all its bytes have arrived", () => {
   const cases: [Uint8Array, string][] = [
     [header(0x464c5832, 1, 0), "invalid_magic"],
     [header(0, 1, 0), "invalid_magic"],
@@ -170,7 +170,7 @@ Deno.test("a bad header is refused on its last byte and not before", () => {
   }
 });
 
-Deno.test("the cap holds to the byte and may be raised later", () => {
+Deno.test("the payload limit is exact and can be raised later", () => {
   const reader = new FrameReader({ maxPayloadBytes: 1000 });
   const frame = { flags: 0, payload: payloadOf(1000, 1) };
   reader.push(encode([frame]));
@@ -183,13 +183,13 @@ Deno.test("the cap holds to the byte and may be raised later", () => {
   assertEquals(reader.next()?.payload, payloadOf(1001, 2));
 });
 
-Deno.test("unknown flag bits are the caller's matter", () => {
+Deno.test("unknown flag bits are passed on to the caller", () => {
   const reader = new FrameReader();
   reader.push(encode([{ flags: 0xffff, payload: payloadOf(3, 0) }]));
   assertEquals(reader.next()?.flags, 0xffff);
 });
 
-Deno.test("no memory for a length that was only declared (W2)", () => {
+Deno.test("a declared length alone allocates no memory (W2)", () => {
   const reader = new FrameReader();
   const length = 16 * KIB * KIB;
   reader.push(header(0x464c5831, 1, length));
@@ -201,7 +201,7 @@ Deno.test("no memory for a length that was only declared (W2)", () => {
   }
 });
 
-Deno.test("after a large frame the memory falls back (W2)", () => {
+Deno.test("the buffer shrinks after a large frame (W2)", () => {
   const reader = new FrameReader();
   const large = { flags: 0, payload: payloadOf(1024 * KIB, 1) };
   const seen: Frame[] = [];
@@ -210,7 +210,7 @@ Deno.test("after a large frame the memory falls back (W2)", () => {
   assertEquals(seen, [large]);
   reader.space();
   assertLessOrEqual(reader.bufferBytes, 64 * KIB);
-  // Small reads in a row bring it down to what it was at first.
+  // Consecutive small reads shrink the buffer to its initial size.
   const small = encode([{ flags: 0, payload: payloadOf(20, 2) }]);
   for (let turn = 0; turn < 100; turn++) {
     assertEquals(read(reader, small, small.length), small.length);
@@ -221,7 +221,7 @@ Deno.test("after a large frame the memory falls back (W2)", () => {
   assertEquals(seen.length, 101);
 });
 
-Deno.test("large frames in a row find their buffer in place", () => {
+Deno.test("consecutive large frames reuse the buffer", () => {
   const reader = new FrameReader();
   const frames: Frame[] = [];
   for (let at = 0; at < 24; at++) {
@@ -243,7 +243,7 @@ Deno.test("large frames in a row find their buffer in place", () => {
     assertLessOrEqual(reader.bufferBytes, 400 * KIB);
   }
   assertEquals(seen, frames);
-  // To the first frame's size, to the second's, once more for reading ahead.
+  // The buffer grows for the first frame, for the second, and once more for read-ahead.
   assertLessOrEqual(buffers, 12);
   reader.space();
   assertEquals(reader.bufferBytes, 64 * KIB);
@@ -278,10 +278,10 @@ Deno.test("a long unfinished frame is moved only if it cannot be completed in pl
   assertEquals(starts, [0, 250 * KIB, 100 * KIB - 2 * HEADER_BYTES]);
 });
 
-Deno.test("a reader that pauses with whole frames pending still has room", () => {
+Deno.test("a paused reader with complete frames pending can still read", () => {
   const reader = new FrameReader({ initialBufferBytes: 64 });
   const frames = Array.from({ length: 50 }, (_, at) => ({ flags: 0, payload: payloadOf(30, at) }));
-  // Nothing is taken out in between.
+  // No frames are consumed between the pushes.
   for (const frame of frames) reader.push(encode([frame]));
   const seen: Frame[] = [];
   drain(reader, seen);
@@ -298,7 +298,7 @@ Deno.test("an empty read changes nothing", () => {
   assertEquals(reader.next()?.payload, payloadOf(5, 0));
 });
 
-Deno.test("a view that is not the room that was given is refused", () => {
+Deno.test("`filled` rejects a view that did not come from `space`", () => {
   const reader = new FrameReader();
   const space = reader.space();
   assertThrows(() => reader.filled(new Uint8Array(10)), RangeError);

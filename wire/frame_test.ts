@@ -1,4 +1,4 @@
-// One frame by itself: header fields, and the verdict on each way it can be wrong.
+// Single frames: header fields, and the error code for each kind of invalid frame.
 
 import { assertEquals, assertInstanceOf } from "@std/assert";
 import { ByteWriter } from "./byte_writer.ts";
@@ -17,7 +17,7 @@ function codeOf(read: () => unknown): string {
   return "read";
 }
 
-Deno.test("a header is twelve bytes, its length may come later", () => {
+Deno.test("a header is twelve bytes, and its length can be filled in later", () => {
   const out = new ByteWriter(1);
   out.u8(0xaa);
   const start = beginFrame(out, 0x0049);
@@ -32,7 +32,7 @@ Deno.test("a header is twelve bytes, its length may come later", () => {
   assertEquals([frame.flags, new TextDecoder().decode(frame.payload)], [0x49, "hello"]);
 });
 
-Deno.test("a frame that is none gets its verdict", () => {
+Deno.test("each invalid frame yields a specific error code", () => {
   const cases: [string, string][] = [
     ["", "incomplete"],
     ["464c583100010000000000", "incomplete"],
@@ -66,7 +66,7 @@ Deno.test("feature bits are those of the specification, each once and unsigned",
   assertEquals([low.length, high.length], [32, 9]);
   assertEquals(low.reduce((all, [, bit]) => all + bit, 0), 0xffff_ffff);
   assertEquals(high.reduce((all, [, bit]) => all + bit, 0), 0x1ff);
-  // What the published client leaves out (spec/wire.md §3.6).
+  // The features that the published client does not offer (spec/wire.md §3.6).
   const { FEATURE_ACK_ON_COMMIT, FEATURE_GROUP_PUBLISHER, FEATURE_RECORD_TIMESTAMPS } = features;
   const offered = 0xffff_ffff - FEATURE_ACK_ON_COMMIT - FEATURE_GROUP_PUBLISHER -
     FEATURE_RECORD_TIMESTAMPS;

@@ -6,10 +6,10 @@
 export type RoutingMapping = "modulo" | "jump_hash";
 
 const MASK = 0xffff_ffff_ffff_ffffn;
-/** Widths below this keep the modulo within exact doubles. */
+/** Up to this shard count, the modulo can be computed exactly in doubles. */
 const EXACT_WIDTH = 1 << 20;
 
-// The halves of the last hash: two numbers are returned without an allocation.
+// A 64-bit value as two 32-bit halves, updated in place to avoid allocation.
 interface Halves {
   high: number;
   low: number;
@@ -20,7 +20,7 @@ function hash(key: Uint8Array, into: Halves): void {
   let low = 0x8422_2325;
   for (let at = 0; at < key.length; at++) {
     low = (low ^ key[at]!) >>> 0;
-    // times 2^40 + 0x1b3
+    // Multiply by the FNV prime, 2^40 + 0x1b3.
     const product = low * 0x1b3;
     high = (high * 0x1b3 + Math.floor(product / 0x1_0000_0000) + ((low << 8) >>> 0)) >>> 0;
     low = product >>> 0;

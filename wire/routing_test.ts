@@ -1,4 +1,4 @@
-// Keys and shards against a plain BigInt reading of spec/wire.md §6.
+// Checks key routing against a plain BigInt implementation of spec/wire.md §6.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -33,7 +33,7 @@ function referenceJump(value: bigint, shards: number): number {
 }
 
 const keys = fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ maxLength: 300 }));
-/** Widths, also around where the arithmetic changes. */
+/** Shard counts, including those around the switch to BigInt arithmetic. */
 const widths = fc.oneof(
   fc.integer({ min: 2, max: 100 }),
   fc.integer({ min: 2, max: 0xffff_ffff }),
@@ -56,7 +56,7 @@ Deno.test("hash and finalizer are those of the reference for any key", () => {
   );
 });
 
-Deno.test("shards are those of the reference for any key and width", () => {
+Deno.test("routing matches the reference for any key and shard count", () => {
   fc.assert(
     fc.property(keys, widths, (key, shards) => {
       const hash = referenceFinalize(referenceHash(key));
@@ -68,7 +68,7 @@ Deno.test("shards are those of the reference for any key and width", () => {
   );
 });
 
-Deno.test("no key, no width and one shard are shard 0; the empty key is a key", () => {
+Deno.test("no key, or at most one shard, gives shard 0; an empty key is hashed", () => {
   const key = new TextEncoder().encode("customer-1");
   for (const mapping of ["modulo", "jump_hash"] as const) {
     assertEquals([shardForKey(null, 16, mapping), shardForKey(key, 0, mapping)], [0, 0]);

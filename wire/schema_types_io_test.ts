@@ -1,5 +1,5 @@
-// The tables and the interfaces say the same: members in the same order, with the same types and
-// the same ones optional. The codec casts between the two, so only a test can hold them together.
+// Checks that the schema tables match the interfaces: the same members in the same order, with the
+// same types and optionality. The codec casts between the two, so the compiler cannot check this.
 
 import { assert, assertEquals } from "@std/assert";
 import type { JsonMember, JsonShape } from "./schemas/json_schema.ts";

@@ -1,5 +1,5 @@
-// The one failure of this room: bytes that are not what they should be. Whoever reads them decides
-// what becomes of the stream (spec/wire.md §10).
+// The error thrown for invalid input bytes. The caller decides what happens to the stream
+// (spec/wire.md §10).
 
 /** What is wrong with the bytes (spec/wire.md §11). */
 export type WireErrorCode =
@@ -11,7 +11,7 @@ export type WireErrorCode =
   | "malformed"
   | "malformed_body";
 
-/** What an unreadable payload still told. */
+/** Fields recovered from an invalid payload. */
 export interface WireErrorDetail {
   /** Request id of an acked publish whose prefix was readable (`malformed_body`). */
   readonly requestId?: bigint;
@@ -21,7 +21,7 @@ export interface WireErrorDetail {
   readonly unknownType?: { readonly requestType: string; readonly requestId?: bigint };
 }
 
-/** Bytes that cannot be read. `code` is the contract, `message` is prose. */
+/** A decoding failure. `code` is stable; `message` is human-readable. */
 export class WireError extends Error {
   /** Name of the class. */
   override readonly name = "WireError";
@@ -32,7 +32,7 @@ export class WireError extends Error {
   /** As `WireErrorDetail.unknownType`. */
   readonly unknownType: WireErrorDetail["unknownType"];
 
-  /** `detail`: what the payload told before it became unreadable. */
+  /** `detail` holds the fields that were read before the failure. */
   constructor(readonly code: WireErrorCode, message: string, detail: WireErrorDetail = {}) {
     super(message);
     this.requestId = detail.requestId;

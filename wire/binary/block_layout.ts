@@ -1,6 +1,6 @@
-// What extended publishes and event batches have in common (spec/wire-next.md §2.1, §4.1): the
-// extension word, and a block before every payload. Decoders copy the two apart, so that whoever
-// reads payloads knows one layout only.
+// The layout shared by extended publishes and event batches (spec/wire-next.md §2.1, §4.1): the
+// extension word, and a key-and-headers block before every payload. Decoders separate the blocks
+// from the payloads, so that payload readers handle only one layout.
 
 import { read16, read32 } from "../big_endian.ts";
 import { EXTENSION_RECORD_HEADERS } from "../flags.ts";
@@ -23,8 +23,8 @@ export function checkExtensionWord(payload: Uint8Array): void {
 }
 
 /**
- * The blocks that an encoder has to write; `undefined` where the plain frame says the same.
- * @throws {RangeError} they are not one for each of `count` payloads
+ * The blocks to encode; `undefined` if all are empty, so that a plain frame suffices.
+ * @throws {RangeError} there is not exactly one block for each of `count` payloads
  */
 export function blocksToWrite(
   blocks: readonly Uint8Array[] | undefined,
@@ -35,7 +35,7 @@ export function blocksToWrite(
   return blocks.some((block) => block.length > 0) ? blocks : undefined;
 }
 
-/** Refuses a name that is not UTF-8; plain ASCII, the usual case, needs no decoding to know. */
+/** Rejects a name that is not UTF-8. ASCII, the usual case, is checked without decoding. */
 export function checkName(bytes: Uint8Array, start: number, end: number): void {
   for (let index = start; index < end; index++) {
     if (bytes[index]! < 0x80) continue;
@@ -49,8 +49,8 @@ export function checkName(bytes: Uint8Array, start: number, end: number): void {
 }
 
 /**
- * Checks the block from `start` to `end` and tells `visit` where each header lies; a value begins
- * four bytes behind its name.
+ * Validates the block in [start, end) and calls `visit` with each header's position. A value starts
+ * four bytes after the end of its name.
  */
 export function walkBlock(
   bytes: Uint8Array,
@@ -62,7 +62,7 @@ export function walkBlock(
   if (start === end) return;
   const flags = bytes[start]!;
   if (flags > 1) throw badBlock("has unknown flags");
-  // A length that is read beyond `end` leads beyond it too, so one check after each step is enough.
+  // A length read past `end` also moves `at` past it, so one check per step is enough.
   let at = start + 1;
   if (flags === 1) at += 4 + read32(bytes, at);
   if (at + 4 > end) throw badBlock("is truncated");
@@ -82,8 +82,8 @@ export function walkBlock(
 }
 
 /**
- * Checks the `count` records of an extended frame that begin at `start`, each with `timeBytes` in
- * front, and copies them into the plain layout and a run of blocks (`null` if all are empty).
+ * Validates `count` records of an extended frame at `start`, each prefixed by `timeBytes`, and
+ * copies them into the plain layout and a separate run of blocks (`null` if all are empty).
  */
 export function splitRecords(
   payload: Uint8Array,

@@ -26,7 +26,7 @@ const SERVED_FLAGS = FLAG_BINARY_EVENT_BATCH | FLAG_BINARY_EVENT_BATCH_SHARED |
   FLAG_EVENT_BATCH_OFFSETS | FLAG_EVENT_BATCH_SKIPPED | FLAG_EVENT_BATCH_PUBLISHER |
   FLAG_EVENT_BATCH_TIMESTAMPS | FLAG_EXTENDED;
 
-/** Room that `writeEventHeader` needs in front of a body at most. */
+/** Maximum space that `writeEventHeader` needs before a body. */
 export const EVENT_HEADROOM_BYTES = 24;
 
 /** A batch of events to encode. */
@@ -35,25 +35,25 @@ export interface EventBatchInput {
   readonly payloads: readonly Uint8Array[];
   /** Offset of the first event. */
   readonly baseOffset?: bigint;
-  /** Offsets just below `baseOffset` that hold no event; 0 is not written. */
+  /** Number of offsets just below `baseOffset` that hold no event; omitted if 0. */
   readonly skippedBefore?: bigint;
   /** Publishing principal, at most 255 bytes. */
   readonly publisher?: string;
   /** Append time of every event, microseconds since the Unix epoch. */
   readonly timestamps?: readonly bigint[];
-  /** What `encodeRecordBlock` made, one for each payload; all empty = a plain frame. */
+  /** One `encodeRecordBlock` result per payload. If all are empty, a plain frame is written. */
   readonly blocks?: readonly Uint8Array[] | undefined;
-  /** Makes it a legacy batch of one subscription. */
+  /** If set, encodes a legacy batch for this subscription. */
   readonly subscriptionId?: bigint;
 }
 
-/** What every batch of events says of itself. */
+/** The header fields of an event batch. */
 export interface EventBatchHead {
   /** Subscription of a legacy batch. */
   readonly subscriptionId?: bigint;
   /** Offset of the first event; event i lies at `baseOffset + i`. */
   readonly baseOffset?: bigint;
-  /** Offsets just below `baseOffset` that hold no event. */
+  /** Number of offsets just below `baseOffset` that hold no event. */
   readonly skippedBefore: bigint;
   /** Publishing principal. */
   readonly publisher?: string;
@@ -61,25 +61,25 @@ export interface EventBatchHead {
   readonly count: number;
 }
 
-/** A batch of events as it came in; payloads are views. */
+/** A decoded event batch; payloads are views of the frame. */
 export interface EventBatch extends EventBatchHead {
   /** The events, as views. */
   readonly payloads: Uint8Array[];
   /** Append time of every event, microseconds since the Unix epoch. */
   readonly timestamps?: bigint[];
-  /** The block of every event, empty where it has none; absent if none has one. */
+  /** Each event's key-and-headers block, possibly empty; absent if no event has one. */
   readonly blocks?: Uint8Array[];
 }
 
-/** A batch of events that has not been taken apart. */
+/** A validated event batch whose events are still in one buffer. */
 export interface EventRecords extends EventBatchHead {
-  /** The events back to back: `prefixBytes` bytes, of which the last four are the length, each. */
+  /** The events back to back, each after a prefix of `prefixBytes` that ends in its u32 length. */
   readonly records: Uint8Array;
   /** 4, or 12 where every event has its append time in front. */
   readonly prefixBytes: 4 | 12;
-  /** Bytes of the events without what is in front of them. */
+  /** Total payload size, excluding prefixes. */
   readonly payloadBytes: number;
-  /** The blocks of the events, each behind its u32 length; absent if none has one. */
+  /** The events' key-and-headers blocks, each after its u32 length; absent if no event has one. */
   readonly blocks?: Uint8Array;
 }
 
@@ -134,9 +134,9 @@ export function encodeEventBatch(out: ByteWriter, batch: EventBatchInput): void 
 }
 
 /**
- * Writes the header of a shared event batch directly in front of `bodyBytes` bytes of records that
- * lie at `bodyStart` (each a u32 length and its bytes, as in a publish). Answers where the frame
- * begins; it ends where the body does.
+ * Writes the header of a shared event batch directly before the `bodyBytes` of records at
+ * `bodyStart` (each a u32 length and its payload, as in a publish). Returns the frame's start; it
+ * ends where the body does.
  */
 export function writeEventHeader(
   buffer: Uint8Array,
@@ -160,8 +160,8 @@ export function writeEventHeader(
 }
 
 /**
- * Decodes an event batch and leaves its events where they lie: every length is checked, nothing is
- * taken apart. Those of an extended frame are copied into the plain layout.
+ * Decodes an event batch and checks every length, without splitting it into events. Only the events
+ * of an extended frame are copied, into the plain layout.
  * @throws {WireError} `incomplete`, `malformed`, `unknown_flags` (skipped without an offset)
  */
 export function decodeEventRecords(flags: number, payload: Uint8Array): EventRecords {

@@ -1,5 +1,5 @@
-// Event batches: every combination of parts reads back, and a header written in front of records
-// gives the same frame as encoding them.
+// Event batches: every combination of fields round-trips, and writing a header before existing
+// records gives the same frame as encoding them.
 
 import { assert, assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -55,7 +55,7 @@ function codeOf(flags: number, payload: Uint8Array): string {
   return "read";
 }
 
-Deno.test("any batch reads back as it was, its events as views", () => {
+Deno.test("any batch round-trips, with its events as views", () => {
   fc.assert(fc.property(batches, (batch) => {
     const { flags, payload } = frameOf(batch);
     const { count, payloads: events, ...decoded } = decodeEventBatch(flags, payload);
@@ -69,7 +69,7 @@ Deno.test("any batch reads back as it was, its events as views", () => {
   }));
 });
 
-Deno.test("a batch that is cut anywhere is noticed, what follows it is passed over", () => {
+Deno.test("a truncated batch is rejected, and trailing bytes are ignored", () => {
   fc.assert(fc.property(batches, fc.nat(), (batch, place) => {
     const { flags, payload } = frameOf(batch);
     assertEquals(codeOf(flags, payload.subarray(0, place % payload.length)), "incomplete");
@@ -103,19 +103,19 @@ Deno.test("a publish becomes an event frame by a header written in front of its 
   }));
 });
 
-Deno.test("no skipped offsets are never written", () => {
+Deno.test("a skipped count of zero is not encoded", () => {
   const { flags, payload } = frameOf({ payloads: [], baseOffset: 5n, skippedBefore: 0n });
   assertEquals([flags, payload.length], [0x0024, 12]);
 });
 
-Deno.test("a count is held against the bytes before anything is made of it", () => {
+Deno.test("the event count is checked against the frame size before use", () => {
   for (const count of ["00000001", "40000000", "ffffffff"]) {
     assertEquals(codeOf(0x0004, Uint8Array.fromHex(count)), "incomplete");
     assertEquals(codeOf(0x4004, Uint8Array.fromHex(count)), "incomplete");
   }
 });
 
-Deno.test("bits that make no event batch are refused", () => {
+Deno.test("flags that are invalid for an event batch are rejected", () => {
   const payload = new Uint8Array(64);
   for (const flags of [0, 0x0006, 0x0020, 0x0001, 0x0014, 0x0044, 0x8004]) {
     assertEquals(codeOf(flags, payload), "malformed", flags.toString(16));
@@ -124,7 +124,7 @@ Deno.test("bits that make no event batch are refused", () => {
   assertEquals(codeOf(0x2004, Uint8Array.fromHex("01ff00000000")), "malformed");
 });
 
-Deno.test("what the layout cannot hold is refused and leaves nothing behind", () => {
+Deno.test("an unencodable batch throws and leaves no partial output", () => {
   const out = new ByteWriter(16);
   out.u8(0xaa);
   const bad: EventBatchInput[] = [

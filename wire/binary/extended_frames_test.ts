@@ -1,5 +1,5 @@
-// Record keys and headers: the byte examples of spec/wire-next.md §7, every way in which a block is
-// malformed, and damaged frames, which are refused or read as what they say.
+// Record keys and headers: the byte examples of spec/wire-next.md §7, each kind of malformed block,
+// and corrupted frames, which must be rejected or decode to valid blocks.
 
 import { assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -110,7 +110,7 @@ Deno.test("extended publishes and event batches have the bytes of the examples",
   }
 });
 
-Deno.test("the messages and acks of the examples are written as they are read", () => {
+Deno.test("the example messages and acks re-encode to the same bytes", () => {
   const texts = [
     '{"type":"auth","tenant_id":"acme","token":"T","client_flags":40959,' +
     '"client_features":4218945535,"client_features_hi":511,"client_flags_ext":1}',
@@ -136,7 +136,7 @@ Deno.test("the messages and acks of the examples are written as they are read", 
   }
 });
 
-Deno.test("records without blocks make a plain frame, and read as one from an extended", () => {
+Deno.test("empty blocks encode as a plain frame and decode as no blocks", () => {
   const plain: wire.PublishInput = { ...TNS, payloads: [utf8("p")] };
   for (const encode of [wire.encodePublish, wire.encodeEventBatch]) {
     assertEquals(encoded(encode, { ...plain, blocks: [NONE] }), encoded(encode, plain));
@@ -149,7 +149,7 @@ Deno.test("records without blocks make a plain frame, and read as one from an ex
   assertEquals([read.blocks, read.records], [null, hex("00000001 70")]);
 });
 
-Deno.test("one malformed block refuses its frame", () => {
+Deno.test("one malformed block invalidates the whole frame", () => {
   const cuts = Array.from({ length: 29 }, (_, index) => hex(K).subarray(0, index + 1));
   const wrong = [
     "00 00000000",
@@ -189,7 +189,7 @@ Deno.test("a reserved name is found in any record, and only as the start of a na
   assertEquals(names.filter(reserved), ["felix.", "felix.x"]);
 });
 
-Deno.test("a damaged frame is refused, or its blocks are whole", () => {
+Deno.test("a corrupted frame is rejected or has valid blocks", () => {
   const frames = fc.constantFrom(...[...PUBLISHES, ...BATCHES].map(([, bytes]) => bytes));
   const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(3), fc.nat(255))), { maxLength: 3 });
   const holds = fc.property(frames, changes, fc.nat(300), (bytes, changes, length) => {

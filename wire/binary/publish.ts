@@ -1,7 +1,7 @@
 // Binary publish batches (spec/wire.md §5.1 to §5.4). Decoding checks every length and copies
-// nothing: names, key and records are views of the payload. The records keep their layout, which is
-// also that of an event batch, so a broker passes them on without encoding them again. Only the
-// records of an extended frame are copied, apart from their blocks (spec/wire-next.md §4.1).
+// nothing: names, key and records are views of the payload. Records have the same layout as in an
+// event batch, so a broker forwards them without re-encoding. Only an extended frame's records are
+// copied, to separate them from their blocks (spec/wire-next.md §4.1).
 
 import { read16, read32, read64 } from "../big_endian.ts";
 import {
@@ -34,8 +34,8 @@ const ACK_PREFIX_BYTES = 9;
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /**
- * A publish batch as it came in. Every byte member is a view of the frame's payload; the names are
- * read from it when first asked for, so ask before the payload's memory is used again.
+ * A decoded publish batch. Its byte members are views of the frame's payload. Names are decoded on
+ * first access, so read them before the payload's buffer is reused.
  */
 export class PublishFrame {
   #names: readonly string[] | null = null;
@@ -52,7 +52,9 @@ export class PublishFrame {
     readonly sequence: bigint | undefined,
     /** Routing key; `null` = none, which is not the empty key. */
     readonly key: Uint8Array | null,
-    /** The three names with their lengths, as on the wire: equal bytes name the same stream. */
+    /**
+     * Tenant, namespace and stream, length-prefixed as on the wire; usable as a stream's identity.
+     */
     readonly scope: Uint8Array,
     /** Records in the batch. */
     readonly count: number,
@@ -93,8 +95,8 @@ export class PublishFrame {
 
 /**
  * Decodes a publish batch of any form.
- * @throws {WireError} `incomplete` or `malformed`; on an acked publish whose prefix could be read
- * `malformed_body` with its `requestId` and `ackMode`, so that it can be answered
+ * @throws {WireError} `incomplete` or `malformed`; or, if an acked publish has a readable prefix,
+ * `malformed_body` with its `requestId` and `ackMode`, so that the broker can respond
  */
 export function decodePublish(flags: number, payload: Uint8Array): PublishFrame {
   if ((flags & FLAG_BINARY_PUBLISH_BATCH) === 0 || (flags & ~SERVED_FLAGS) !== 0) {
@@ -171,7 +173,7 @@ function decodeBody(
   );
 }
 
-/** Where `count` records that begin at `at` end; every one lies within `bytes`. */
+/** The end position of `count` records starting at `at`. Throws if any is truncated. */
 function endOfRecords(bytes: Uint8Array, at: number, count: number): number {
   for (let left = count; left > 0; left--) {
     if (bytes.length < at + 4) throw incomplete("record length");
@@ -207,7 +209,7 @@ export function recordViews(records: Uint8Array, count: number): Uint8Array[] {
   return views;
 }
 
-/** What a publish frame says besides its stream and records. */
+/** The fields of a publish frame other than its stream and records. */
 export interface PublishFields {
   /** Routing key; absent or `null` = none. */
   readonly key?: Uint8Array | null;
@@ -219,11 +221,11 @@ export interface PublishFields {
   readonly producerId?: bigint;
   /** Sequence of an idempotent publish. */
   readonly sequence?: bigint;
-  /** What `encodeRecordBlock` made, one for each payload; all empty = a plain frame. */
+  /** One `encodeRecordBlock` result per payload. If all are empty, a plain frame is written. */
   readonly blocks?: readonly Uint8Array[] | undefined;
 }
 
-/** A whole publish. */
+/** The input of `encodePublish`. */
 export interface PublishInput extends PublishFields {
   /** Tenant id. */
   readonly tenant: string;
@@ -236,7 +238,7 @@ export interface PublishInput extends PublishFields {
 }
 
 /**
- * Appends the three names of a stream with their lengths, as a publish carries them.
+ * Appends the tenant, namespace and stream name, length-prefixed as in a publish.
  * @throws {RangeError} a name is longer than 65,535 bytes
  */
 export function encodeScope(

@@ -1,5 +1,5 @@
-// The answer to an acked binary publish (spec/wire.md §5.5). The plain success, which is nearly
-// every ack, is written without looking at anything else.
+// The binary publish acknowledgement (spec/wire.md §5.5). A plain success, by far the most common
+// case, has a fast path.
 
 import {
   FLAG_BINARY_PUBLISH_ACK,
@@ -18,35 +18,35 @@ import { WireError } from "../wire_error.ts";
 export interface PublishAckError {
   /** Text; cut to 65,535 bytes on a character boundary. */
   readonly message: string;
-  /** Code and class go together; without them only the text is sent. */
+  /** Error code, sent together with `retry`. If absent, only the message is sent. */
   readonly code?: string;
   /** Retry class. */
   readonly retry?: RetryClass;
   /** Detail; sent only with a code. */
   readonly reason?: string;
-  /** Milliseconds to wait; 0 = not said. */
+  /** Milliseconds to wait before a retry; 0 = unspecified. */
   readonly retryAfterMs?: bigint;
 }
 
-/** Who appended a forwarded batch. */
+/** The broker that appended a forwarded batch. */
 export interface PublishAckOwner {
-  /** Its id. */
+  /** The broker's node id. */
   readonly nodeId: string;
-  /** Its client address; `null` = none published. */
+  /** The broker's client address; `null` if it advertises none. */
   readonly addr: string | null;
   /** Assignment epoch. */
   readonly generation: bigint;
 }
 
-/** An answer to one acked publish. */
+/** The response to one acked publish. */
 export interface PublishAck {
   /** Request id of the publish. */
   readonly requestId: bigint;
   /** Offset of the first record; only on success and where there is a log. */
   readonly offset?: bigint;
-  /** Present = the publish failed. */
+  /** Present if the publish failed. */
   readonly error?: PublishAckError;
-  /** Present = the batch was forwarded. */
+  /** Present if the batch was forwarded to another broker. */
   readonly owner?: PublishAckOwner;
 }
 
@@ -95,7 +95,7 @@ export function encodePublishAck(out: ByteWriter, ack: PublishAck): void {
   endFrame(out, start);
 }
 
-/** Appends a length and text, cut to what the length can say on a character boundary. */
+/** Appends u16-length-prefixed text, truncated on a character boundary if too long. */
 function text(out: ByteWriter, value: string): void {
   const at = out.length;
   out.u16(0);
@@ -110,7 +110,7 @@ function text(out: ByteWriter, value: string): void {
 }
 
 /**
- * Decodes one ack. Text on a success is passed over unread.
+ * Decodes one ack. Any message text in a successful ack is skipped.
  * @throws {WireError} `incomplete`, `malformed`
  */
 export function decodePublishAck(flags: number, payload: Uint8Array): PublishAck {

@@ -1,4 +1,4 @@
-// Publish acks: every combination of parts reads back, and every cut is noticed.
+// Publish acks: every combination of fields round-trips, and every truncation is detected.
 
 import { assertEquals, assertInstanceOf } from "@std/assert";
 import fc from "fast-check";
@@ -59,18 +59,18 @@ function codeOf(flags: number, payload: Uint8Array): string {
   return "read";
 }
 
-Deno.test("any ack reads back as it was", () => {
+Deno.test("any ack round-trips", () => {
   fc.assert(fc.property(acks, (ack) => {
     const { flags, payload } = frameOf(ack);
     assertEquals(decodePublishAck(flags, payload), ack);
-    // What follows the last field is passed over.
+    // Trailing bytes are ignored.
     const longer = new Uint8Array(payload.length + 3);
     longer.set(payload);
     assertEquals(decodePublishAck(flags, longer), ack);
   }));
 });
 
-Deno.test("an ack that is cut anywhere is noticed", () => {
+Deno.test("an ack truncated at any byte is rejected", () => {
   fc.assert(fc.property(acks, fc.nat(), (ack, place) => {
     const { flags, payload } = frameOf(ack);
     assertEquals(codeOf(flags, payload.subarray(0, place % payload.length)), "incomplete");
@@ -102,8 +102,8 @@ Deno.test("a long message is cut on a character boundary", () => {
   }
 });
 
-Deno.test("what a failure cannot carry is not sent", () => {
-  // An offset belongs to a success, detail to a code; a code without a number goes as `internal`.
+Deno.test("fields that are invalid on a failed ack are not sent", () => {
+  // An offset needs a success and detail needs a code; an unknown code is sent as `internal`.
   const error = { message: "m", reason: "r", retryAfterMs: 5n };
   assertEquals(frameOf({ requestId: 1n, offset: 7n, error }).flags, 0x0010);
   const { flags, payload } = frameOf({

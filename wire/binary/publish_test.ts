@@ -1,4 +1,4 @@
-// Publish batches: what is encoded reads back, records are views, and every cut is noticed.
+// Publish batches round-trip, their records are views, and every truncation is detected.
 
 import { assert, assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -36,7 +36,7 @@ function frameOf(publish: PublishInput): Frame {
 
 const hex = (bytes: readonly Uint8Array[]): string[] => bytes.map((one) => one.toHex());
 
-Deno.test("any publish reads back as it was", () => {
+Deno.test("any publish round-trips", () => {
   fc.assert(fc.property(publishes, (publish) => {
     const { flags, payload } = frameOf(publish);
     const frame = decodePublish(flags, payload);
@@ -80,7 +80,7 @@ function failure(flags: number, payload: Uint8Array): WireError {
   throw new RangeError(`was read: ${payload.toHex()}`);
 }
 
-Deno.test("a publish that is cut anywhere is noticed, and answered if its prefix is whole", () => {
+Deno.test("a truncated publish is rejected, with its request id if readable", () => {
   fc.assert(fc.property(publishes, fc.nat(), (publish, place) => {
     const { flags, payload } = frameOf(publish);
     const length = place % payload.length;
@@ -96,7 +96,7 @@ Deno.test("a publish that is cut anywhere is noticed, and answered if its prefix
   }));
 });
 
-Deno.test("bytes behind the last record are passed over", () => {
+Deno.test("bytes after the last record are ignored", () => {
   const { flags, payload } = frameOf({
     tenant: "t",
     namespace: "n",
@@ -109,7 +109,7 @@ Deno.test("bytes behind the last record are passed over", () => {
   assertEquals([frame.count, frame.records.toHex(), frame.payloadBytes], [1, "0000000101", 1]);
 });
 
-Deno.test("a count is held against the bytes before anything is made of it", () => {
+Deno.test("the record count is checked against the frame size before use", () => {
   const { flags, payload } = frameOf({ tenant: "", namespace: "", stream: "", payloads: [] });
   for (const count of [1, 0x4000_0000, 0xffff_ffff]) {
     const lying = payload.slice();
@@ -118,7 +118,7 @@ Deno.test("a count is held against the bytes before anything is made of it", () 
   }
 });
 
-Deno.test("bits that are none of a publish's are refused", () => {
+Deno.test("flags that are invalid for a publish are rejected", () => {
   const acked = new Uint8Array(64);
   acked[8] = 1;
   for (const flags of [0, 0x0002, 0x0008, 0x0101, 0x0021, 0x0003, 0x1009, 0x8001]) {
@@ -141,7 +141,7 @@ Deno.test("names that are not UTF-8 are refused; a key is only bytes", () => {
   assertEquals(keyed.key?.toHex(), "c328");
 });
 
-Deno.test("no key and an empty key are two things", () => {
+Deno.test("an empty key differs from no key", () => {
   const publish = { tenant: "t", namespace: "n", stream: "s", payloads: [] };
   const empty = frameOf({ ...publish, key: new Uint8Array(0) });
   assertEquals([empty.flags, decodePublish(empty.flags, empty.payload).key?.length], [0x0041, 0]);
@@ -149,7 +149,7 @@ Deno.test("no key and an empty key are two things", () => {
   assertEquals([none.flags, decodePublish(none.flags, none.payload).key], [0x0001, null]);
 });
 
-Deno.test("what the layout cannot hold is refused and leaves nothing behind", () => {
+Deno.test("an unencodable publish throws and leaves no partial output", () => {
   const publish = { tenant: "t", namespace: "n", stream: "s", payloads: [] };
   const long = "é".repeat(32_768);
   const out = new ByteWriter(16);

@@ -1,5 +1,5 @@
-// The key and the headers of one record, as the block that stands before its payload in an
-// extended frame (spec/wire-next.md §4.2). No bytes at all are the block of a record with neither.
+// Encodes a record's key and headers as the block that precedes its payload in an extended frame
+// (spec/wire-next.md §4.2). A record with neither has an empty block.
 
 import { walkBlock } from "./block_layout.ts";
 import { ByteWriter } from "../byte_writer.ts";
@@ -13,22 +13,22 @@ export interface RecordHeader {
   readonly value: Uint8Array;
 }
 
-/** What a record carries besides its payload. */
+/** A record's key and headers. */
 export interface RecordBlock {
-  /** Data only, it chooses no shard. The empty key is a key. */
+  /** The record key, which does not affect shard routing. An empty key differs from no key. */
   readonly key?: Uint8Array | undefined;
-  /** In their order. */
+  /** The headers, in order. */
   readonly headers: readonly RecordHeader[];
 }
 
-/** Header names that begin so are the broker's; it refuses them on a publish. */
+/** Prefix of the header names reserved for the broker, which rejects them on a publish. */
 export const RESERVED_HEADER_PREFIX = "felix.";
 
 const RESERVED = new TextEncoder().encode(RESERVED_HEADER_PREFIX);
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /**
- * The bytes of a block; none where there is neither key nor header.
+ * Encodes a block; empty if there is neither a key nor a header.
  * @throws {RangeError} a name is empty or longer than 65,535 bytes
  */
 export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
@@ -55,10 +55,7 @@ export function encodeRecordBlock({ key, headers }: RecordBlock): Uint8Array {
   return out.written();
 }
 
-/**
- * Takes a block apart; key and values are views.
- * @throws {WireError} `malformed`
- */
+/** Decodes a block; the key and values are views of `bytes`. @throws {WireError} `malformed` */
 export function decodeRecordBlock(bytes: Uint8Array): RecordBlock {
   const headers: RecordHeader[] = [];
   walkBlock(bytes, 0, bytes.length, (nameStart, nameEnd, valueEnd) => {
@@ -69,8 +66,8 @@ export function decodeRecordBlock(bytes: Uint8Array): RecordBlock {
 }
 
 /**
- * Whether a header has a reserved name in `blocks`: blocks back to back, each behind its u32
- * length, as in `PublishFrame.blocks`.
+ * Whether any header in `blocks` has a reserved name. The blocks are length-prefixed and back to
+ * back, as in `PublishFrame.blocks`.
  * @throws {WireError} `malformed`
  */
 export function hasReservedHeader(blocks: Uint8Array): boolean {

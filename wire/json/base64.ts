@@ -1,14 +1,14 @@
-// Canonical base64 between bytes: standard letters, padded, no white space, no stray bits
-// (spec/wire.md §4.1). Short values are converted in place; long ones go through the runtime.
+// Canonical base64 on byte arrays: standard alphabet, padded, no white space, no stray bits
+// (spec/wire.md §4.1). Short values are converted by a loop, long ones by the runtime.
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 const PAD = 0x3d;
-/** Bytes from which on the runtime's conversion, if it has one, is cheaper than a loop. */
+/** Size from which the runtime's conversion, if available, is faster than a loop. */
 const LONG_BYTES = "toBase64" in Uint8Array.prototype ? 1024 : Infinity;
 
 const texts = new TextEncoder();
 const ENCODE: Uint8Array = texts.encode(LETTERS);
-/** Bits of a letter in each place of a group of four; negative = not a letter. */
+/** Decode tables, one per position in a group of four characters; negative = invalid. */
 const FIRST: Int32Array = new Int32Array(256).fill(-1);
 const SECOND: Int32Array = new Int32Array(256).fill(-1);
 const THIRD: Int32Array = new Int32Array(256).fill(-1);
@@ -23,12 +23,12 @@ for (let value = 0; value < 64; value++) {
 
 const latin1 = new TextDecoder("latin1");
 
-/** Bytes that `bytes` bytes take as base64. */
+/** Length of the base64 encoding of `bytes` bytes. */
 export function base64Length(bytes: number): number {
   return Math.ceil(bytes / 3) * 4;
 }
 
-/** Writes `value` as base64 to `into` from `at` on; answers where it ends. */
+/** Writes `value` as base64 into `into` at `at`. Returns the end position. */
 export function encodeBase64(value: Uint8Array, into: Uint8Array, at: number): number {
   const { length } = value;
   if (length >= LONG_BYTES) {
@@ -54,7 +54,7 @@ export function encodeBase64(value: Uint8Array, into: Uint8Array, at: number): n
   return at + 4;
 }
 
-/** Bytes that the base64 in `bytes` from `start` to `end` stands for; -1 = it cannot be base64. */
+/** Decoded size of the base64 in `bytes[start, end)`; -1 if its length is invalid. */
 export function decodedLength(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start;
   if (length === 0) return 0;
@@ -72,8 +72,8 @@ export function decodeBase64(bytes: Uint8Array, start: number, end: number): Uin
 }
 
 /**
- * Reads base64 into `value`, which is as long as `decodedLength` says; `false` = it is not
- * canonical, and `value` holds anything.
+ * Decodes base64 into `value`, whose size must be `decodedLength`. Returns `false`, leaving `value`
+ * unspecified, if the input is not canonical.
  */
 export function decodeBase64Into(
   bytes: Uint8Array,
@@ -86,7 +86,7 @@ export function decodeBase64Into(
   const rest = value.length % 3;
   let at = 0;
   let from = start;
-  // One letter that is none makes everything negative: one check at the end is enough.
+  // Any invalid character makes `all` negative, so one check at the end is enough.
   let all = 0;
   for (const whole = rest === 0 ? end : end - 4; from < whole; from += 4) {
     const group = FIRST[bytes[from]!]! | SECOND[bytes[from + 1]!]! | THIRD[bytes[from + 2]!]! |
@@ -115,8 +115,7 @@ interface Base64Target {
 }
 
 function decodeLong(text: Uint8Array, value: Uint8Array): boolean {
-  // The runtime passes over white space, which is not canonical; nothing else makes it read as
-  // much text for fewer bytes.
+  // The runtime skips white space, which is not canonical; that shows as too few bytes written.
   try {
     const target = value as unknown as Base64Target;
     const { read, written } = target.setFromBase64(latin1.decode(text), {

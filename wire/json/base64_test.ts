@@ -1,4 +1,4 @@
-// Both ways of converting, the loop and the runtime's, accept the same one spelling of all bytes.
+// The loop and the runtime's base64 conversion both accept only the canonical encoding.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -33,7 +33,7 @@ Deno.test("bytes are written as the runtime writes them and read back", () => {
   }));
 });
 
-Deno.test("what is not canonical is refused, short or long", () => {
+Deno.test("non-canonical base64 is rejected, short or long", () => {
   const bad = ["A", "AA", "AAA", "A===", "====", "=", "AA=A", "A=AA", "=AAA", "AAAA=", "AAAA===="];
   bad.push("AB==", "AAB=", "AA==AAAA", "A-==", "A_A=", "A A=", "AA =", " AAAA", "AAAA ", "AA\n==");
   bad.push("AAA\u0000", "AAA\u0080", "AAAé", "A%3D", "QUI", "QUJ=", "QR==", "\n\n\n\n", "    ");
@@ -47,7 +47,7 @@ Deno.test("what is not canonical is refused, short or long", () => {
   }
 });
 
-Deno.test("every byte value in every place is a letter or refused", () => {
+Deno.test("only alphabet characters are accepted, in every position", () => {
   const letters = new Set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/");
   for (const length of [8, LONG.length]) {
     for (let place = 0; place < 4; place++) {
@@ -62,7 +62,7 @@ Deno.test("every byte value in every place is a letter or refused", () => {
   }
 });
 
-Deno.test("any text is read as a strict reference reads it", () => {
+Deno.test("arbitrary text decodes as in a strict reference decoder", () => {
   const unit = fc.constantFrom(..."ABQgw+/019==-_ \n");
   const text = fc.oneof(
     fc.string({ unit, maxLength: 12 }),

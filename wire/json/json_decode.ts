@@ -1,5 +1,5 @@
-// JSON payload to message, directed by the tables: members land where their table says, unknown
-// ones are checked and skipped, duplicates of known ones are refused (spec/wire.md §4.1).
+// Decodes a JSON payload to a message using the schema tables. Unknown members are validated and
+// skipped; duplicates of known members are rejected (spec/wire.md §4.1).
 
 import { JsonReader, malformed } from "./json_reader.ts";
 import type { JsonMember, JsonShape, MessageSchema } from "../schemas/json_schema.ts";
@@ -9,21 +9,20 @@ import { WireError } from "../wire_error.ts";
 
 type Fields = Record<string, unknown>;
 
-/** Where the type is in a message that begins as encoders write it. */
+/** Position of the type name in a canonically encoded message. */
 const TYPE_AT = '{"type":"'.length;
-/** No type is longer. */
+/** Maximum length of a type name. */
 const TYPE_MAX_BYTES = 32;
 const QUOTE = 0x22;
 
-/** The tables by a hash of their types. */
+/** Message schemas by the hash of their type name. */
 const BY_HASH: ReadonlyMap<number, MessageSchema> = new Map(
   [...SCHEMAS.values()].map((schema) => [hashOfType(schema.start), schema]),
 );
 
 /**
  * Decodes the payload of a frame without flags.
- * @throws {WireError} `malformed`; with `unknownType` when the JSON is sound and only its type is
- * not known
+ * @throws {WireError} `malformed`; with `unknownType` if the JSON is valid but its type is unknown
  */
 export function decodeMessage(payload: Uint8Array): Message {
   const reader = new JsonReader(payload);
@@ -37,7 +36,7 @@ export function decodeMessage(payload: Uint8Array): Message {
   return readMessage(reader, schema, false);
 }
 
-/** A hash of the type of a message that begins as encoders write it; of no meaning otherwise. */
+/** Hashes the type name of a canonically encoded message; meaningless for other input. */
 function hashOfType(payload: Uint8Array): number {
   let hash = 0;
   const end = Math.min(payload.length, TYPE_AT + TYPE_MAX_BYTES + 1);
@@ -53,7 +52,7 @@ function hashOfType(payload: Uint8Array): number {
 function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean): Message {
   const { type, members } = schema;
   const message: Fields = { type };
-  // A broker copies what it keeps of these, and a buffer for each would cost more than decoding.
+  // The broker copies the job bytes that it retains; a buffer each would cost more than decoding.
   reader.sharesBytes = type === "deno.job_add";
   let sawType = inside;
   let seen = inside ? readInOrder(reader, members, message, 0) : 0;
@@ -72,9 +71,9 @@ function readMessage(reader: JsonReader, schema: MessageSchema, inside: boolean)
 }
 
 /**
- * Reads the members that follow as encoders write them: in the table's order, without white space.
- * Their names are compared as bytes. Answers `seen` with their bits; tables have fewer than 31
- * members.
+ * Fast path: reads the following members while they are in canonical form (schema order, no white
+ * space), comparing names as bytes. Returns the bit set `seen` with their bits added; schemas have
+ * fewer than 31 members.
  */
 function readInOrder(
   reader: JsonReader,
@@ -92,7 +91,7 @@ function readInOrder(
   return read;
 }
 
-/** Reads one member that may come at any place; answers `seen` with its bit. */
+/** Reads one member in any order. Returns the bit set `seen` with its bit added. */
 function readMember(
   reader: JsonReader,
   members: readonly JsonMember[],
@@ -118,7 +117,7 @@ function readInto(reader: JsonReader, member: JsonMember, into: Fields): void {
   } else if (presence !== "optional") into[name] = null;
 }
 
-/** Gives members that did not come what their presence says. */
+/** Fills in defaults for absent members, and throws if a required one is missing. */
 function fill(members: readonly JsonMember[], into: Fields, seen: number): void {
   for (let index = 0; index < members.length; index++) {
     if ((seen & (1 << index)) !== 0) continue;
@@ -191,7 +190,7 @@ function readWord(reader: JsonReader, words: readonly string[]): string {
   return word;
 }
 
-/** An object of exactly one member; a word may be spelled so too, with `null` (§4.1). */
+/** Reads an object with exactly one member. `{"word": null}` is accepted for `"word"` (§4.1). */
 function readChoice(
   reader: JsonReader,
   words: readonly string[],
@@ -231,7 +230,7 @@ function readTagged(
   return fields;
 }
 
-/** The word in the member `tag`, which may come anywhere and only once. */
+/** Finds the value of the discriminator member `tag`, which must appear exactly once. */
 function tagOf(reader: JsonReader, tag: string): string {
   let word: string | undefined;
   if (reader.openObject()) {
@@ -245,7 +244,7 @@ function tagOf(reader: JsonReader, tag: string): string {
   return word;
 }
 
-/** Any value; its numbers are doubles, for nobody here acts on them. */
+/** Reads any JSON value. Its numbers become doubles, since the codec does not interpret them. */
 function readAny(reader: JsonReader): unknown {
   reader.peek();
   const start = reader.at;
@@ -264,7 +263,7 @@ function findType(payload: Uint8Array): string {
   return type;
 }
 
-/** A message of an unknown type must be sound JSON all the same (spec/wire.md §4.2). */
+/** Builds the error for an unknown type. The JSON must still be valid (spec/wire.md §4.2). */
 function unknownType(payload: Uint8Array, type: string): WireError {
   const reader = new JsonReader(payload);
   let sawType = false;
@@ -290,7 +289,7 @@ function unknownType(payload: Uint8Array, type: string): WireError {
   });
 }
 
-/** A request id if it is one; any other value reads as absent. */
+/** Reads a request id; any value that is not a u64 counts as absent. */
 function readLooseId(reader: JsonReader): bigint | undefined {
   reader.peek();
   const start = reader.at;

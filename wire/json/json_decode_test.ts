@@ -1,4 +1,4 @@
-// What is not exactly the JSON of spec/wire.md §4.1 is refused, what it allows is read.
+// The decoder accepts exactly the JSON that spec/wire.md §4.1 allows.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import fc from "fast-check";
@@ -89,7 +89,7 @@ Deno.test("small integers have their own range", () => {
   assertMalformed(auth('"client_features":99999999999999999999999999999999'));
 });
 
-Deno.test("any u64 is read as it stands", () => {
+Deno.test("any u64 decodes exactly", () => {
   fc.assert(fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
     const message = decode(hello(String(id)));
     assert(message.type === "event_stream_hello");
@@ -97,7 +97,7 @@ Deno.test("any u64 is read as it stands", () => {
   }));
 });
 
-Deno.test("text follows JSON to the letter", () => {
+Deno.test("strings follow the JSON grammar strictly", () => {
   const error = (text: string): string => `{"type":"error","message":${text}}`;
   const good: [string, string][] = [
     ['"\\"\\\\\\/\\b\\f\\n\\r\\t"', '"\\/\b\f\n\r\t'],
@@ -136,7 +136,7 @@ Deno.test("text that is not UTF-8 is refused everywhere", () => {
   }
 });
 
-Deno.test("127 levels are read, 128 are not", () => {
+Deno.test("127 levels of nesting are accepted, 128 are not", () => {
   assertEquals(decode(nested(127)).type, "topology");
   assertMalformed(nested(128));
   assertMalformed(nested(100_000));
@@ -144,11 +144,11 @@ Deno.test("127 levels are read, 128 are not", () => {
     `{"type":"extension","name":"n","body":${"[".repeat(levels - 1)}${"]".repeat(levels - 1)}}`;
   assertEquals(decode(body(127)).type, "extension");
   assertMalformed(body(128));
-  // Levels that were left do not count.
+  // Closed levels do not count toward the depth.
   assertEquals(decode(topology(`"x":[${"[],".repeat(500)}{}]`)).type, "topology");
 });
 
-Deno.test("duplicates of known members are refused, of unknown ones passed over", () => {
+Deno.test("duplicate members are rejected if known and ignored if unknown", () => {
   assertMalformed('{"type":"topology","type":"topology"}');
   assertMalformed('{"type":"producer_init","request_id":1,"request_id":1}');
   assertMalformed('{"request_id":1,"type":"producer_init","request_id":1}');
@@ -223,7 +223,7 @@ Deno.test("null is absent on an optional member and malformed on others", () => 
   assertEquals(extension.body, null);
 });
 
-Deno.test("a value that may be null must be there", () => {
+Deno.test("a nullable value must still be present", () => {
   const value = (members: string): string =>
     `{"type":"cache_value","tenant_id":"t","namespace":"n","cache":"c","key":"k"${members}}`;
   assertMalformed(value(',"request_id":1'));
@@ -237,13 +237,13 @@ Deno.test("a value that may be null must be there", () => {
   assertEquals([put.ttl_ms, put.value.length], [null, 0]);
 });
 
-Deno.test("objects of one member take exactly one", () => {
+Deno.test("a choice object must have exactly one member", () => {
   const subscribe = (start: string): string =>
     `{"type":"subscribe","tenant_id":"t","namespace":"n","stream":"s","start":${start}}`;
   const message = decode(subscribe('{ "offset" : 7 }'));
   assert(message.type === "subscribe");
   assertEquals(message.start, { offset: 7n });
-  // A word may come as a member whose value is null.
+  // An enum string may also be written as a member whose value is null.
   const latest = decode(subscribe('{"latest" : null}'));
   assert(latest.type === "subscribe");
   assertEquals(latest.start, "latest");
@@ -256,7 +256,7 @@ Deno.test("objects of one member take exactly one", () => {
   ) assertMalformed(subscribe(start));
 });
 
-Deno.test("changes of a commit are told apart by their op, wherever it stands", () => {
+Deno.test("commit changes are discriminated by op, in any member position", () => {
   const commit = (change: string): string =>
     `{"type":"commit","tenant_id":"t","namespace":"n","stream":"s","entity_key":"","event":"",` +
     `"changes":[${change}],"request_id":1}`;
@@ -284,7 +284,7 @@ Deno.test("changes of a commit are told apart by their op, wherever it stands", 
   ) assertMalformed(commit(change));
 });
 
-Deno.test("an unknown type is told with its request id if that is one", () => {
+Deno.test("an unknown type is reported with its request id, if valid", () => {
   const cases: [string, string, bigint | undefined][] = [
     ['{"type":"later"}', "later", undefined],
     ['{"type":"later","request_id":7,"x":[1,{"y":null}]}', "later", 7n],
@@ -303,7 +303,7 @@ Deno.test("an unknown type is told with its request id if that is one", () => {
       requestId === undefined ? { requestType } : { requestType, requestId },
     );
   }
-  // What is no sound JSON has no type to tell.
+  // Invalid JSON is not reported as an unknown type.
   assertMalformed('{"type":"later","request_id":1,"request_id":2}');
   assertMalformed('{"type":"later","type":"later"}');
   assertMalformed('{"type":"later","x":"\\ud800"}');
@@ -311,7 +311,7 @@ Deno.test("an unknown type is told with its request id if that is one", () => {
   assertMalformed('{"type":"later","x":01}');
 });
 
-Deno.test("decoded bytes are memory of their own", () => {
+Deno.test("decoded bytes are copies, not views of the payload", () => {
   const payload = encoder.encode(
     '{"type":"cache_put","tenant_id":"t","namespace":"n","cache":"c","key":"k","value":"AQID"}',
   );
@@ -321,7 +321,7 @@ Deno.test("decoded bytes are memory of their own", () => {
   assertEquals(message.value, Uint8Array.of(1, 2, 3));
 });
 
-Deno.test("a number that no double holds is refused where numbers are kept", () => {
+Deno.test("a number that overflows a double is rejected in an extension body", () => {
   const extension = (body: string): string => `{"type":"extension","name":"n","body":${body}}`;
   assertEquals(decode(extension('{"a":[1e308]}')), {
     type: "extension",
@@ -332,7 +332,7 @@ Deno.test("a number that no double holds is refused where numbers are kept", () 
   assertEquals(decode(topology('"x":1e999')).type, "topology");
 });
 
-Deno.test("a filter that did not come reads as one that asks for everything", () => {
+Deno.test("a missing filter defaults to matching everything", () => {
   const message = decode('{"type":"subscriptions_list","request_id":1}');
   assert(message.type === "subscriptions_list");
   assertEquals(message.filter, { dropping: false });

@@ -1,5 +1,5 @@
-// Message to JSON payload: members in the tables' order, no white space, only the escapes that
-// spec/wire.md §4.1 names. Writes straight into the caller's buffer.
+// Encodes a message as a JSON payload: members in schema order, no white space, and only the
+// escapes listed in spec/wire.md §4.1. Writes directly into the caller's buffer.
 
 import { base64Length, encodeBase64 } from "./base64.ts";
 import type { ByteWriter } from "../byte_writer.ts";
@@ -89,7 +89,7 @@ function writeValue(out: ByteWriter, shape: JsonShape, value: unknown): void {
   }
 }
 
-/** Writes an integer that has to equal itself cut to its range. */
+/** Writes `value`, or throws if it differs from `cut`, the same value reduced to its range. */
 function writeInteger<T extends bigint | number>(out: ByteWriter, value: T, cut: T): void {
   if (value !== cut) throw new RangeError(`the integer ${value} is out of range`);
   out.ascii(String(value));

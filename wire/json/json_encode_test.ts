@@ -14,7 +14,7 @@ function textOf(message: Message): string {
   return new TextDecoder("utf-8", { fatal: true }).decode(out.written().subarray(HEADER_BYTES));
 }
 
-Deno.test("frames are appended one behind the other", () => {
+Deno.test("frames are appended back to back", () => {
   const out = new ByteWriter(1);
   encodeMessage({ type: "ok" }, out);
   encodeMessage({ type: "cache_ok", request_id: 7n }, out);
@@ -35,7 +35,7 @@ Deno.test("only quotes, backslashes and control characters are escaped", () => {
   );
 });
 
-Deno.test("a lone surrogate is written as U+FFFD, so that what leaves is always JSON", () => {
+Deno.test("a lone surrogate is written as U+FFFD, keeping the JSON valid", () => {
   assertEquals(
     textOf({ type: "error", message: "a\ud800b" }),
     '{"type":"error","message":"a\ufffdb"}',
@@ -72,7 +72,7 @@ Deno.test("a subscription with an end is written as spec/wire-next.md §7 has it
   );
 });
 
-Deno.test("members come in the table's order whatever the object's", () => {
+Deno.test("members are written in schema order, whatever the object's order", () => {
   const put: Message = {
     ttl_ms: null,
     request_id: 18446744073709551615n,
@@ -125,7 +125,7 @@ Deno.test("members at their default are written or left out as the tables say", 
   );
 });
 
-Deno.test("null is written where there may be no value", () => {
+Deno.test("an unset nullable member is written as null", () => {
   const scope = { tenant_id: "t", namespace: "n", cache: "c", key: "k" };
   assertEquals(
     textOf({ type: "cache_value", ...scope, value: null }),
@@ -137,7 +137,7 @@ Deno.test("null is written where there may be no value", () => {
   );
 });
 
-Deno.test("an integer out of its range is refused and leaves nothing behind", () => {
+Deno.test("an out-of-range integer throws and leaves no partial output", () => {
   const out = new ByteWriter(16);
   out.u8(0xaa);
   const auth = { type: "auth", tenant_id: "t", token: "x" } as const;

@@ -1,11 +1,11 @@
-// Reads JSON off bytes, strictly and without building a tree first (spec/wire.md §4.1): integers
-// are exact, base64 is canonical, text has no lone surrogates and no bare control characters, and
-// what nobody wants is skipped but checked all the same.
+// A strict streaming JSON reader over bytes (spec/wire.md §4.1): integers are exact, base64 is
+// canonical, and text has no lone surrogates or unescaped control characters. Skipped values are
+// still validated.
 
 import { decodeBase64, decodeBase64Into, decodedLength } from "./base64.ts";
 import { WireError } from "../wire_error.ts";
 
-/** Levels of nesting that are read, the outer object counted. */
+/** Maximum nesting depth, including the outer object. */
 const MAX_DEPTH = 127;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -25,7 +25,7 @@ const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** A position in JSON text. Every method moves past what it read or throws `malformed`. */
 export class JsonReader {
-  /** Next byte. */
+  /** Position of the next byte. */
   at = 0;
   /** Whether `base64` returns views of one buffer. */
   sharesBytes = false;
@@ -35,7 +35,7 @@ export class JsonReader {
   /** `bytes`: the text. */
   constructor(readonly bytes: Uint8Array) {}
 
-  /** Moves past white space; answers the next byte, -1 at the end. */
+  /** Skips white space and returns the next byte without consuming it; -1 at the end. */
   peek(): number {
     const { bytes } = this;
     let at = this.at;
@@ -49,7 +49,7 @@ export class JsonReader {
   take(expected: Uint8Array): boolean {
     const { bytes, at } = this;
     const { length } = expected;
-    // Most members that are not the expected one differ in the first letter of their names.
+    // Quick reject: most member names differ in their first letter.
     if (bytes[at + 2] !== expected[2]) return false;
     for (let index = 0; index < length; index++) {
       if (bytes[at + index] !== expected[index]) return false;
@@ -65,12 +65,12 @@ export class JsonReader {
     return true;
   }
 
-  /** Enters an object; `false` = it is empty and has been left. */
+  /** Enters an object. Returns `false` if it was empty, and is thus already consumed. */
   openObject(): boolean {
     return this.#open(OPEN_OBJECT, CLOSE_OBJECT);
   }
 
-  /** Enters a list; `false` = it is empty and has been left. */
+  /** Enters a list. Returns `false` if it was empty, and is thus already consumed. */
   openList(): boolean {
     return this.#open(OPEN_LIST, CLOSE_LIST);
   }
@@ -83,12 +83,12 @@ export class JsonReader {
     return name;
   }
 
-  /** After a member: whether another one follows; otherwise the object has been left. */
+  /** Consumes the comma or closing brace after a member; returns whether another follows. */
   nextMember(): boolean {
     return this.#next(CLOSE_OBJECT);
   }
 
-  /** After an element: whether another one follows; otherwise the list has been left. */
+  /** Consumes the comma or closing bracket after an element; returns whether another follows. */
   nextElement(): boolean {
     return this.#next(CLOSE_LIST);
   }
@@ -165,7 +165,7 @@ export class JsonReader {
     return decoded;
   }
 
-  /** Bytes are shorter than their base64, so each value has room where its text is. */
+  /** Decodes into a shared buffer at the position of the text, which is always long enough. */
   #sharedBase64(start: number, end: number): Uint8Array | null {
     const size = decodedLength(this.bytes, start, end);
     if (size < 0) return null;
@@ -299,7 +299,7 @@ export class JsonReader {
     throw malformed("unterminated string");
   }
 
-  /** Text with escapes or beyond ASCII. */
+  /** Reads a string that has escapes or non-ASCII characters. */
   #escaped(start: number): string {
     const { bytes } = this;
     const parts: string[] = [];
@@ -402,7 +402,7 @@ function asciiText(bytes: Uint8Array, start: number, end: number): string {
   return text;
 }
 
-/** The failure of a payload that is not the JSON that was due. */
+/** Creates a `malformed` error for an invalid JSON payload. */
 export function malformed(what: string): WireError {
   return new WireError("malformed", what);
 }

@@ -1,5 +1,5 @@
-// The reader by itself: it takes and refuses what JSON.parse does, but for what the protocol
-// refuses on top (spec/wire.md §4.1), and it moves exactly past what it read.
+// `JsonReader` accepts the same input as JSON.parse, apart from the protocol's extra restrictions
+// (spec/wire.md §4.1), and consumes exactly what it reads.
 
 import { assert, assertEquals, assertInstanceOf } from "@std/assert";
 import fc from "fast-check";
@@ -9,7 +9,7 @@ import { WireError } from "../wire_error.ts";
 const encoder = new TextEncoder();
 const readerOf = (text: string): JsonReader => new JsonReader(encoder.encode(text));
 
-/** Whether a value and nothing else is there. */
+/** Whether the reader accepts `bytes` as exactly one value. */
 function isRead(bytes: Uint8Array): boolean {
   const reader = new JsonReader(bytes);
   try {
@@ -23,7 +23,7 @@ function isRead(bytes: Uint8Array): boolean {
   }
 }
 
-/** The same by JSON.parse, and then by what the protocol adds. */
+/** Whether JSON.parse and the protocol's extra restrictions accept `bytes`. */
 function isAllowed(bytes: Uint8Array): boolean {
   let value: unknown;
   try {
@@ -156,7 +156,7 @@ Deno.test("each method refuses other values", () => {
   }
 });
 
-Deno.test("something other than null is left where it is", () => {
+Deno.test("isNull does not consume a non-null value", () => {
   for (const text of ["1", '"null"', "{", "true", ""]) {
     const reader = readerOf(` ${text}`);
     assertEquals([reader.isNull(), reader.at], [false, 1]);

@@ -1,5 +1,5 @@
-// What groups a stream has: the one `extension` of this implementation (spec/wire.md §4.2 reserves
-// the message). A broker that does not know it answers `unsupported`, as to any other.
+// Lists a stream's consumer groups. This is the implementation's only `extension` message (reserved
+// by spec/wire.md §4.2); a broker that does not know it responds `unsupported`.
 
 import { WireError } from "../wire_error.ts";
 
@@ -14,7 +14,7 @@ export interface GroupListRequest {
   readonly namespace: string;
   /** Stream. */
   readonly stream: string;
-  /** Names up to this one, included, are left out. */
+  /** List only the groups whose names sort after this one. */
   readonly after?: string;
   /** Asks for `shards` in the answer. */
   readonly with_shards?: boolean;
@@ -26,21 +26,21 @@ export interface GroupListEntry {
   readonly group: string;
   /** Shard index. */
   readonly shard: number;
-  /** Everything below is finished; `null`: nothing is, and the group was never moved. */
+  /** All records below this offset are finished; `null` if none is and no seek has occurred. */
   readonly committed: number | null;
-  /** End of the records that there are. */
+  /** Offset after the shard's last record. */
   readonly tail: number;
-  /** Records claimed, delayed or being set aside. */
+  /** Records claimed, delayed or being dead-lettered. */
   readonly in_flight: number;
-  /** Records to be handed out again. */
+  /** Records awaiting redelivery. */
   readonly owed: number;
   /** Dead letters. */
   readonly dead_letters: number;
-  /** Milliseconds since the oldest claim that stands; 0: there is none. */
+  /** Age in milliseconds of the oldest active claim; 0 if there is none. */
   readonly oldest_claim_ms: number;
-  /** Most deliveries of a record that is not finished. */
+  /** Highest delivery count among the unfinished records. */
   readonly highest_attempts: number;
-  /** Polls that wait for records; brokers of 0.1.0 do not say. */
+  /** Polls waiting for records; not reported by 0.1.0 brokers. */
   readonly waiting?: number;
   /** Finished records above `committed`; absent: none, or not known. */
   readonly finished?: number;
@@ -48,11 +48,11 @@ export interface GroupListEntry {
 
 /** A page of groups, each with all its shards. */
 export interface GroupListAnswer {
-  /** By name, then by shard. */
+  /** Sorted by name, then by shard. */
   readonly groups: readonly GroupListEntry[];
-  /** The shards that this broker serves, on request. A group without an entry has not read one. */
+  /** The shards that this broker serves, if requested. A group has no entry for an unread shard. */
   readonly shards?: readonly { readonly shard: number; readonly tail: number }[];
-  /** There are more: `after` of the next request. */
+  /** If there are more groups, the `after` value for the next request. */
   readonly next?: string;
 }
 

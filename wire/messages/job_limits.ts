@@ -1,4 +1,4 @@
-// What a job may hold (spec/jobs.md §6). Clients check it before they send, and brokers again.
+// Limits on jobs (spec/jobs.md §6). Clients check them before sending, and brokers again.
 
 import type { JobContent } from "./messages_job.ts";
 
@@ -16,7 +16,7 @@ export const JOB_LIMITS = {
   /** Payload, key and headers of a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
-  /** UTF-16 units that are stored of an error with its stack and causes. */
+  /** Stored length of an error with its stack and causes, in UTF-16 units. */
   errorLength: 4096,
   /** A delay, a de-duplication window or a Unix time: about 1,100 years. */
   timeMs: 35_000_000_000_000,
@@ -28,7 +28,7 @@ export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
 /** The first header of a job's record, which the broker adds. */
 export const JOB_STAMP_HEADER = "felix.deno.job";
 
-/** What is wrong with an id or a name; `null`: nothing. */
+/** Describes why an id or name is invalid; `null` if it is valid. */
 export function nameProblem(what: string, name: string): string | null {
   const { nameLength } = JOB_LIMITS;
   const isValid = typeof name === "string" && name !== "" && name.length <= nameLength;
@@ -36,8 +36,9 @@ export function nameProblem(what: string, name: string): string | null {
 }
 
 /**
- * Refuses the six-field form of AWS, which ends with the year and would be read with seconds first.
- * Its mandatory `?` then lands in the hour or the month, where it has no use. `null`: another form.
+ * Detects the six-field AWS cron format, which ends with the year but would be parsed here as
+ * starting with seconds. Its mandatory `?` then falls in the hour or month field, where it is
+ * meaningless. Returns an error message, or `null` for any other format.
  */
 export function cronProblem(cron: string | undefined): string | null {
   const fields = cron?.trim().split(/\s+/) ?? [];
@@ -47,7 +48,7 @@ export function cronProblem(cron: string | undefined): string | null {
     `the year, as in "${remedy}", and give weekdays by name, since Sunday is 0 here and 1 in AWS`;
 }
 
-/** What is wrong with a job of at most `maxBytes`; `null`: nothing. */
+/** Describes why a job is invalid or exceeds `maxBytes`; `null` if it is valid. */
 export function jobProblem(job: JobContent, maxBytes: number): string | null {
   const { payload, block, priority = 0, id, dedupe_ms = 0n, delay_ms, at_ms } = job;
   const due = delay_ms ?? at_ms;

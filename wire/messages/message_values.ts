@@ -21,33 +21,33 @@ export type StateChange =
   | { readonly op: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly op: "delete"; readonly key: string };
 
-/** What an ack of a stream is worth at least. */
+/** The minimum durability guarantee of a stream's publish acks. */
 export interface AckDurability {
-  /** When it is given: once the records are queued, or once they are written. */
+  /** When the ack is sent: once the records are queued, or once they are written. */
   readonly ack_at: "enqueue" | "write";
-  /** Who has them then. */
+  /** Which replicas have the records by then. */
   readonly copies: "leader" | "quorum";
-  /** How the log is flushed; absent = there is none. */
+  /** The log's fsync mode; absent if the stream has no log. */
   readonly fsync?: "none" | "periodic" | "on_commit";
 }
 
-/** A record that a group set aside. */
+/** A record that a group dead-lettered. */
 export interface DeadLetterRecord {
   /** Its offset. */
   readonly offset: bigint;
   /** Its bytes. */
   readonly payload: Uint8Array;
-  /** Deliveries until then; 0 = not known. */
+  /** Deliveries before it was dead-lettered; 0 = unknown. */
   readonly attempts: number;
-  /** Why; empty = not known. */
+  /** Why it was dead-lettered; empty = unknown. */
   readonly reason: string;
 }
 
 /** Detail of an error; both members are optional. */
 export interface ErrorDetail {
-  /** Why. */
+  /** The specific reason for the error. */
   readonly reason?: string;
-  /** Milliseconds to wait. */
+  /** Milliseconds to wait before a retry. */
   readonly retry_after_ms?: bigint;
 }
 
@@ -59,7 +59,7 @@ export interface BrokerAddress {
   readonly addr: string;
 }
 
-/** Who owns one shard. */
+/** The owner of one shard. */
 export interface ShardOwner {
   /** Shard index. */
   readonly shard: number;
@@ -69,11 +69,11 @@ export interface ShardOwner {
   readonly addr?: string;
   /** Assignment epoch. */
   readonly generation: bigint;
-  /** Why nobody serves the shard. */
+  /** Why no broker serves the shard. */
   readonly unavailable?: string;
 }
 
-/** A record of a page. */
+/** A record returned by `stream_read`. */
 export interface StreamRecord {
   /** Log offset. */
   readonly offset: bigint;
@@ -93,7 +93,7 @@ export interface GroupRecord {
   readonly payload: Uint8Array;
   /** Deliveries of the record so far. */
   readonly attempts: number;
-  /** Offsets just before that hold no record. */
+  /** Number of offsets just before this one that hold no record. */
   readonly skipped_before: bigint;
   /** Publishing principal. */
   readonly publisher?: string;
@@ -107,11 +107,11 @@ export interface GroupRecord {
   readonly schedule?: string;
   /** Unix time of that schedule's tick. */
   readonly tick_ms?: bigint;
-  /** Its last worker was lost; a worker reports the start before it calls the handler. */
+  /** The job's previous worker was lost. Report its start before calling the handler. */
   readonly was_lost?: boolean;
 }
 
-/** Who a shard is assigned to. */
+/** The brokers that a shard is assigned to. */
 export interface ShardAssignment {
   /** Assignment epoch. */
   readonly generation: bigint;
@@ -119,17 +119,17 @@ export interface ShardAssignment {
   readonly leader: string;
   /** Replicas. */
   readonly replicas: readonly string[];
-  /** Whether it is being drained. */
+  /** Whether the shard is being drained. */
   readonly draining: boolean;
-  /** Who takes over. */
+  /** The broker that will take over as leader. */
   readonly successor?: string;
 }
 
-/** Progress of a fence. */
+/** A new leader's progress in fencing the replicas. */
 export interface ShardFence {
-  /** Replicas that took the fence. */
+  /** Replicas that accepted the fence. */
   readonly took: readonly string[];
-  /** Replicas that have not. */
+  /** Replicas that have not accepted the fence yet. */
   readonly pending: readonly string[];
   /** Tries so far. */
   readonly attempts: number;
@@ -149,15 +149,15 @@ export interface ShardLease {
 export interface ShardReplica {
   /** Broker's id. */
   readonly node_id: string;
-  /** Role. */
+  /** `follower` or `learner`. */
   readonly role: string;
-  /** Where the next page begins. */
+  /** Offset of the next record that the replica needs. */
   readonly next_offset?: bigint;
-  /** Records behind. */
+  /** Number of records by which it trails the leader. */
   readonly lag?: bigint;
-  /** Whether the fence stands. */
+  /** Whether the replica has accepted the leader's fence. */
   readonly fence: boolean;
-  /** State. */
+  /** Replication state, such as `shipping`, `stalled` or `halted`. */
   readonly state: string;
   /** Why it halted. */
   readonly halted?: string;
@@ -167,27 +167,27 @@ export interface ShardReplica {
 export interface ShardView {
   /** Broker's id. */
   readonly node_id: string;
-  /** Width in shards. */
+  /** Shard count. */
   readonly shards: number;
-  /** Role. */
+  /** This broker's role: `leader`, `follower` or `none`. */
   readonly role: string;
-  /** Phase. */
+  /** Leadership phase, such as `opening`, `fencing`, `active` or `draining`. */
   readonly phase: string;
-  /** Whether it serves. */
+  /** Whether this broker serves the shard. */
   readonly serving: boolean;
-  /** Why. */
+  /** Why the broker is not serving the shard. */
   readonly reason?: string;
-  /** Detail. */
+  /** Human-readable detail on `reason`. */
   readonly detail?: string;
   /** Assignment epoch. */
   readonly generation?: bigint;
   /** Assignment. */
   readonly assignment?: ShardAssignment;
-  /** Whether the fence stands. */
+  /** Fencing progress, while a new leader is fencing the replicas. */
   readonly fence?: ShardFence;
   /** Lease. */
   readonly lease?: ShardLease;
-  /** Next offset. */
+  /** Offset of the next record to be written. */
   readonly tail?: bigint;
   /** Committed offset. */
   readonly committed?: bigint;
@@ -209,11 +209,11 @@ export interface SubscriptionFilter {
   readonly shard?: number;
   /** Principal. */
   readonly principal?: string;
-  /** Only those that drop. */
+  /** Only subscriptions that have dropped events. */
   readonly dropping: boolean;
 }
 
-/** Where a list goes on. */
+/** The position at which a subscription listing continues. */
 export interface SubscriptionCursor {
   /** Tenant. */
   readonly tenant_id: string;
@@ -247,17 +247,17 @@ export interface SubscriptionInfo {
   readonly peer?: string;
   /** Principal. */
   readonly principal?: string;
-  /** Queue policy. */
+  /** Overflow policy of its queue: `block`, `drop_new` or `drop_old`. */
   readonly policy: string;
   /** Batches queued. */
   readonly depth: bigint;
-  /** Batches that fit. */
+  /** Queue capacity in batches. */
   readonly capacity: bigint;
   /** Records dropped. */
   readonly dropped: bigint;
   /** Last offset delivered. */
   readonly position?: bigint;
-  /** Next offset. */
+  /** Offset of the next record to be written. */
   readonly tail: bigint;
   /** Milliseconds since it began. */
   readonly age_ms: bigint;

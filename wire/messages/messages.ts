@@ -1,5 +1,5 @@
-// Every JSON message, told apart by `type` (spec/wire.md §4). One interface a message, one table a
-// message (schemas.ts); the tests hold the two lists together.
+// The union of all JSON messages, discriminated by `type` (spec/wire.md §4). Each message has one
+// interface and one schema table (schemas.ts); tests keep the two in sync.
 
 import type {
   AuthMessage,

@@ -19,7 +19,7 @@ export interface BackupShard {
   readonly name: string;
   /** Index of the shard. */
   readonly shard: number;
-  /** Of the stream or cache; absent if it has none. */
+  /** Incarnation of the stream or cache; absent if it has none. */
   readonly incarnation?: bigint;
 }
 
@@ -41,29 +41,29 @@ export interface BackupLog {
   readonly next: bigint;
   /** The generations that wrote its records, oldest first. */
   readonly epochs: readonly BackupEpoch[];
-  /** In a snapshot that continues a backup: where that ends, and the pages begin. */
+  /** For an incremental backup: the offset at which the previous one ends and the pages start. */
   readonly first?: bigint;
 }
 
-/** The end of what a backup already has of a log. */
+/** How much of a log an existing backup already holds. */
 export interface HeldLog {
   /** Which log of the shard. */
   readonly log: "streams" | "groups" | "dead-letters" | "caches" | "counters";
-  /** Offset after the last record that it has. */
+  /** Offset after the backup's last record. */
   readonly next: bigint;
-  /** Of that record, as the broker reported it. */
+  /** Fingerprint of that record, as the broker reported it. */
   readonly fingerprint: number;
 }
 
 /** Asks what there is to back up; answered by `deno.backup_catalog`. */
 export interface BackupListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.backup_list";
 }
 
 /** What a broker serves. */
 export interface BackupCatalogMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.backup_catalog";
   /** JSON, as `GET /v1/backup` responds. Absent in a cluster, where that route is the source. */
   readonly document?: string;
@@ -71,31 +71,31 @@ export interface BackupCatalogMessage {
 
 /** Takes a snapshot of a shard that this broker leads; answered by `deno.backup_opened`. */
 export interface BackupOpenMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.backup_open";
   /** The shard. */
   readonly shard: BackupShard;
-  /** What need not be sent again, if the logs still continue it. */
+  /** Records that the backup already has; skipped if the logs still match them. */
   readonly held: readonly HeldLog[];
 }
 
 /** The logs of a snapshot, in the order in which they are sent. */
 export interface BackupOpenedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.backup_opened";
-  /** Those that have ever had a record. */
+  /** The shard's logs that have ever held a record. */
   readonly logs: readonly BackupLog[];
 }
 
 /** Asks for the next page of a snapshot; answered by a frame of records, or `ok` at the end. */
 export interface BackupReadMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.backup_read";
 }
 
 /** Begins to restore a shard on this broker; answered by `ok`. */
 export interface RestoreOpenMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.restore_open";
   /** The shard. */
   readonly shard: BackupShard;
@@ -105,7 +105,7 @@ export interface RestoreOpenMessage {
 
 /** Announces a log, whose records follow; not answered. */
 export interface RestoreLogMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.restore_log";
   /** The log. */
   readonly log: BackupLog;
@@ -113,6 +113,6 @@ export interface RestoreLogMessage {
 
 /** Installs the logs that were sent; answered by `ok` once they are fsynced. */
 export interface RestoreCommitMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.restore_commit";
 }

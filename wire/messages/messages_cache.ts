@@ -5,7 +5,7 @@ import type { CacheCondition } from "./message_values.ts";
 
 /** Stores a value. */
 export interface CachePutMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_put";
   /** Tenant. */
   readonly tenant_id: string;
@@ -19,13 +19,13 @@ export interface CachePutMessage {
   readonly value: Uint8Array;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
-  /** Life in milliseconds; none = for ever. */
+  /** Time to live in milliseconds; if unset, the value never expires. */
   readonly ttl_ms: bigint | null;
 }
 
 /** Reads a value. */
 export interface CacheGetMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_get";
   /** Tenant. */
   readonly tenant_id: string;
@@ -39,9 +39,9 @@ export interface CacheGetMessage {
   readonly request_id?: bigint;
 }
 
-/** Removes a value and answers it. */
+/** Removes a value and returns it. */
 export interface CacheDeleteMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_delete";
   /** Tenant. */
   readonly tenant_id: string;
@@ -55,17 +55,17 @@ export interface CacheDeleteMessage {
   readonly request_id?: bigint;
 }
 
-/** Accepts a put, and settles of group records. */
+/** Acknowledges a cache put, or the settlement (ack, nack) of a group record. */
 export interface CacheOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }
 
-/** A value; `null` = none. */
+/** The response with a cache value, which is `null` if the key has none. */
 export interface CacheValueMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_value";
   /** Tenant. */
   readonly tenant_id: string;
@@ -85,7 +85,7 @@ export interface CacheValueMessage {
 
 /** Stores a value on a condition. */
 export interface CachePutIfMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_put_if";
   /** Tenant. */
   readonly tenant_id: string;
@@ -97,9 +97,9 @@ export interface CachePutIfMessage {
   readonly key: string;
   /** The value. */
   readonly value: Uint8Array;
-  /** Life in milliseconds; none = for ever. */
+  /** Time to live in milliseconds; if unset, the value never expires. */
   readonly ttl_ms?: bigint;
-  /** When to write. */
+  /** The condition under which to write. */
   readonly condition: CacheCondition;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -107,7 +107,7 @@ export interface CachePutIfMessage {
 
 /** Removes a value of one version. */
 export interface CacheDeleteIfMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_delete_if";
   /** Tenant. */
   readonly tenant_id: string;
@@ -125,7 +125,7 @@ export interface CacheDeleteIfMessage {
 
 /** Whether a conditional write was applied. */
 export interface CacheConditionResultMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_condition_result";
   /** Whether it was written. */
   readonly applied: boolean;
@@ -137,7 +137,7 @@ export interface CacheConditionResultMessage {
 
 /** Watches a key or a prefix. */
 export interface CacheWatchMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_watch";
   /** Tenant. */
   readonly tenant_id: string;
@@ -151,21 +151,21 @@ export interface CacheWatchMessage {
   readonly prefix?: string;
   /** Shard index. */
   readonly shard?: number;
-  /** First change not seen. */
+  /** Offset of the first change to deliver. */
   readonly from_offset?: bigint;
   /** Whether current values come first. */
   readonly retained: boolean;
   /** Subscription id. */
   readonly subscription_id?: bigint;
-  /** This implementation only: a removal by expiry is to have its `expires_at_millis`, not 0. */
+  /** This implementation only: report `expires_at_millis` instead of 0 on removals by expiry. */
   readonly tell_expiry?: boolean;
-  /** This implementation only: the log that was read so far; empty asks for its id. */
+  /** This implementation only: id of the log being resumed; an empty string requests the id. */
   readonly log_id?: string;
 }
 
 /** Accepts a watch. */
 export interface CacheWatchStartedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_watch_started";
   /** Subscription id. */
   readonly subscription_id: bigint;
@@ -181,7 +181,7 @@ export interface CacheWatchStartedMessage {
 
 /** One change; `value` absent = removed. */
 export interface CacheEventMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_event";
   /** Key. */
   readonly key: string;
@@ -195,15 +195,15 @@ export interface CacheEventMessage {
 
 /** Last frame of a watch: changes were dropped. */
 export interface CacheWatchLaggedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_watch_lagged";
-  /** Offset to go on from. */
+  /** Offset at which to resume. */
   readonly resume_from: bigint;
 }
 
 /** Adds to a counter. */
 export interface CounterAddMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "counter_add";
   /** Tenant. */
   readonly tenant_id: string;
@@ -213,7 +213,7 @@ export interface CounterAddMessage {
   readonly cache: string;
   /** Key. */
   readonly key: string;
-  /** What to add. */
+  /** The amount to add. */
   readonly delta: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -221,7 +221,7 @@ export interface CounterAddMessage {
 
 /** Reads a counter. */
 export interface CounterGetMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "counter_get";
   /** Tenant. */
   readonly tenant_id: string;
@@ -235,9 +235,9 @@ export interface CounterGetMessage {
   readonly request_id: bigint;
 }
 
-/** A counter; absent = never written. */
+/** The response with a counter's value, which is absent if it was never written. */
 export interface CounterValueMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "counter_value";
   /** The value. */
   readonly value?: bigint;
@@ -247,7 +247,7 @@ export interface CounterValueMessage {
 
 /** Asks for keys of one shard, in order; answered by `deno.cache_key_page`. */
 export interface CacheKeysMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.cache_keys";
   /** Tenant. */
   readonly tenant_id: string;
@@ -259,7 +259,7 @@ export interface CacheKeysMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** What the keys start with. */
+  /** Only keys with this prefix. */
   readonly prefix: string;
   /** Only keys after this one. */
   readonly after?: string;
@@ -269,7 +269,7 @@ export interface CacheKeysMessage {
 
 /** Keys without their values. */
 export interface CacheKeyPageMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.cache_key_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -13,7 +13,7 @@ import type {
 
 /** Claims records. */
 export interface GroupPollMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_poll";
   /** Tenant. */
   readonly tenant_id: string;
@@ -25,17 +25,17 @@ export interface GroupPollMessage {
   readonly shard: number;
   /** Group. */
   readonly group: string;
-  /** Most records in the answer. */
+  /** Maximum records in the response. */
   readonly max_records: number;
   /** Milliseconds to wait for a record. */
   readonly wait_ms: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Name of the member. */
+  /** Name of the group member. */
   readonly consumer?: string;
   /** Whether this member's older claims move to this connection. */
   readonly reclaim: boolean;
-  /** Milliseconds that a claim holds; 0 = the broker's default. */
+  /** Visibility timeout of the claims in milliseconds; 0 = the broker's default. */
   readonly visibility_ms: bigint;
   /** Raises the group's delivery limit on this shard; other brokers may ignore it. */
   readonly max_attempts?: number;
@@ -45,15 +45,15 @@ export interface GroupPollMessage {
   readonly tell_jobs?: boolean;
   /** Random id of a worker, which reports when its handlers start (spec/jobs.md §4). */
   readonly worker?: number;
-  /** With `worker`: records beyond this many are held in reserve; absent: none is. */
+  /** With `worker`: its free slots. Further records count as prefetched; absent: none do. */
   readonly free?: number;
   /** With `worker`: the group is a job queue, so its claims and outcomes are journaled. */
   readonly queue?: boolean;
 }
 
-/** Finishes a record. */
+/** Acknowledges a record as processed. */
 export interface GroupAckMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_ack";
   /** Tenant. */
   readonly tenant_id: string;
@@ -71,7 +71,7 @@ export interface GroupAckMessage {
   readonly request_id: bigint;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
-  /** The delivery that is meant; with durable claims, a superseded one is refused. */
+  /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
   readonly attempts?: number;
   /** Stored as the job's result; at most 64 KiB. */
   readonly result?: Uint8Array;
@@ -81,9 +81,9 @@ export interface GroupAckMessage {
   readonly token?: number;
 }
 
-/** Gives a record back. */
+/** Releases a claimed record for redelivery. */
 export interface GroupNackMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_nack";
   /** Tenant. */
   readonly tenant_id: string;
@@ -99,7 +99,7 @@ export interface GroupNackMessage {
   readonly offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Milliseconds until the record is owed again. */
+  /** Milliseconds until the record may be redelivered. */
   readonly delay_ms: bigint;
   /** Deliveries of the record so far. */
   readonly attempts: number;
@@ -119,7 +119,7 @@ export interface GroupNackMessage {
 
 /** Extends a claim. */
 export interface GroupExtendMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_extend";
   /** Tenant. */
   readonly tenant_id: string;
@@ -135,7 +135,7 @@ export interface GroupExtendMessage {
   readonly offset: bigint;
   /** Deliveries of the record so far. */
   readonly attempts: number;
-  /** Milliseconds to extend by. */
+  /** The claim's new timeout, in milliseconds from now. */
   readonly extend_ms: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -143,13 +143,13 @@ export interface GroupExtendMessage {
   readonly log_id?: string;
   /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
   readonly token?: number;
-  /** This implementation only: the worker still holds the record in reserve. */
+  /** This implementation only: the worker has prefetched the record but not started it. */
   readonly unstarted?: boolean;
 }
 
-/** Sets a record aside. */
+/** Moves a record to the dead letters. */
 export interface GroupDeadLetterMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_dead_letter";
   /** Tenant. */
   readonly tenant_id: string;
@@ -165,11 +165,11 @@ export interface GroupDeadLetterMessage {
   readonly offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** This implementation only: why, kept with the dead letter. */
+  /** This implementation only: the reason, stored with the dead letter. */
   readonly reason?: string;
   /** This implementation only: the log that the record was claimed from. */
   readonly log_id?: string;
-  /** The delivery that is meant; with durable claims, a superseded one is refused. */
+  /** Attempt number of the delivery; with durable claims, a superseded one is rejected. */
   readonly attempts?: number;
   /** This implementation only: `token` of the poll's answer (spec/jobs.md §4). */
   readonly token?: number;
@@ -179,7 +179,7 @@ export interface GroupDeadLetterMessage {
 
 /** Asks for the dead letters. */
 export interface GroupDeadLettersMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_dead_letters";
   /** Tenant. */
   readonly tenant_id: string;
@@ -199,7 +199,7 @@ export interface GroupDeadLettersMessage {
 
 /** Discards a dead letter. */
 export interface GroupDiscardMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_discard";
   /** Tenant. */
   readonly tenant_id: string;
@@ -217,9 +217,9 @@ export interface GroupDiscardMessage {
   readonly request_id: bigint;
 }
 
-/** Hands a dead letter out again. */
+/** Requeues a dead letter for delivery. */
 export interface GroupRedriveMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_redrive";
   /** Tenant. */
   readonly tenant_id: string;
@@ -237,9 +237,9 @@ export interface GroupRedriveMessage {
   readonly request_id: bigint;
 }
 
-/** Moves the group. */
+/** Moves a group's position on a shard. */
 export interface GroupSeekMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_seek";
   /** Tenant. */
   readonly tenant_id: string;
@@ -251,9 +251,9 @@ export interface GroupSeekMessage {
   readonly shard: number;
   /** Group. */
   readonly group: string;
-  /** Where to begin. */
+  /** The position to start from. */
   readonly start: SubscribeStart;
-  /** Whether to move only a new group. */
+  /** Move the group only if it has no position yet. */
   readonly if_new: boolean;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -261,7 +261,7 @@ export interface GroupSeekMessage {
 
 /** Asks for the group's state. */
 export interface GroupDescribeMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_describe";
   /** Tenant. */
   readonly tenant_id: string;
@@ -281,7 +281,7 @@ export interface GroupDescribeMessage {
 
 /** Deletes the group. */
 export interface GroupDeleteMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_delete";
   /** Tenant. */
   readonly tenant_id: string;
@@ -299,7 +299,7 @@ export interface GroupDeleteMessage {
 
 /** Claimed records. */
 export interface GroupRecordsMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_records";
   /** The records. */
   readonly records: readonly GroupRecord[];
@@ -307,17 +307,17 @@ export interface GroupRecordsMessage {
   readonly request_id: bigint;
   /** This implementation only: opaque id of the log, if it was asked for. */
   readonly log_id?: string;
-  /** This implementation only: how long after the poll arrived the claims lapse. */
+  /** This implementation only: milliseconds from the poll's arrival until the claims expire. */
   readonly visible_ms?: bigint;
-  /** With `tell_jobs`: whether the group has limits or priorities, so that prefetching harms. */
+  /** With `tell_jobs`: the group has limits or priorities, so workers should not prefetch. */
   readonly limited?: boolean;
-  /** With `worker`: names these claims in the requests that settle or extend them. */
+  /** With `worker`: identifies these claims in the requests that settle or extend them. */
   readonly token?: number;
 }
 
-/** A claim's new time. */
+/** The response to `group_extend`. */
 export interface GroupExtendedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_extended";
   /** Milliseconds granted. */
   readonly visible_ms: bigint;
@@ -327,23 +327,23 @@ export interface GroupExtendedMessage {
 
 /** Offsets of dead letters, ascending. */
 export interface GroupDeadLetterListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_dead_letter_list";
   /** Offsets, ascending. */
   readonly offsets: readonly bigint[];
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Instead of `offsets` where `records_from` asked; empty behind the last. */
+  /** Replaces `offsets` if `records_from` was given; empty after the last page. */
   readonly records?: readonly DeadLetterRecord[];
 }
 
 /** The group's position. */
 export interface GroupPositionMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_position";
   /** Log offset. */
   readonly offset: bigint;
-  /** Whether it moved. */
+  /** Whether the group's position changed. */
   readonly moved: boolean;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -351,15 +351,15 @@ export interface GroupPositionMessage {
 
 /** The group's state. */
 export interface GroupInfoMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_info";
   /** Committed offset. */
   readonly committed?: bigint;
-  /** Next offset. */
+  /** Offset of the next record to be written. */
   readonly tail: bigint;
   /** Records claimed. */
   readonly in_flight: bigint;
-  /** Records owed. */
+  /** Records awaiting redelivery. */
   readonly owed: bigint;
   /** Dead letters. */
   readonly dead_letters: bigint;
@@ -373,7 +373,7 @@ export interface GroupInfoMessage {
 
 /** Whether the group existed. */
 export interface GroupDeletedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_deleted";
   /** Whether it existed. */
   readonly existed: boolean;
@@ -381,9 +381,9 @@ export interface GroupDeletedMessage {
   readonly request_id: bigint;
 }
 
-/** Asks an operator's question about a shard. */
+/** Requests a shard's status, for operators. */
 export interface ShardInspectMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "shard_inspect";
   /** Tenant. */
   readonly tenant_id: string;
@@ -391,7 +391,7 @@ export interface ShardInspectMessage {
   readonly namespace: string;
   /** Name. */
   readonly name: string;
-  /** What the name names. */
+  /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
   /** Shard index. */
   readonly shard: number;
@@ -401,9 +401,9 @@ export interface ShardInspectMessage {
 
 /** A shard as its broker sees it. */
 export interface ShardInspectInfoMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "shard_inspect_info";
-  /** What the broker sees. */
+  /** The shard's status on this broker. */
   readonly view: ShardView;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -411,13 +411,13 @@ export interface ShardInspectInfoMessage {
 
 /** Asks for subscriptions. */
 export interface SubscriptionsListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscriptions_list";
-  /** Which ones. */
+  /** Which subscriptions to list. */
   readonly filter: SubscriptionFilter;
-  /** Most entries. */
+  /** Maximum entries in the response. */
   readonly limit?: number;
-  /** Where to go on. */
+  /** `next_cursor` of the previous page. */
   readonly cursor?: SubscriptionCursor;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -425,7 +425,7 @@ export interface SubscriptionsListMessage {
 
 /** Subscriptions in order. */
 export interface SubscriptionsListInfoMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscriptions_list_info";
   /** Broker's id. */
   readonly node_id: string;

@@ -26,7 +26,7 @@ export interface JobContent {
   readonly attempts?: number;
   /** De-duplicates the job. Required with a due time. */
   readonly id?: string;
-  /** How long the id stays taken after the job entered the stream. */
+  /** How long the id de-duplicates other jobs after this one entered the stream. */
   readonly dedupe_ms?: bigint;
   /** Due this long after the leader received it. */
   readonly delay_ms?: bigint;
@@ -36,13 +36,13 @@ export interface JobContent {
   readonly replace?: boolean;
 }
 
-/** What became of one added job. */
+/** The result of adding one job. */
 export interface JobReceipt {
-  /** Its record; absent while it is delayed. */
+  /** Offset of the job's record; absent while it is delayed. */
   readonly offset?: bigint;
-  /** The id was taken, and nothing was written. */
+  /** A job with this id already exists, and nothing was written. */
   readonly duplicate?: boolean;
-  /** Without an offset: tells the job from earlier and later ones with its id. */
+  /** For a job without an offset: distinguishes it from other jobs with the same id. */
   readonly nonce?: number;
 }
 
@@ -52,7 +52,7 @@ export interface JobFailure {
   readonly attempt: number;
   /** Unix time. */
   readonly at_ms: bigint;
-  /** What the consumer reported; the first line is a summary. */
+  /** The error that the consumer reported; the first line is a summary. */
   readonly text: string;
 }
 
@@ -62,7 +62,7 @@ export interface JobEntry {
   readonly state: JobState;
   /** The id that it was added with. */
   readonly id?: string;
-  /** Its record; absent while it is delayed. */
+  /** Offset of the job's record; absent while it is delayed. */
   readonly offset?: bigint;
   /** Absent once retention has removed the record, or if it was not asked for. */
   readonly payload?: Uint8Array;
@@ -74,15 +74,15 @@ export interface JobEntry {
   readonly attempts: number;
   /** Unix time at which a delayed or retrying job is due. */
   readonly due_ms?: bigint;
-  /** What its ack carried. */
+  /** The result sent with the job's ack. */
   readonly result?: Uint8Array;
   /** Why its ack carried no result. */
   readonly result_error?: string;
   /** Why it is dead. */
   readonly reason?: string;
-  /** Without an offset: tells the job from earlier and later ones with its id. */
+  /** For a job without an offset: distinguishes it from other jobs with the same id. */
   readonly nonce?: number;
-  /** `id` names a newer job by now. */
+  /** `id` now refers to a newer job. */
   readonly superseded?: boolean;
   /** Unix time at which it was added. */
   readonly added_ms?: bigint;
@@ -102,7 +102,7 @@ export interface ScheduleRule {
   readonly time_zone?: string;
   /** At each multiple of this interval since the Unix epoch. */
   readonly every_ms?: bigint;
-  /** Which ticks are made up after an outage; default one. */
+  /** Which missed ticks run after an outage; default `one`. */
   readonly missed?: "one" | "none" | "all";
 }
 
@@ -110,7 +110,7 @@ export interface ScheduleRule {
 export interface ScheduleEntry {
   /** Its name. */
   readonly name: string;
-  /** When it ticks. */
+  /** When the schedule adds its job. */
   readonly rule: ScheduleRule;
   /** Payload of its jobs. */
   readonly payload: Uint8Array;
@@ -120,19 +120,19 @@ export interface ScheduleEntry {
 
 /** Settings of a group on one shard. In a request, absent = unchanged and 0 = the default. */
 export interface GroupLimits {
-  /** No job is delivered. */
+  /** Whether delivery is paused. */
   readonly paused?: boolean;
-  /** Retention spares unfinished and dead jobs. */
+  /** Whether retention preserves unfinished and dead jobs. */
   readonly keep?: boolean;
   /** Whether claims are journaled, and so survive a failover. */
   readonly claims?: "leader" | "durable";
   /** Deliveries before a job becomes a dead letter. */
   readonly attempts?: number;
-  /** Maximum of standing claims. */
+  /** Maximum concurrent claims. */
   readonly concurrency?: number;
-  /** Maximum of started, unfinished jobs per key. */
+  /** Maximum started, unfinished jobs per key. */
   readonly key_concurrency?: number;
-  /** Maximum of deliveries within `rate_per_ms`. */
+  /** Maximum deliveries within `rate_per_ms`. */
   readonly rate_max?: number;
   /** The window of `rate_max`. */
   readonly rate_per_ms?: number;
@@ -146,7 +146,7 @@ export interface GroupLimits {
 
 /** Adds jobs to one shard; answered by `deno.job_added`. */
 export interface JobAddMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_add";
   /** Tenant. */
   readonly tenant_id: string;
@@ -160,7 +160,7 @@ export interface JobAddMessage {
   readonly request_id: bigint;
   /** The group that retention waits for, unless the shard has one already. */
   readonly group?: string;
-  /** Random name of the sender, which has one request in flight. */
+  /** Random id of the producer, which has at most one request in flight. */
   readonly producer: string;
   /** Rises with each new request of the producer; a retry repeats it. */
   readonly sequence: number;
@@ -172,9 +172,9 @@ export interface JobAddMessage {
   readonly routing?: RoutingMapping;
 }
 
-/** The jobs are committed. */
+/** Confirms that the added jobs are committed. */
 export interface JobAddedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_added";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -184,11 +184,11 @@ export interface JobAddedMessage {
   readonly log_id?: string;
 }
 
-/** The members of one `group_ack`. */
+/** One ack in a `deno.job_ack`, with the fields of a `group_ack`. */
 export interface JobAck {
-  /** The job's record. */
+  /** Offset of the job's record. */
   readonly offset: bigint;
-  /** The delivery that is meant. */
+  /** Attempt number of the delivery being acknowledged. */
   readonly attempts: number;
   /** At most 64 KiB. */
   readonly result?: Uint8Array;
@@ -200,7 +200,7 @@ export interface JobAck {
 
 /** Several acks; answered by `cache_ok`. After an error, any of them may have taken effect. */
 export interface JobAckMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_ack";
   /** Tenant. */
   readonly tenant_id: string;
@@ -222,7 +222,7 @@ export interface JobAckMessage {
 
 /** Cancels a job that is not running; answered by `deno.job_changed`. */
 export interface JobCancelMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_cancel";
   /** Tenant. */
   readonly tenant_id: string;
@@ -238,17 +238,17 @@ export interface JobCancelMessage {
   readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
-  /** The job's record. */
+  /** Offset of the job's record. */
   readonly offset?: bigint;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
-  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
 }
 
 /** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
 export interface JobPromoteMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_promote";
   /** Tenant. */
   readonly tenant_id: string;
@@ -264,17 +264,17 @@ export interface JobPromoteMessage {
   readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
-  /** The job's record. */
+  /** Offset of the job's record. */
   readonly offset?: bigint;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
-  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
 }
 
 /** Cancels some jobs that are not running; answered by `deno.queue_drained`. */
 export interface QueueDrainMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_drain";
   /** Tenant. */
   readonly tenant_id: string;
@@ -294,9 +294,9 @@ export interface QueueDrainMessage {
   readonly before?: bigint;
 }
 
-/** Part of a drain is committed. */
+/** Confirms one committed step of a queue drain. */
 export interface QueueDrainedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_drained";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -308,7 +308,7 @@ export interface QueueDrainedMessage {
 
 /** Answers a cancel, a promote, or a change of a schedule. */
 export interface JobChangedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_changed";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -318,7 +318,7 @@ export interface JobChangedMessage {
 
 /** Asks for one job; answered by `deno.job_page`. */
 export interface JobGetMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_get";
   /** Tenant. */
   readonly tenant_id: string;
@@ -334,19 +334,19 @@ export interface JobGetMessage {
   readonly group: string;
   /** The job's id, unless `offset` is given. */
   readonly id?: string;
-  /** The job's record. */
+  /** Offset of the job's record. */
   readonly offset?: bigint;
   /** Waits this long for the job to finish, and leaves out its payload. */
   readonly wait_ms?: number;
   /** With `id`: the job that had this `nonce`; absent: the newest job with the id. */
   readonly nonce?: number;
-  /** With `offset`: the log that the job was added to. Another log's record is `stale_claim`. */
+  /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
 }
 
 /** Asks for the jobs in one state; answered by `deno.job_page`. */
 export interface JobListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_list";
   /** Tenant. */
   readonly tenant_id: string;
@@ -364,13 +364,13 @@ export interface JobListMessage {
   readonly state: JobState;
   /** `next` of the previous page. */
   readonly after?: string;
-  /** Starts at the highest offset or due time. The answer repeats it. */
+  /** Lists from the highest offset or due time down. Echoed in the response. */
   readonly descending?: boolean;
 }
 
 /** Jobs, by offset or due time. */
 export interface JobPageMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -384,7 +384,7 @@ export interface JobPageMessage {
 
 /** Changes the settings of a group; answered by `deno.queue_info`. */
 export interface QueueConfigureMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_configure";
   /** Tenant. */
   readonly tenant_id: string;
@@ -398,7 +398,7 @@ export interface QueueConfigureMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** What to change. */
+  /** The settings to change. */
   readonly settings: GroupLimits;
   /** Changes only the settings that are not set. */
   readonly if_unset?: boolean;
@@ -406,7 +406,7 @@ export interface QueueConfigureMessage {
 
 /** Asks for `deno.queue_info`. */
 export interface QueueDescribeMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_describe";
   /** Tenant. */
   readonly tenant_id: string;
@@ -424,19 +424,19 @@ export interface QueueDescribeMessage {
 
 /** Settings of a group, and its jobs by state. */
 export interface QueueInfoMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_info";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
   /** Settings that are not at their default. */
   readonly settings: GroupLimits;
-  /** Not due yet. */
+  /** Jobs that are not due yet. */
   readonly delayed: bigint;
-  /** Due, and not claimed. */
+  /** Jobs that are due and unclaimed. */
   readonly waiting: bigint;
-  /** Claimed. */
+  /** Claimed jobs. */
   readonly active: bigint;
-  /** Failed, and due again later. */
+  /** Failed jobs that await a retry. */
   readonly retrying: bigint;
   /** Dead letters. */
   readonly dead: bigint;
@@ -444,7 +444,7 @@ export interface QueueInfoMessage {
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */
 export interface SchedulePutMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.schedule_put";
   /** Tenant. */
   readonly tenant_id: string;
@@ -456,19 +456,19 @@ export interface SchedulePutMessage {
   readonly shard: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** As in `deno.job_add`. */
+  /** The group that retention waits for, as in `deno.job_add`. */
   readonly group?: string;
   /** Its name. */
   readonly name: string;
-  /** When it ticks. */
+  /** When the schedule adds its job. */
   readonly rule: ScheduleRule;
-  /** Without id and due time. */
+  /** The job to add at each tick, without an id or due time. */
   readonly job: JobContent;
 }
 
 /** Deletes a schedule; answered by `deno.job_changed`. */
 export interface ScheduleDeleteMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.schedule_delete";
   /** Tenant. */
   readonly tenant_id: string;
@@ -486,7 +486,7 @@ export interface ScheduleDeleteMessage {
 
 /** Asks for `deno.schedule_page`. */
 export interface ScheduleListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.schedule_list";
   /** Tenant. */
   readonly tenant_id: string;
@@ -506,7 +506,7 @@ export interface ScheduleListMessage {
 
 /** Schedules, by name. */
 export interface SchedulePageMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.schedule_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -516,9 +516,9 @@ export interface SchedulePageMessage {
   readonly next?: string;
 }
 
-/** Sets how a group holds its claims; answered by `group_configured`. */
+/** Sets whether a group's claims are durable; answered by `group_configured`. */
 export interface GroupConfigureMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_configure";
   /** Tenant. */
   readonly tenant_id: string;
@@ -536,9 +536,9 @@ export interface GroupConfigureMessage {
   readonly request_id: bigint;
 }
 
-/** The setting in force. */
+/** Confirms a group's effective `claims` setting. */
 export interface GroupConfiguredMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "group_configured";
   /** Whether claims survive a failover. */
   readonly claims: "leader" | "durable";
@@ -548,7 +548,7 @@ export interface GroupConfiguredMessage {
 
 /** Asks for the queues of a namespace on the shards that a broker leads. */
 export interface QueueListMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_list";
   /** Tenant. */
   readonly tenant_id: string;
@@ -570,7 +570,7 @@ export interface QueueEntry {
 
 /** The response to `deno.queue_list`. */
 export interface QueuePageMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.queue_page";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

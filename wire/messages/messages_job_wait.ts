@@ -4,7 +4,7 @@ import type { JobEntry } from "./messages_job.ts";
 
 /** Waits until one of up to 128 jobs has ended or is unknown; answered by `deno.job_waited`. */
 export interface JobWaitMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_wait";
   /** Tenant. */
   readonly tenant_id: string;
@@ -18,7 +18,7 @@ export interface JobWaitMessage {
   readonly request_id: bigint;
   /** Consumer group. */
   readonly group: string;
-  /** Jobs by their records. The response names jobs by their index in `offsets`, then `ids`. */
+  /** Jobs by offset. The response identifies jobs by their index in `offsets`, then `ids`. */
   readonly offsets: readonly bigint[];
   /** Jobs by their ids. */
   readonly ids: readonly string[];
@@ -32,7 +32,7 @@ export interface JobWaitMessage {
 
 /** The jobs of a `deno.job_wait` that have ended, up to 1 MiB of results. */
 export interface JobWaitedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.job_waited";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -1,5 +1,5 @@
-// Every message type, from arbitraries that follow the tables: none can be forgotten. What is
-// encoded reads back as it was, in any member order, with white space and unknown members around.
+// Property tests for every message type, generated from the schema tables. Each message
+// round-trips, in any member order and with extra white space and unknown members.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -133,7 +133,7 @@ for (const { type, members } of SCHEMAS.values()) {
     fc.assert(
       fc.property(messages, (message) => {
         const payload = payloadOf(message);
-        // What JSON.parse reads as well is JSON.
+        // The output must also be valid for JSON.parse.
         assertEquals(JSON.parse(new TextDecoder().decode(payload)).type, type);
         const decoded = decodeMessage(payload);
         assertEquals(decoded, message);
@@ -202,7 +202,7 @@ Deno.test("a table has at most 30 members and no name twice", () => {
   assertEquals(SCHEMAS.size, 117);
 });
 
-Deno.test("an assignment has its replicas even when there are none: readers need them", () => {
+Deno.test("an assignment always encodes replicas, even if empty", () => {
   const text = '{"type":"shard_inspect_info","view":{"node_id":"a","shards":1,"role":"leader",' +
     '"phase":"active","serving":true,"assignment":{"generation":1,"leader":"a","replicas":[]}},' +
     '"request_id":1}';

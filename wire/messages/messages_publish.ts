@@ -6,7 +6,7 @@ import type { RoutingMapping } from "../routing.ts";
 
 /** Publishes one record. */
 export interface PublishMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish";
   /** Tenant. */
   readonly tenant_id: string;
@@ -22,13 +22,13 @@ export interface PublishMessage {
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
-  /** Ack mode; absent = acked. */
+  /** Ack mode; if absent, the publish is acknowledged. */
   readonly ack?: "none" | "per_message" | "per_batch";
 }
 
 /** Publishes records that get contiguous offsets. */
 export interface PublishBatchMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_batch";
   /** Tenant. */
   readonly tenant_id: string;
@@ -44,13 +44,13 @@ export interface PublishBatchMessage {
   readonly shard?: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id?: bigint;
-  /** Ack mode; absent = acked. */
+  /** Ack mode; if absent, the publish is acknowledged. */
   readonly ack?: "none" | "per_message" | "per_batch";
 }
 
-/** States the width that keyed batches which follow were routed by; never answered. */
+/** Declares the shard count by which the following keyed batches were routed. No response. */
 export interface PublishWidthMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_width";
   /** Tenant. */
   readonly tenant_id: string;
@@ -58,7 +58,7 @@ export interface PublishWidthMessage {
   readonly namespace: string;
   /** Stream. */
   readonly stream: string;
-  /** Width in shards. */
+  /** Shard count. */
   readonly shards: number;
   /** How keys pick a shard; absent = modulo. */
   readonly routing?: RoutingMapping;
@@ -66,7 +66,7 @@ export interface PublishWidthMessage {
 
 /** Accepts a publish. */
 export interface PublishOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -76,23 +76,23 @@ export interface PublishOkMessage {
 
 /** Refuses a publish. */
 export interface PublishErrorMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_error";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Prose. */
+  /** Human-readable error message. */
   readonly message: string;
   /** Error code. */
   readonly code?: string;
   /** Retry class. */
   readonly retry?: string;
-  /** Detail. */
+  /** Structured error detail. */
   readonly detail?: ErrorDetail;
 }
 
 /** Asks for a producer id. */
 export interface ProducerInitMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "producer_init";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -100,7 +100,7 @@ export interface ProducerInitMessage {
 
 /** A producer id. */
 export interface ProducerInitOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "producer_init_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -110,7 +110,7 @@ export interface ProducerInitOkMessage {
 
 /** Publishes a numbered batch of a producer. */
 export interface PublishIdempotentMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_idempotent";
   /** Tenant. */
   readonly tenant_id: string;
@@ -134,19 +134,19 @@ export interface PublishIdempotentMessage {
 
 /** Refuses an idempotent or conditional publish. */
 export interface PublishRefusedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_refused";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Why. */
+  /** Why the publish was refused. */
   readonly reason: RefusedReason;
-  /** Prose. */
+  /** Human-readable error message. */
   readonly message: string;
 }
 
 /** Publishes only at an expected offset. */
 export interface PublishIfMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "publish_if";
   /** Tenant. */
   readonly tenant_id: string;
@@ -160,7 +160,7 @@ export interface PublishIfMessage {
   readonly key?: Uint8Array;
   /** Shard index. */
   readonly shard?: number;
-  /** Next offset that the shard must have. */
+  /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

@@ -1,12 +1,12 @@
-// Session and generic answers (spec/wire.md §3, §4.2).
-// Members carry their names on the wire; integers of 64 bits are `bigint`.
+// Session messages and generic responses (spec/wire.md §3, §4.2). Members carry their names on the
+// wire; integers of 64 bits are `bigint`.
 
 import type { AckDurability, BrokerAddress, ErrorDetail, ShardOwner } from "./message_values.ts";
 import type { RoutingMapping } from "../routing.ts";
 
 /** Authenticates a stream; the first message of every stream (§3.1). */
 export interface AuthMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "auth";
   /** Tenant. */
   readonly tenant_id: string;
@@ -24,7 +24,7 @@ export interface AuthMessage {
 
 /** Accepts an `auth` that brought `client_flags` (§3.2). */
 export interface AuthOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "auth_ok";
   /** Flag bits that the broker understands, 16 bits. */
   readonly server_flags: number;
@@ -36,33 +36,33 @@ export interface AuthOkMessage {
   readonly server_flags_ext?: number;
   /** All client ports of the broker. */
   readonly listener_ports?: readonly number[];
-  /** Acked publishes that may be unanswered. */
+  /** Maximum acked publishes that may be in flight. */
   readonly publish_window?: number;
 }
 
 /** Accepts an `auth` without flags, and a `cache_put` without a request id. */
 export interface OkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "ok";
 }
 
-/** Refuses the oldest unanswered request of its stream that is no publish. */
+/** Fails the oldest pending non-publish request on its stream. */
 export interface ErrorMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "error";
-  /** Prose. */
+  /** Human-readable error message. */
   readonly message: string;
   /** Error code. */
   readonly code?: string;
   /** Retry class. */
   readonly retry?: string;
-  /** Detail. */
+  /** Structured error detail. */
   readonly detail?: ErrorDetail;
 }
 
 /** Answers a request of a type that the broker does not know. */
 export interface UnsupportedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "unsupported";
   /** Type of the request. */
   readonly request_type: string;
@@ -72,9 +72,9 @@ export interface UnsupportedMessage {
   readonly request_id?: bigint;
 }
 
-/** Something that only some brokers know: others answer `unsupported`. See `GROUP_LIST`. */
+/** A broker-specific message, such as `GROUP_LIST`. Other brokers respond `unsupported`. */
 export interface ExtensionMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "extension";
   /** Name. */
   readonly name: string;
@@ -86,21 +86,21 @@ export interface ExtensionMessage {
 
 /** Asks for the brokers that a client may use (§4.3). */
 export interface TopologyMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "topology";
 }
 
 /** Brokers that serve and have a client address. */
 export interface TopologyViewMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "topology_view";
   /** The brokers. */
   readonly brokers: readonly BrokerAddress[];
 }
 
-/** Asks for a stream's width. */
+/** Asks for a stream's shard count. */
 export interface StreamShardsMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "stream_shards";
   /** Tenant. */
   readonly tenant_id: string;
@@ -112,23 +112,23 @@ export interface StreamShardsMessage {
   readonly request_id: bigint;
 }
 
-/** A stream's width; 0 = unknown here. */
+/** A stream's shard count; 0 if this broker does not know the stream. */
 export interface StreamShardsViewMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "stream_shards_view";
-  /** Width in shards. */
+  /** Shard count. */
   readonly shards: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
   /** How keys pick a shard; absent = modulo. */
   readonly routing?: RoutingMapping;
-  /** What an ack is worth; only to who offered to read it. */
+  /** The durability guarantee of acks; sent only to clients that offered the feature. */
   readonly ack_durability?: AckDurability;
 }
 
-/** Asks for a cache's width. */
+/** Asks for a cache's shard count. */
 export interface CacheShardsMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_shards";
   /** Tenant. */
   readonly tenant_id: string;
@@ -140,11 +140,11 @@ export interface CacheShardsMessage {
   readonly request_id: bigint;
 }
 
-/** A cache's width; 0 = unknown here. */
+/** A cache's shard count; 0 if this broker does not know the cache. */
 export interface CacheShardsViewMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "cache_shards_view";
-  /** Width in shards. */
+  /** Shard count. */
   readonly shards: number;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -152,7 +152,7 @@ export interface CacheShardsViewMessage {
 
 /** Asks who owns the shards of a stream or cache. */
 export interface ShardOwnersMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "shard_owners";
   /** Tenant. */
   readonly tenant_id: string;
@@ -160,15 +160,15 @@ export interface ShardOwnersMessage {
   readonly namespace: string;
   /** Name. */
   readonly name: string;
-  /** What the name names. */
+  /** Whether `name` is a stream or a cache. */
   readonly kind: "stream" | "cache";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }
 
-/** One entry per shard in order; none = unknown. */
+/** The owner of each shard, in order; empty if the stream or cache is unknown. */
 export interface ShardOwnersViewMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "shard_owners_view";
   /** One entry per shard. */
   readonly owners: readonly ShardOwner[];
@@ -178,7 +178,7 @@ export interface ShardOwnersViewMessage {
 
 /** Redirects to the broker that leads the shard (§4.10). */
 export interface NotLeaderMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "not_leader";
   /** Broker's id. */
   readonly node_id: string;

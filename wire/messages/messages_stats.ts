@@ -1,16 +1,16 @@
 // A broker's traffic and health, for operators (spec/wire.md §4.11).
 
-/** Asks one broker for its figures; answered by `deno.broker_stats_info`. */
+/** Asks one broker for its statistics; answered by `deno.broker_stats_info`. */
 export interface BrokerStatsMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.broker_stats";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
 }
 
-/** The figures of one broker or worker. Counts are over all tenants, since it started. */
+/** Statistics of one broker or worker. Counts cover all tenants since it started. */
 export interface BrokerStatsInfoMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "deno.broker_stats_info";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;

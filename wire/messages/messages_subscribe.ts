@@ -5,7 +5,7 @@ import type { StateChange, StreamRecord, SubscribeStart } from "./message_values
 
 /** Opens a subscription to one shard. */
 export interface SubscribeMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscribe";
   /** Tenant. */
   readonly tenant_id: string;
@@ -15,21 +15,21 @@ export interface SubscribeMessage {
   readonly stream: string;
   /** Subscription id. */
   readonly subscription_id?: bigint;
-  /** Where to begin. */
+  /** The position to start from. */
   readonly start?: SubscribeStart;
   /** Shard index. */
   readonly shard?: number;
   /** Broker-side queue, in published batches. */
   readonly queue_capacity?: number;
-  /** First offset not wanted: the subscription ends before it. */
+  /** Exclusive end offset: the subscription ends before it. */
   readonly end?: bigint;
-  /** This implementation only: the log that was read so far; empty asks for its id. */
+  /** This implementation only: id of the log being resumed; an empty string requests the id. */
   readonly log_id?: string;
 }
 
 /** Accepts a subscribe. */
 export interface SubscribedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscribed";
   /** Subscription id. */
   readonly subscription_id: bigint;
@@ -43,11 +43,11 @@ export interface SubscribedMessage {
   readonly log_id?: string;
 }
 
-/** Refuses a start that cannot be read. */
+/** Rejects a start offset that cannot be read. */
 export interface SubscribeCursorErrorMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscribe_cursor_error";
-  /** Why. */
+  /** Whether the offset is below the oldest record or beyond the tail. */
   readonly reason: "too_old" | "in_future";
   /** Offset that was asked for. */
   readonly requested: bigint;
@@ -55,13 +55,13 @@ export interface SubscribeCursorErrorMessage {
   readonly available: bigint;
   /** Headers of the trim that hid the offset. */
   readonly trim_headers?: Uint8Array;
-  /** This implementation only: what the reader got from `available` on was lost. */
+  /** This implementation only: records already read from `available` on have been lost. */
   readonly diverged?: boolean;
 }
 
 /** First frame of an event stream. */
 export interface EventStreamHelloMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "event_stream_hello";
   /** Subscription id. */
   readonly subscription_id: bigint;
@@ -69,7 +69,7 @@ export interface EventStreamHelloMessage {
 
 /** One event, JSON form. */
 export interface EventMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "event";
   /** Tenant. */
   readonly tenant_id: string;
@@ -85,7 +85,7 @@ export interface EventMessage {
 
 /** Events, JSON form. */
 export interface EventBatchMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "event_batch";
   /** Tenant. */
   readonly tenant_id: string;
@@ -101,11 +101,11 @@ export interface EventBatchMessage {
 
 /** Last frame of an event stream: the shard is served elsewhere. */
 export interface ShardMovedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "shard_moved";
   /** Subscription id. */
   readonly subscription_id: bigint;
-  /** Offset to go on from. */
+  /** Offset at which to resume. */
   readonly resume_from?: bigint;
   /** Broker's id. */
   readonly node_id?: string;
@@ -117,7 +117,7 @@ export interface ShardMovedMessage {
 
 /** Last frame of an event stream: the stream is gone. */
 export interface StreamDeletedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "stream_deleted";
   /** Subscription id. */
   readonly subscription_id: bigint;
@@ -125,27 +125,27 @@ export interface StreamDeletedMessage {
 
 /** Last frame of an event stream: everything up to the `end` of the subscribe was sent. */
 export interface SubscriptionEndedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscription_ended";
   /** Subscription id. */
   readonly subscription_id: bigint;
-  /** First offset that was not wanted. */
+  /** The exclusive end offset of the subscription. */
   readonly end: bigint;
 }
 
 /** Last frame of an event stream: records were dropped. */
 export interface SubscriptionLaggedMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "subscription_lagged";
   /** Subscription id. */
   readonly subscription_id: bigint;
-  /** Offset to go on from. */
+  /** Offset at which to resume. */
   readonly resume_from: bigint;
 }
 
 /** Writes an event and state changes as one record. */
 export interface CommitMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "commit";
   /** Tenant. */
   readonly tenant_id: string;
@@ -161,7 +161,7 @@ export interface CommitMessage {
   readonly changes: readonly StateChange[];
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Next offset that the shard must have. */
+  /** Write only if this is the shard's next offset. */
   readonly expected_offset?: bigint;
   /** Shard index. */
   readonly shard?: number;
@@ -169,7 +169,7 @@ export interface CommitMessage {
 
 /** Accepts a commit. */
 export interface CommitOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "commit_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -179,7 +179,7 @@ export interface CommitOkMessage {
 
 /** Reads state written by commits. */
 export interface StateGetMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "state_get";
   /** Tenant. */
   readonly tenant_id: string;
@@ -197,9 +197,9 @@ export interface StateGetMessage {
   readonly shard?: number;
 }
 
-/** State; `null` = none. */
+/** The response to `state_get`; `value` is `null` if the key has none. */
 export interface StateValueMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "state_value";
   /** The value. */
   readonly value: Uint8Array | null;
@@ -213,7 +213,7 @@ export interface StateValueMessage {
 
 /** Reads a page of records. */
 export interface StreamReadMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "stream_read";
   /** Tenant. */
   readonly tenant_id: string;
@@ -223,13 +223,13 @@ export interface StreamReadMessage {
   readonly stream: string;
   /** Shard index. */
   readonly shard: number;
-  /** First offset wanted. */
+  /** First offset to read. */
   readonly from: bigint;
-  /** First offset not wanted. */
+  /** Exclusive end offset. */
   readonly end?: bigint;
-  /** Most records in the answer. */
+  /** Maximum records in the response. */
   readonly max_records: number;
-  /** Most payload bytes in the answer; 0 = the broker's cap. */
+  /** Maximum payload bytes in the response; 0 = the broker's limit. */
   readonly max_bytes: bigint;
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
@@ -237,7 +237,7 @@ export interface StreamReadMessage {
 
 /** A page of records. */
 export interface StreamRecordsMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "stream_records";
   /** The records. */
   readonly records: readonly StreamRecord[];
@@ -249,7 +249,7 @@ export interface StreamRecordsMessage {
 
 /** Asks for the first offset at or after a time. */
 export interface OffsetForTimeMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "offset_for_time";
   /** Tenant. */
   readonly tenant_id: string;
@@ -265,9 +265,9 @@ export interface OffsetForTimeMessage {
   readonly request_id: bigint;
 }
 
-/** That offset; absent = nothing that recent. */
+/** The response to `offset_for_time`; `offset` is absent if no record is that recent. */
 export interface OffsetValueMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "offset_value";
   /** Log offset. */
   readonly offset?: bigint;
@@ -277,7 +277,7 @@ export interface OffsetValueMessage {
 
 /** Hides the records below an offset. */
 export interface TrimBeforeMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "trim_before";
   /** Tenant. */
   readonly tenant_id: string;
@@ -287,9 +287,9 @@ export interface TrimBeforeMessage {
   readonly stream: string;
   /** Shard index. */
   readonly shard: number;
-  /** First offset that stays. */
+  /** First offset to retain. */
   readonly before: bigint;
-  /** Next offset that the shard must have. */
+  /** Write only if this is the shard's next offset. */
   readonly expected_offset: bigint;
   /** Opaque bytes kept with the trim. */
   readonly headers?: Uint8Array;
@@ -299,12 +299,12 @@ export interface TrimBeforeMessage {
 
 /** Accepts a trim. */
 export interface TrimOkMessage {
-  /** Tells the messages apart. */
+  /** Message type. */
   readonly type: "trim_ok";
   /** Request id, chosen by the client and echoed. */
   readonly request_id: bigint;
-  /** Log offset. */
+  /** Offset of the trim record; absent if nothing had to be written. */
   readonly offset?: bigint;
-  /** Where reads begin now. */
+  /** The oldest readable offset after the trim. */
   readonly oldest: bigint;
 }

@@ -1,5 +1,5 @@
-// Shapes of the values that several messages share; their types, of the same names, are in
-// message_values.ts. Members stand in the order in which they are written.
+// JSON shapes of the values that several messages share; their types are in message_values.ts.
+// Members are listed in encoding order.
 
 import {
   BOOL,
@@ -21,25 +21,25 @@ import type { JsonShape } from "../schemas/json_schema.ts";
 
 /** How a key picks its shard. */
 export const ROUTING: JsonShape = word("modulo", "jump_hash");
-/** What a name names. */
+/** Whether a name refers to a stream or a cache. */
 export const KIND: JsonShape = word("stream", "cache");
 /** Ack mode. */
 export const ACK: JsonShape = word("none", "per_message", "per_batch");
-/** Why a start cannot be read. */
+/** Why a start offset cannot be read. */
 export const CURSOR_REASON: JsonShape = word("too_old", "in_future");
-/** `SubscribeStart`. */
+/** JSON shape of `SubscribeStart`. */
 export const START: JsonShape = {
   kind: "choice",
   words: ["latest", "earliest"],
   members: [required("offset", U64)],
 };
-/** `CacheCondition`. */
+/** JSON shape of `CacheCondition`. */
 export const CONDITION: JsonShape = {
   kind: "choice",
   words: ["absent"],
   members: [required("version", U64)],
 };
-/** `RefusedReason`. */
+/** JSON shape of `RefusedReason`. */
 export const REFUSED_REASON: JsonShape = {
   kind: "choice",
   words: ["unknown_producer", "sequence_expired", "sequence_reused"],
@@ -49,7 +49,7 @@ export const REFUSED_REASON: JsonShape = {
     required("not_leader", object(required("node_id", TEXT), optional("addr", TEXT))),
   ],
 };
-/** `StateChange`. */
+/** JSON shape of `StateChange`. */
 export const STATE_CHANGE: JsonShape = {
   kind: "tagged",
   tag: "op",
@@ -58,17 +58,17 @@ export const STATE_CHANGE: JsonShape = {
     delete: [required("key", TEXT)],
   },
 };
-/** `ErrorDetail`. */
+/** JSON shape of `ErrorDetail`. */
 export const ERROR_DETAIL: JsonShape = object(
   optional("reason", TEXT),
   optional("retry_after_ms", U64),
 );
-/** `BrokerAddress`. */
+/** JSON shape of `BrokerAddress`. */
 export const BROKER_ADDRESS: JsonShape = object(
   required("node_id", TEXT),
   required("addr", TEXT),
 );
-/** `ShardOwner`. */
+/** JSON shape of `ShardOwner`. */
 export const SHARD_OWNER: JsonShape = object(
   required("shard", U32),
   optional("node_id", TEXT),
@@ -76,21 +76,21 @@ export const SHARD_OWNER: JsonShape = object(
   required("generation", U64),
   optional("unavailable", TEXT),
 );
-/** `StreamRecord`. */
+/** JSON shape of `StreamRecord`. */
 export const STREAM_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
   optional("publisher", TEXT),
   required("timestamp_micros", U64),
 );
-/** `DeadLetterRecord`. */
+/** JSON shape of `DeadLetterRecord`. */
 export const DEAD_LETTER_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
   required("attempts", U32),
   required("reason", TEXT),
 );
-/** `GroupRecord`. */
+/** JSON shape of `GroupRecord`. */
 export const GROUP_RECORD: JsonShape = object(
   required("offset", U64),
   required("payload", BYTES),
@@ -104,13 +104,13 @@ export const GROUP_RECORD: JsonShape = object(
   optional("tick_ms", U64),
   optional("was_lost", BOOL),
 );
-/** `AckDurability`. */
+/** JSON shape of `AckDurability`. */
 export const ACK_DURABILITY: JsonShape = object(
   required("ack_at", word("enqueue", "write")),
   required("copies", word("leader", "quorum")),
   optional("fsync", word("none", "periodic", "on_commit")),
 );
-/** `ShardAssignment`. */
+/** JSON shape of `ShardAssignment`. */
 export const SHARD_ASSIGNMENT: JsonShape = object(
   required("generation", U64),
   required("leader", TEXT),
@@ -118,19 +118,19 @@ export const SHARD_ASSIGNMENT: JsonShape = object(
   omitted("draining", BOOL, false),
   optional("successor", TEXT),
 );
-/** `ShardFence`. */
+/** JSON shape of `ShardFence`. */
 export const SHARD_FENCE: JsonShape = object(
   required("took", list(TEXT)),
   required("pending", list(TEXT)),
   required("attempts", U32),
   optional("retry_in_ms", U64),
 );
-/** `ShardLease`. */
+/** JSON shape of `ShardLease`. */
 export const SHARD_LEASE: JsonShape = object(
   required("held", BOOL),
   optional("remaining_ms", U64),
 );
-/** `ShardReplica`. */
+/** JSON shape of `ShardReplica`. */
 export const SHARD_REPLICA: JsonShape = object(
   required("node_id", TEXT),
   required("role", TEXT),
@@ -140,7 +140,7 @@ export const SHARD_REPLICA: JsonShape = object(
   required("state", TEXT),
   optional("halted", TEXT),
 );
-/** `ShardView`. */
+/** JSON shape of `ShardView`. */
 export const SHARD_VIEW: JsonShape = object(
   required("node_id", TEXT),
   required("shards", U32),
@@ -158,7 +158,7 @@ export const SHARD_VIEW: JsonShape = object(
   optional("accepted_generation", U64),
   omitted("replicas", list(SHARD_REPLICA), NONE),
 );
-/** `SubscriptionFilter`. */
+/** JSON shape of `SubscriptionFilter`. */
 export const SUBSCRIPTION_FILTER: JsonShape = object(
   optional("tenant_id", TEXT),
   optional("namespace", TEXT),
@@ -167,7 +167,7 @@ export const SUBSCRIPTION_FILTER: JsonShape = object(
   optional("principal", TEXT),
   omitted("dropping", BOOL, false),
 );
-/** `SubscriptionCursor`. */
+/** JSON shape of `SubscriptionCursor`. */
 export const SUBSCRIPTION_CURSOR: JsonShape = object(
   required("tenant_id", TEXT),
   required("namespace", TEXT),
@@ -175,7 +175,7 @@ export const SUBSCRIPTION_CURSOR: JsonShape = object(
   required("shard", U32),
   required("subscriber_id", U64),
 );
-/** `SubscriptionInfo`. */
+/** JSON shape of `SubscriptionInfo`. */
 export const SUBSCRIPTION_INFO: JsonShape = object(
   required("tenant_id", TEXT),
   required("namespace", TEXT),
@@ -194,7 +194,7 @@ export const SUBSCRIPTION_INFO: JsonShape = object(
   required("tail", U64),
   required("age_ms", U64),
 );
-/** `JobState`. */
+/** JSON shape of `JobState`. */
 export const JOB_STATE: JsonShape = word(
   "delayed",
   "waiting",
@@ -205,7 +205,7 @@ export const JOB_STATE: JsonShape = word(
   "cancelled",
   "expired",
 );
-/** `JobContent`. */
+/** JSON shape of `JobContent`. */
 export const JOB_CONTENT: JsonShape = object(
   required("payload", BYTES),
   optional("block", BYTES),
@@ -217,7 +217,7 @@ export const JOB_CONTENT: JsonShape = object(
   optional("at_ms", U64),
   optional("replace", BOOL),
 );
-/** `JobAck`. */
+/** JSON shape of `JobAck`. */
 export const JOB_ACK: JsonShape = object(
   required("offset", U64),
   required("attempts", U32),
@@ -225,19 +225,19 @@ export const JOB_ACK: JsonShape = object(
   optional("result_error", TEXT),
   optional("token", U32),
 );
-/** `JobReceipt`. */
+/** JSON shape of `JobReceipt`. */
 export const JOB_RECEIPT: JsonShape = object(
   optional("offset", U64),
   optional("duplicate", BOOL),
   optional("nonce", U32),
 );
-/** `JobFailure`. */
+/** JSON shape of `JobFailure`. */
 export const JOB_FAILURE: JsonShape = object(
   required("attempt", U32),
   required("at_ms", U64),
   required("text", TEXT),
 );
-/** `JobEntry`. */
+/** JSON shape of `JobEntry`. */
 export const JOB_ENTRY: JsonShape = object(
   required("state", JOB_STATE),
   optional("id", TEXT),
@@ -257,21 +257,21 @@ export const JOB_ENTRY: JsonShape = object(
   optional("finished_ms", U64),
   optional("errors", list(JOB_FAILURE)),
 );
-/** `ScheduleRule`. */
+/** JSON shape of `ScheduleRule`. */
 export const SCHEDULE_RULE: JsonShape = object(
   optional("cron", TEXT),
   optional("time_zone", TEXT),
   optional("every_ms", U64),
   optional("missed", word("one", "none", "all")),
 );
-/** `ScheduleEntry`. */
+/** JSON shape of `ScheduleEntry`. */
 export const SCHEDULE_ENTRY: JsonShape = object(
   required("name", TEXT),
   required("rule", SCHEDULE_RULE),
   required("payload", BYTES),
   optional("next_ms", U64),
 );
-/** `GroupLimits`. */
+/** JSON shape of `GroupLimits`. */
 export const GROUP_LIMITS: JsonShape = object(
   optional("paused", BOOL),
   optional("keep", BOOL),
@@ -313,7 +313,7 @@ export const BACKUP_LOG: JsonShape = object(
   optional("first", U64),
 );
 
-/** The end of what a backup has of a log. */
+/** How much of a log an existing backup already holds. */
 export const HELD_LOG: JsonShape = object(
   LOG_NAME,
   required("next", U64),

@@ -1,20 +1,20 @@
-// How a JSON message is described: one table a message, members in the order they are written.
-// Decoder, encoder and the property test all follow the tables, so none can forget a member.
+// The schema language of JSON messages: one table per message, with members in encoding order. The
+// decoder, encoder and property test all use these tables, so none can miss a member.
 
-/** A value of one shape. */
+/** The schema of a JSON value. */
 export type JsonShape =
   | { readonly kind: "text" | "bytes" | "bool" | "json" | "u64" | "i64" }
   | { readonly kind: "uint"; readonly max: number }
   | { readonly kind: "word"; readonly words: readonly string[] }
   | { readonly kind: "list"; readonly of: JsonShape }
   | { readonly kind: "object"; readonly members: readonly JsonMember[] }
-  /** A word, or an object of exactly one member. */
+  /** One of a fixed set of strings, or an object with exactly one member. */
   | {
     readonly kind: "choice";
     readonly words: readonly string[];
     readonly members: readonly JsonMember[];
   }
-  /** One of several objects, told apart by the word in the member `tag`. */
+  /** A union of objects, discriminated by the string in the member `tag`. */
   | {
     readonly kind: "tagged";
     readonly tag: string;
@@ -35,9 +35,9 @@ export interface JsonMember {
    * as `null`; malformed when absent. `default`: `value` when absent; `null` is malformed.
    */
   readonly presence: "required" | "optional" | "nullable" | "present" | "default";
-  /** What an absent member with a default reads as. */
+  /** The default value of an absent member. */
   readonly value?: unknown;
-  /** Whether a member with a default is written at its default. */
+  /** Whether the member is encoded even when it has its default value. */
   readonly always?: boolean | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface MessageSchema {
   readonly members: readonly JsonMember[];
 }
 
-/** The default of a list. Defaults are shared by all messages, so nobody may change them. */
+/** The default of a list. Frozen, because defaults are shared by all messages. */
 export const NONE: readonly never[] = Object.freeze([]);
 /** Text. */
 export const TEXT: JsonShape = { kind: "text" };
@@ -68,7 +68,7 @@ export const U64: JsonShape = { kind: "u64" };
 /** A signed integer of 64 bits, a `bigint`. */
 export const I64: JsonShape = { kind: "i64" };
 
-/** One of these words. */
+/** A string enum with these values. */
 export function word(...words: readonly string[]): JsonShape {
   return { kind: "word", words };
 }
@@ -93,7 +93,7 @@ function member(
 ): JsonMember {
   const [lead, firstLead] = [texts.encode(`,"${name}":`), texts.encode(`"${name}":`)];
   const { value, always } = fallback;
-  // All members have one shape, so that the codec's reads of them stay fast.
+  // Give all members the same hidden class, so that the codec's property reads stay fast.
   return { name, lead, firstLead, shape, presence, value, always };
 }
 

@@ -1,5 +1,4 @@
-// Caches, watches and counters (spec/wire.md §4.6). Members stand in the order in which they are
-// written.
+// Caches, watches and counters (spec/wire.md §4.6). Members are listed in encoding order.
 
 import {
   BOOL,

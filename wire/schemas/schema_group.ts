@@ -1,5 +1,5 @@
-// Consumer groups and operator inspection (spec/wire.md §4.7, §4.11). Members stand in the order
-// in which they are written.
+// Consumer groups and operator inspection (spec/wire.md §4.7, §4.11). Members are listed in
+// encoding order.
 
 import {
   BOOL,

@@ -1,5 +1,5 @@
-// Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members stand in the order in
-// which they are written.
+// Publishing in JSON and idempotent producers (spec/wire.md §4.4). Members are listed in encoding
+// order.
 
 import { BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";

@@ -1,5 +1,5 @@
-// Session, topology and generic answers (spec/wire.md §3, §4.2, §4.3). Members stand in the order
-// in which they are written.
+// Session, topology and generic answers (spec/wire.md §3, §4.2, §4.3). Members are listed in
+// encoding order.
 
 import {
   JSON_VALUE,

@@ -1,4 +1,4 @@
-// A broker's figures (spec/wire.md §4.11), members in the order they are written.
+// Broker statistics (spec/wire.md §4.11), with members in encoding order.
 
 import { message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";

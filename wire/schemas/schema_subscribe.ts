@@ -1,5 +1,5 @@
-// Subscribing, event streams, commits, bounded reads (spec/wire.md §4.5, §4.8, §4.9). Members
-// stand in the order in which they are written.
+// Subscribing, event streams, commits, bounded reads (spec/wire.md §4.5, §4.8, §4.9). Members are
+// listed in encoding order.
 
 import {
   BOOL,

@@ -1,5 +1,5 @@
-// The tables of all messages by type. A message that is not here does not exist for this room:
-// decoder and encoder know nothing else.
+// The registry of message schemas by type. The decoder and encoder support only the messages listed
+// here.
 
 import type { MessageSchema } from "./json_schema.ts";
 import { BACKUP_MESSAGES } from "./schema_backup.ts";
