@@ -31,7 +31,7 @@ export const FLAG_BINARY_PUBLISH_ACK_OFFSET = 0x1000;
 export const FLAG_EVENT_BATCH_PUBLISHER = 0x2000;
 /** Modifier of an event batch: append time of every event. */
 export const FLAG_EVENT_BATCH_TIMESTAMPS = 0x4000;
-/** Modifier of a publish or event batch: an extension word in front (spec/wire-next.md §2.1). */
+/** Modifier of a publish or event batch: an extension word in front (spec/wire.md §2.4). */
 export const FLAG_EXTENDED = 0x8000;
 
 /** Bit of the extension word: every record has a block with its key and headers. */

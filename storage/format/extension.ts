@@ -10,7 +10,7 @@ export const MAX_PUBLISHER_BYTES = 255;
 export interface RecordExtension {
   /** `null`: it was not recorded. */
   readonly publisher: string | null;
-  /** Key and headers (spec/wire-next.md §4.2); empty: it has neither. */
+  /** Key and headers (spec/wire.md §5.7); empty: it has neither. */
   readonly block: Uint8Array;
 }
 

@@ -1,4 +1,4 @@
-// The layout shared by extended publishes and event batches (spec/wire-next.md §2.1, §4.1): the
+// The layout shared by extended publishes and event batches (spec/wire.md §2.4, §5.7): the
 // extension word, and a key-and-headers block before every payload. Decoders separate the blocks
 // from the payloads, so that payload readers handle only one layout.
 

@@ -1,4 +1,4 @@
-// Record keys and headers: the byte examples of spec/wire-next.md §7, each kind of malformed block,
+// Record keys and headers: the byte examples of spec/wire.md §5.7, each kind of malformed block,
 // and corrupted frames, which must be rejected or decode to valid blocks.
 
 import { assertEquals, assertInstanceOf, assertThrows } from "@std/assert";

@@ -1,7 +1,7 @@
 // Binary publish batches (spec/wire.md §5.1 to §5.4). Decoding checks every length and copies
 // nothing: names, key and records are views of the payload. Records have the same layout as in an
 // event batch, so a broker forwards them without re-encoding. Only an extended frame's records are
-// copied, to separate them from their blocks (spec/wire-next.md §4.1).
+// copied, to separate them from their blocks (spec/wire.md §5.7).
 
 import { read16, read32, read64 } from "../big_endian.ts";
 import {

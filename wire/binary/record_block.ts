@@ -1,5 +1,5 @@
 // Encodes a record's key and headers as the block that precedes its payload in an extended frame
-// (spec/wire-next.md §4.2). A record with neither has an empty block.
+// (spec/wire.md §5.7). A record with neither has an empty block.
 
 import { walkBlock } from "./block_layout.ts";
 import { ByteWriter } from "../byte_writer.ts";

@@ -53,7 +53,7 @@ Deno.test("a lone surrogate is written as U+FFFD, keeping the JSON valid", () =>
   );
 });
 
-Deno.test("a subscription with an end is written as spec/wire-next.md §7 has it", () => {
+Deno.test("a subscription with an end is written as spec/wire.md §5.7 has it", () => {
   assertEquals(
     textOf({
       type: "subscribe",

@@ -198,7 +198,7 @@ Deno.test("a table has at most 30 members and no name twice", () => {
     assertEquals(names.length <= 30 && !names.includes("type"), true, type);
     assertEquals(new Set(names).size, names.length, type);
   }
-  // Every message of spec/wire.md §4 and spec/jobs.md §6, and one of spec/wire-next.md §3.1.
+  // Every message of spec/wire.md §4 and spec/jobs.md §6, and one of spec/wire.md §4.
   assertEquals(SCHEMAS.size, 117);
 });
 
