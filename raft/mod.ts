@@ -1,4 +1,4 @@
-// The consensus of the control plane: its only door.
+// Entry point of the Raft package, which provides consensus for the control plane.
 
 export { readFlags, readMemberSettings, readTls } from "./config/member_config.ts";
 export type { ReadVariable } from "./config/member_config.ts";

@@ -1,33 +1,31 @@
-// What can go wrong in the group, as typed errors with stable codes. Rule: an error never says that
-// a write failed when it may have been committed; `no_quorum` leaves that open (spec/raft.md §8).
+// Raft errors with stable codes. An error never claims that a write failed if it may have been
+// committed; `no_quorum` means that the outcome is unknown (spec/raft.md §8).
 
 /** Stable code of a failure. */
 export type RaftCode =
-  /** Bytes on disk or from a peer are not what they must be. */
+  /** Data on disk or from a peer is malformed. */
   | "corrupt"
-  /** A committed entry would have to go: the group's promise is broken, the member stops. */
+  /** A committed entry would be overwritten. Safety is violated, so the member stops. */
   | "log_matching"
   /** The data directory belongs to another member or group. */
   | "wrong_directory"
-  /** Synced records are gone: the volume has to be wiped and the member to rejoin. */
+  /** Fsynced records are missing; wipe the volume and let the member rejoin. */
   | "lost_records"
   /** The state holds commands of a newer build than this one. */
   | "unsupported"
-  /** A command is beyond its bound. */
+  /** A command exceeds the size limit. */
   | "too_large"
-  /** Not every member knows the command yet. */
+  /** Not every member supports the command yet. */
   | "upgrade_in_progress"
   /** No majority answered in time. A write may have been applied, or may be yet. */
   | "no_quorum"
-  /**
-   * The group has forgotten this process and what became of its write: it may have been applied.
-   */
+  /** The client session expired, so the write may or may not have been applied. */
   | "expired"
-  /** A setting is missing or makes no sense. */
+  /** A setting is missing or invalid. */
   | "invalid_config"
-  /** A number has left the range in which it is exact. */
+  /** A number is outside its valid range, for example above 2^53. */
   | "out_of_range"
-  /** The journal takes nothing any more; the process has to start again. */
+  /** The journal accepts no more writes; the process must restart. */
   | "journal_failed";
 
 /** A failure of the group or of one member; `code` is stable, the message is for people. */

@@ -1,6 +1,6 @@
-// One member whole: consensus, the state machine that it feeds, the snapshots that it takes. Still
-// without clock or I/O. Rules: every entry is applied once and in order; who proposed learns the
-// answer, or that nobody knows it yet (spec/raft.md §2, §8).
+// Combines the Raft core, the state machine and snapshotting, with no clock or I/O. Entries are
+// applied once and in order; a proposer gets either the result or an unknown outcome (spec/raft.md
+// §2, §8).
 
 import { EntryKind } from "./core/entry.ts";
 import type { Entry, MemberId } from "./core/entry.ts";
@@ -21,46 +21,46 @@ import { snapshotBody } from "./snapshot/format.ts";
 import { SnapshotBuilder } from "./snapshot/snapshot_builder.ts";
 import type { SnapshotPolicy } from "./snapshot/snapshot_builder.ts";
 
-/** What a replica is made of. */
+/** Options for `Replica`. */
 export interface ReplicaOptions extends Omit<CoreOptions, "level"> {
   readonly machine: StateMachine;
   readonly snapshots: SnapshotPolicy;
 }
 
-/** What became of a request; `ticket` is the number that it was made with. */
+/** The outcome of a request, identified by its `ticket`. */
 export type Outcome =
   /** The command is applied. */
   | { readonly kind: "applied"; readonly ticket: number; readonly index: number } & {
     readonly result: Remembered;
   }
-  /** This member no longer leads: the command may be applied yet, or never. Ask the next leader. */
+  /** Leadership was lost, so the command may or may not be applied. Retry on the next leader. */
   | { readonly kind: "unknown"; readonly ticket: number }
-  /** This member's state holds every write that was acknowledged before the question. */
+  /** This member has applied every write acknowledged before the read. */
   | { readonly kind: "readable"; readonly ticket: number }
-  /** No leader could say so. Ask again. */
+  /** No leader confirmed the read. Retry. */
   | { readonly kind: "unreadable"; readonly ticket: number };
 
-/** What follows from the inputs so far. */
+/** The pending work and results for the caller. */
 export interface ReplicaOutput {
   readonly write: Write | null;
   readonly messages: readonly Message[];
   readonly outcomes: readonly Outcome[];
-  /** Was taken, and has to be on the device before `snapshotStored`; `null` when there is none. */
+  /** A new snapshot to fsync before calling `snapshotStored`; `null` if there is none. */
   readonly snapshot: Snapshot | null;
   /** There is more to apply: call again soon. */
   readonly more: boolean;
 }
 
-/** Entries that one turn applies. */
+/** Maximum entries applied per turn. */
 const TURN_ENTRIES = 512;
 
-/** What an entry takes in the journal besides its data. */
+/** Journal overhead of an entry, in bytes. */
 const ENTRY_BYTES = 50;
 const NOTHING = new Uint8Array(0);
 
 /** One member of the group. */
 export class Replica {
-  /** Consensus, to look at. */
+  /** The Raft core, exposed for inspection. */
   readonly core: RaftCore;
   readonly #state: ReplicatedState;
   readonly #policy: SnapshotPolicy;
@@ -79,7 +79,7 @@ export class Replica {
   #reads: { readonly ticket: number; readonly index: number }[] = [];
   #outcomes: Outcome[] = [];
 
-  /** `unsupported` when this build is older than the state that it finds. */
+  /** Throws `unsupported` if the restored state needs a newer build. */
   constructor(options: ReplicaOptions) {
     this.core = new RaftCore({ ...options, level: options.machine.level });
     this.#state = new ReplicatedState(options.machine);
@@ -90,42 +90,42 @@ export class Replica {
     }
   }
 
-  /** Index of the last entry in the state. */
+  /** Index of the last applied entry. */
   get applied(): number {
     return this.#applied;
   }
 
-  /** Whether a command or a snapshot came that this build does not know: it has to be upgraded. */
+  /** Whether applying has stopped at a command or snapshot that needs a newer build. */
   get halted(): boolean {
     return this.#halted;
   }
 
-  /** The level that commands may have. */
+  /** The highest command level that may be proposed. */
   get level(): number {
     return this.#state.level;
   }
 
-  /** Commands that came again and were not applied again. */
+  /** Number of duplicate commands that were not reapplied. */
   get repeated(): number {
     return this.#state.repeated;
   }
 
-  /** Time passes. */
+  /** Advances timers. */
   tick(nowMs: number): void {
     this.core.tick(nowMs);
   }
 
-  /** A message came in. */
+  /** Handles an incoming message. */
   receive(message: Message, nowMs: number): void {
     this.core.receive(message, nowMs);
   }
 
-  /** The write `sequence` is on the device. */
+  /** Reports that write `sequence` has been fsynced. */
   persisted(sequence: number, nowMs: number): void {
     this.core.persisted(sequence, nowMs);
   }
 
-  /** The snapshot that `take` handed over is on the device, or there was no room for it. */
+  /** Reports whether the snapshot from `take` was stored; if so, compacts the log. */
   snapshotStored(stored: boolean): void {
     const snapshot = this.#taken!;
     this.#taken = null;
@@ -136,14 +136,14 @@ export class Replica {
     this.core.snapshotTaken(snapshot, roomy ? snapshot.index - keptEntries : snapshot.index);
   }
 
-  /** A message to `id` could not be delivered. */
+  /** Reports that a message to `id` could not be delivered. */
   unreachable(id: MemberId): void {
     this.core.unreachable(id);
   }
 
   /**
-   * Puts a sealed command into the log, with the wall clock `wallMs`; the outcome has the same
-   * `ticket`. Says why when it does not; throws `corrupt` when it is no sealed command.
+   * Proposes a sealed command, stamped with `wallMs`; its outcome carries `ticket`. Returns the
+   * refusal, or `null` if accepted. Throws `corrupt` for a malformed envelope.
    */
   propose(
     ticket: number,
@@ -160,22 +160,22 @@ export class Replica {
     return null;
   }
 
-  /** Asks for a state that holds every acknowledged write; `ticket` is 1 or more. */
+  /** Starts a linearizable read; `ticket` must be 1 or more. */
   read(ticket: number): void {
     this.core.read(ticket);
   }
 
-  /** Begins a change of who belongs to the group; the index of its entry, or why not. */
+  /** Starts a membership change; returns the index of its entry, or the refusal. */
   changeMembership(change: MembershipChange, force = false): number | ChangeRefusal {
     return this.core.changeMembership(change, force);
   }
 
-  /** Hands the lead to `to`, or to whoever has most of the log; says to whom, or why not. */
+  /** Transfers leadership to `to` or the most up-to-date voter; returns the target or a refusal. */
   transfer(to?: MemberId): MemberId | TransferRefusal {
     return this.core.transfer(to);
   }
 
-  /** The whole state as of the last entry in it, as a snapshot file. */
+  /** Returns a snapshot file of the applied state. */
   export(): Uint8Array {
     const { log } = this.core.state;
     const position = { index: this.#applied, term: log.termAt(this.#applied) ?? 0 };
@@ -186,14 +186,14 @@ export class Replica {
     return snapshot.bytes;
   }
 
-  /** Stops leading, if it does. */
+  /** Steps down if this member is the leader. */
   resign(): void {
     this.core.resign();
   }
 
-  /** Draws the conclusions from everything that came in, and hands over what follows from it. */
+  /** Processes the inputs so far and returns the resulting output. */
   take(): ReplicaOutput {
-    // A leader that cannot apply answers nobody.
+    // A halted leader cannot serve requests, so it transfers leadership.
     if (this.#halted && this.core.state.leadership?.transfer === null) this.core.transfer();
     const { write, messages, reads } = this.core.take();
     this.#forgetOldProposals();
@@ -212,7 +212,7 @@ export class Replica {
     return { write, messages, outcomes, snapshot, more };
   }
 
-  /** Who lost the lead cannot tell what becomes of what it proposed. */
+  /** After a loss of leadership, reports pending proposals as having an unknown outcome. */
   #forgetOldProposals(): void {
     const { role, state: { term } } = this.core;
     if (this.#proposals.size === 0 || (role === "leader" && term === this.#proposedIn)) return;
@@ -220,7 +220,7 @@ export class Replica {
     this.#proposals.clear();
   }
 
-  /** A snapshot from the leader, or from the last start, replaces the state. */
+  /** Restores the state from a newer snapshot, received from the leader or loaded at startup. */
   #catchUpWithSnapshot(): void {
     const { snapshot } = this.core;
     if (this.#halted || snapshot === null || snapshot.index <= this.#applied) return;
@@ -247,7 +247,7 @@ export class Replica {
     this.#raiseLevel();
   }
 
-  /** `false` when the command is not known here: nothing was done, and nothing more will be. */
+  /** Applies a command; halts and returns `false` if it needs a newer build. */
   #applyCommand({ index, data }: Entry): boolean {
     const result = this.#state.apply(data, index);
     this.#halted = result === null;
@@ -258,7 +258,9 @@ export class Replica {
     return true;
   }
 
-  /** Not before the log has grown by as much as a snapshot costs, however large the state is. */
+  /**
+   * The entry count triggers a snapshot only once the log has grown by the last snapshot's size.
+   */
   #snapshotIsDue(): boolean {
     if (this.#taken !== null) return false;
     const { everyEntries, everyBytes } = this.#policy;
@@ -268,7 +270,7 @@ export class Replica {
       (this.#applied - index >= everyEntries && this.#appliedBytes >= worth);
   }
 
-  /** Works on a snapshot that is being taken; `false` while there is more to do. */
+  /** Continues the snapshot in progress, if any; returns `false` while it is incomplete. */
   #proceedWithSnapshot(): boolean {
     const snapshot = this.#building?.proceed();
     if (snapshot === undefined) return true;
@@ -288,7 +290,7 @@ export class Replica {
     });
   }
 
-  /** A leader makes the newest level that everyone knows the group's own. */
+  /** On the leader, raises the group's command level to the highest that all members support. */
   #raiseLevel(): void {
     const { core } = this;
     if (core.role !== "leader" || core.commonLevel <= this.#state.level) return;

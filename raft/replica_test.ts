@@ -1,5 +1,5 @@
-// Replicas whole, in small groups: what clients, upgrades, clocks and snapshots may do to the
-// state. A name that begins with `raft bug` belongs to that line of spec/raft.md §16.
+// Small groups of replicas under client retries, upgrades, clock changes and snapshots. Names that
+// begin with `raft bug` refer to that line of spec/raft.md §16.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -25,7 +25,7 @@ function machines(count: number): KeyValueMachine[] {
   return Array.from({ length: count }, () => new KeyValueMachine());
 }
 
-/** What a proposal was answered; else the kind of its result, its outcome, or its refusal. */
+/** A proposal's response; otherwise the kind of its result or outcome, or its refusal. */
 function answerOf(outcome: Outcome | string | undefined): KeyValueAnswer | string | undefined {
   if (typeof outcome !== "object") return outcome;
   if (outcome.kind !== "applied") return outcome.kind;
@@ -99,7 +99,7 @@ Deno.test("raft bug 26: a retry after a timeout is applied once and answered the
   assertEquals(state.map((machine) => machine.get("a")), ["1", "1", "1"]);
 });
 
-Deno.test("raft bug 27: a retry of a client that was forgotten is not applied", () => {
+Deno.test("raft bug 27: a retry from an evicted client is not applied", () => {
   const [machine] = machines(1) as [KeyValueMachine];
   const group = new ReplicaGroup([machine], EVERY_TEN);
   const leader = group.elect(1);
@@ -115,7 +115,7 @@ Deno.test("raft bug 27: a retry of a client that was forgotten is not applied", 
   assertEquals(machine.get("n"), "2");
 });
 
-Deno.test("raft bug 27: a retry behind 4096 newer answers is not applied", () => {
+Deno.test("raft bug 27: a retry after 4096 newer responses is not applied", () => {
   const [machine] = machines(1) as [KeyValueMachine];
   const group = new ReplicaGroup([machine], NEVER);
   group.elect(1);
@@ -142,7 +142,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   const group = new ReplicaGroup(seen.map(watched), EVERY_TEN);
   let sequence = 0;
   const write = (id: number, hours: number) => {
-    // What the client believes does not count.
+    // The client's timestamp is ignored.
     const command = sealed(put("a"), { sequence: ++sequence, nowMs: 99 * hour });
     assertEquals(answerOf(group.propose(id, command, hours * hour)), { value: "" });
   };
@@ -154,7 +154,7 @@ Deno.test("raft bug 32: the log's clock never goes back, whatever a leader's clo
   group.wait();
   const clocks = [10, 10, 10, 11, 11, 11, 12, ...Array(10).fill(12)];
   assertEquals(seen, [clocks, clocks, clocks]);
-  // The clock outlives the log.
+  // The clock survives log compaction.
   group.stop(3);
   const after: number[] = [];
   assert(group.start(3, watched(after)).applied > 9);
@@ -174,7 +174,7 @@ Deno.test("raft bug 33: different histories, byte-equal snapshots", () => {
     command,
     client: fc.integer({ min: 1, max: 3 }),
     sequence: fc.integer({ min: 1, max: 20 }),
-    /** Of these members one stops, or starts again with an empty machine. */
+    /** The member to stop or to restart with an empty state machine. */
     turn: fc.constantFrom(0, 0, 0, 2, 3),
   });
   fc.assert(
@@ -200,7 +200,7 @@ Deno.test("raft bug 33: different histories, byte-equal snapshots", () => {
   );
 });
 
-Deno.test("raft bug 34: an older build halts at what it does not know, a newer one goes on", () => {
+Deno.test("raft bug 34: an unknown command halts only the older build", () => {
   const group = new ReplicaGroup(machines(3), NEVER);
   const leader = group.elect(1);
   group.propose(1, sealed(put("a", "1")));
@@ -219,7 +219,7 @@ Deno.test("raft bug 34: an older build halts at what it does not know, a newer o
   assertEquals(answerOf(group.propose(2, sealed(put("a", "3"), { sequence: 4 }))), { value: "3" });
   assertEquals([halted.applied, older.get("n")], [at, null]);
   assert(older.get("a") !== "2" && older.get("a") !== "3");
-  // Should it lead, it takes nothing that it could not answer.
+  // As leader, the halted member refuses proposals.
   group.elect(3);
   assertEquals(halted.core.role, "leader");
   assertEquals(group.propose(3, sealed(put("a", "4"), { sequence: 5 })), "upgrade_in_progress");
@@ -288,7 +288,7 @@ Deno.test("raft bug 40: an index beyond 2^53 is refused, and a snapshot with suc
   assertEquals(full.code, "out_of_range");
 });
 
-Deno.test("replica: who loses the lead does not know what becomes of its proposals", () => {
+Deno.test("replica: proposals have an unknown outcome after leadership is lost", () => {
   const group = new ReplicaGroup(machines(3), NEVER);
   group.elect(1);
   group.stop(2);
@@ -304,11 +304,11 @@ Deno.test("replica: who loses the lead does not know what becomes of its proposa
   assertEquals(two.get("a"), "1");
 });
 
-Deno.test("replica: a read is answered when what it has to see is applied", () => {
+Deno.test("replica: a read is answered once its read index is applied", () => {
   const [machine] = machines(1) as [KeyValueMachine];
   const group = new ReplicaGroup([machine], NEVER);
   const replica = group.elect(1);
-  // More than one turn applies.
+  // More entries than one turn can apply.
   for (let sequence = 1; sequence <= 1000; sequence++) {
     replica.propose(sequence, sealed(put("a", `${sequence}`), { sequence }), 0);
   }
@@ -321,7 +321,7 @@ Deno.test("replica: a read is answered when what it has to see is applied", () =
   assertEquals(group.outcomes.get(2000), { kind: "readable", ticket: 2000 });
 });
 
-Deno.test("replica: a follower reads what was acknowledged, and nothing without a leader", () => {
+Deno.test("replica: follower reads see acknowledged writes and need a leader", () => {
   const state = machines(2);
   const group = new ReplicaGroup(state, NEVER);
   group.elect(1);
@@ -347,7 +347,7 @@ Deno.test("replica: a command waits for its level until every member knows it", 
   assertEquals(answerOf(group.propose(1, sealed(INCREMENT))), { value: "1" });
 });
 
-Deno.test("replica: a log of many bytes makes a snapshot due, and is not kept behind it", () => {
+Deno.test("replica: the byte threshold triggers a snapshot and full compaction", () => {
   const policy = { everyEntries: Infinity, everyBytes: 1000, keptEntries: 5 };
   const group = new ReplicaGroup(machines(1), policy);
   const replica = group.elect(1);

@@ -1,12 +1,12 @@
-// Holds the consensus to the scenarios in `testdata/`: commands and what comes of each. A file is
-// written anew with `deno test -A raft/scenarios_io_test.ts -- --update`; then review its diff.
+// Checks the Raft core against the scenarios in `testdata/`: commands and their expected output.
+// Regenerate with `deno test -A raft/scenarios_io_test.ts -- --update`, then review the diff.
 
 import { assertEquals } from "@std/assert";
 import { Scenario } from "./testing/scenario_fixture.ts";
 
 const FOLDER = new URL("./testdata/", import.meta.url);
 
-/** The same file with what happens now: comments stay, answers are replaced. */
+/** Replays a scenario file, keeping its comments and replacing its expected output. */
 function play(text: string): string {
   const scenario = new Scenario();
   const blocks = text.trim().split(/\n\n+/).map((block) => {

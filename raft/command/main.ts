@@ -1,4 +1,4 @@
-// The command `felix raft` on this machine. Rule: the only file of the room that prints.
+// Runs `felix raft` against the real process and disk. The only file in the package that prints.
 
 import { RealDisk } from "@felix/storage";
 import { randomBytes } from "node:crypto";
@@ -6,9 +6,9 @@ import { resolve } from "@std/path";
 import process from "node:process";
 import { runRaftCommand } from "./run_command.ts";
 
-/** Runs `felix raft ARGS`; the exit code. */
+/** Runs `felix raft ARGS` and returns the exit code. */
 export async function runRaft(args: readonly string[]): Promise<number> {
-  // A task runs in the project's directory and says here where it was called.
+  // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const here = (path: string) => resolve(process.env.INIT_CWD ?? process.cwd(), path);
   const print = (stream: { writeSync(bytes: Uint8Array): number }) => (text: string) => {
     stream.writeSync(new TextEncoder().encode(text));

@@ -1,3 +1,3 @@
-// The command `felix raft`, for the program that runs every `felix` command.
+// Entry point of `felix raft`, used by the `felix` CLI.
 
 export { runRaft } from "./main.ts";

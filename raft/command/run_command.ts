@@ -1,7 +1,6 @@
-// `felix raft`: looks at a group and changes it, through any member (spec/raft.md §5.9, §13).
-// Rules: it prints through what it is given, and shows what members say as visible text; the exit
-// code is 0 when it was done, 1 when the group refused or did not answer, 2 when the command was
-// not understood.
+// `felix raft`: inspects and changes a group through any member (spec/raft.md §5.9, §13). Output
+// goes through the host, with control characters in members' responses escaped. Exit codes: 0 on
+// success, 1 if the group refused or did not respond, 2 on a usage error.
 
 import type { Disk } from "@felix/storage";
 import { visible } from "@felix/storage/inspect";
@@ -13,7 +12,7 @@ import { askMember } from "../peers/ask_member.ts";
 import type { GroupAccess } from "../peers/ask_member.ts";
 import { RaftError } from "../raft_error.ts";
 
-/** What a command works with. */
+/** The command's access to the disk, the environment and the terminal. */
 export interface RaftCommandHost {
   readonly disk: Disk;
   readonly variable: ReadVariable;
@@ -25,7 +24,6 @@ export interface RaftCommandHost {
   err(text: string): void;
 }
 
-/** How the command is used. */
 const RAFT_USAGE = `usage: felix raft COMMAND
   status                     show each member's role, term and log position
   members                    list the members
@@ -40,7 +38,7 @@ The group is found through FELIX_RAFT_PEERS, FELIX_RAFT_CLUSTER_ID and FELIX_RAF
 import needs FELIX_RAFT_NODE_ID and FELIX_RAFT_DATA_DIR as well.
 `;
 
-/** A group and where its members are. */
+/** A group's credentials and member addresses. */
 interface Group extends GroupAccess {
   readonly addresses: readonly string[];
 }
@@ -150,7 +148,7 @@ async function members(host: RaftCommandHost, group: Group): Promise<number> {
   return 1;
 }
 
-/** Asks one member after the other, until one leads. */
+/** Sends the request to each member in turn until it reaches the leader. */
 async function change(host: RaftCommandHost, route: string, wanted: unknown): Promise<number> {
   const group = groupOf(host);
   const body = new TextEncoder().encode(JSON.stringify(wanted));
@@ -174,7 +172,7 @@ async function change(host: RaftCommandHost, route: string, wanted: unknown): Pr
 async function exportTo(host: RaftCommandHost, group: Group, path: string): Promise<number> {
   const all = await Promise.all(group.addresses.map((address) => statusAt(group, address)));
   const leads = (at: number) => typeof all[at] === "object" && all[at].role === "leader";
-  // While a member writes down a large state it does nothing else: the leader is asked last.
+  // Serializing a large state blocks a member, so try the leader last.
   const addresses = [false, true].flatMap((last) =>
     group.addresses.filter((_, at) => leads(at) === last)
   );

@@ -1,4 +1,4 @@
-// What a member says of itself forges no row of `felix raft`, and moves no cursor.
+// A member's response cannot inject rows or terminal escapes into the output of `felix raft`.
 
 import { assertEquals } from "@std/assert";
 import { raftCommand } from "../../tests/support/raft_command.ts";
@@ -20,7 +20,7 @@ async function against(status: number, body: unknown, ...args: string[]) {
   return text.replaceAll(address, "ADDRESS");
 }
 
-Deno.test("felix raft shows what a member says on one line", async () => {
+Deno.test("felix raft escapes control characters in a member's response", async () => {
   const state = { id: 1, role: FORGED, term: 1, applied: 2, lastIndex: 2, notReady: null };
   assertEquals(
     await against(200, state, "status"),

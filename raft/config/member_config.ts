@@ -1,5 +1,5 @@
-// A member's settings from `FELIX_RAFT_*` and flags (spec/raft.md §12). Rule: what is missing or
-// makes no sense is named by its variable, and nothing starts.
+// Reads a member's settings from `FELIX_RAFT_*` and flags (spec/raft.md §12). A missing or invalid
+// setting prevents startup, with an error that names the variable.
 
 import { parseArgs } from "node:util";
 import type { Member } from "../core/configuration.ts";
@@ -11,10 +11,10 @@ import type { PeerTls } from "../peers/peer_link.ts";
 import { RaftError } from "../raft_error.ts";
 import { DEFAULT_SNAPSHOT_POLICY } from "../snapshot/snapshot_builder.ts";
 
-/** What a variable holds, or `undefined`. */
+/** Returns the value of an environment variable, or `undefined`. */
 export type ReadVariable = (name: string) => string | undefined;
 
-/** Flags of a command line and the variables that they stand for. */
+/** Command-line flags and the variables they override. */
 const RAFT_FLAGS: Readonly<Record<string, string>> = {
   "--node-id": "FELIX_RAFT_NODE_ID",
   "--data-dir": "FELIX_RAFT_DATA_DIR",
@@ -25,8 +25,8 @@ const RAFT_FLAGS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Variables with the flags of a command line put before them: `--node-id 1` or `--node-id=1`.
- * `invalid_config` for a flag that is not known or has no value.
+ * Wraps `read` so that flags (`--node-id 1` or `--node-id=1`) override variables. Throws
+ * `invalid_config` for an unknown flag or a missing value.
  */
 export function readFlags(args: readonly string[], read: ReadVariable): ReadVariable {
   const given = new Map<string, string>();
@@ -46,8 +46,8 @@ export function readFlags(args: readonly string[], read: ReadVariable): ReadVari
 const MIN_TOKEN_CHARACTERS = 32;
 
 /**
- * The settings of a member; `readFile` reads a file that a variable names. `invalid_config` says
- * which variable is wrong.
+ * Reads a member's settings; `readFile` loads files that variables point to. Throws
+ * `invalid_config`, naming the invalid variable.
  */
 export function readMemberSettings(
   read: ReadVariable,
@@ -88,7 +88,7 @@ export function readMemberSettings(
   };
 }
 
-/** `1=host:port,2=host:port`, in the order of the ids. */
+/** Parses `1=host:port,2=host:port` into members sorted by id. */
 export function readMembers(text: string): Member[] {
   const members = text.split(",").map((part) => {
     const [id, address = ""] = part.trim().split("=");
@@ -116,7 +116,7 @@ export function readToken(
   throw invalid("FELIX_RAFT_PEER_TOKEN", `needs ${MIN_TOKEN_CHARACTERS} characters or more`);
 }
 
-/** Certificates for connections between members: all three files or none. */
+/** Reads the peer TLS files; either all three or none must be set. */
 export function readTls(read: ReadVariable, readFile: (path: string) => string): PeerTls | null {
   const names = ["FELIX_RAFT_TLS_CERT", "FELIX_RAFT_TLS_KEY", "FELIX_RAFT_TLS_CA"] as const;
   if (names.every((name) => read(name) === undefined)) return null;
@@ -164,7 +164,7 @@ function whole(read: ReadVariable, name: string, otherwise: number, least: numbe
   throw invalid(name, `is a whole number, ${least} or more`);
 }
 
-/** A switch, which is off unless it is set. */
+/** Reads a boolean variable that defaults to false. */
 function flag(read: ReadVariable, name: string): boolean {
   const text = read(name) ?? "no";
   if (/^(1|true|yes)$/i.test(text)) return true;

@@ -18,7 +18,7 @@ const settings = (changes: Record<string, string | undefined> = {}) =>
     (path) => `what ${path} holds, and that is more than 32 characters\n`,
   );
 
-Deno.test("raft settings: what is needed, and the defaults of the rest", () => {
+Deno.test("raft settings: required variables and defaults", () => {
   const { members, hostname, port, timing, snapshots, initialState, tls, ...rest } = settings();
   assertEquals(members, [{ id: 1, address: "one:8444" }, { id: 2, address: "two:8444" }]);
   assertEquals([hostname, port, initialState, tls], ["0.0.0.0", 8444, "existing", null]);
@@ -44,7 +44,7 @@ Deno.test("raft settings: token and certificates come from files", () => {
   }
 });
 
-Deno.test("raft settings: what is wrong is refused by its name", () => {
+Deno.test("raft settings: an error names the invalid variable", () => {
   const wrong: [string, string | undefined][] = [
     ...Object.keys(GIVEN).map((name): [string, undefined] => [name, undefined]),
     ["FELIX_RAFT_NODE_ID", "3"],
@@ -68,7 +68,7 @@ Deno.test("raft settings: what is wrong is refused by its name", () => {
   }
 });
 
-Deno.test("raft settings: a flag goes before its variable, and an unknown one is refused", () => {
+Deno.test("raft settings: flags override variables; unknown flags fail", () => {
   const read = readFlags(["--node-id", "1", "--peers=1=a:1,2=b:2"], () => "from the environment");
   assertEquals(read("FELIX_RAFT_NODE_ID"), "1");
   assertEquals(read("FELIX_RAFT_PEERS"), "1=a:1,2=b:2");

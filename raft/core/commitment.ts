@@ -1,5 +1,5 @@
-// When an entry is committed: a majority of voters holds it durably, and it is of the leader's own
-// term; older ones follow from that (Raft §5.4.2, Figure 8; spec/raft.md §5.4).
+// The commit rule: an entry of the leader's current term is committed once it is durable on a
+// majority of voters; older entries commit with it (Raft §5.4.2, Figure 8; spec/raft.md §5.4).
 
 import { reachedByMajority } from "./configuration.ts";
 import type { MemberState } from "./state.ts";
@@ -14,7 +14,7 @@ export function advanceCommit(state: MemberState): void {
   if (index > state.commit && log.termAt(index) === term) state.commit = index;
 }
 
-/** Whether an entry of the leader's own term is committed: only then it knows what is. */
+/** Whether the leader has committed an entry in its term, so that its commit index is current. */
 export function knowsCommit({ log, commit, term }: MemberState): boolean {
   return log.termAt(commit) === term;
 }

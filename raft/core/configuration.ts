@@ -1,29 +1,28 @@
-// Who belongs to the group. Rule: a majority is counted over voters alone, and two memberships that
-// follow one another differ by at most one voter, so that their majorities always share a member
-// (Raft dissertation §4.1; spec/raft.md §5.9).
+// Group membership. Only voters count toward a majority, and consecutive memberships differ by at
+// most one voter, so their majorities always overlap (Raft dissertation §4.1; spec/raft.md §5.9).
 
 import { RaftError } from "../raft_error.ts";
 import type { MemberId } from "./entry.ts";
 
-/** A member and where its peer listener is. */
+/** A member and the address of its peer listener. */
 export interface Member {
   readonly id: MemberId;
   /** `host:port`. */
   readonly address: string;
 }
 
-/** A membership; both lists are sorted by id and share none. */
+/** A membership. The two lists are disjoint and sorted by id. */
 export interface Configuration {
-  /** They elect and commit. */
+  /** Members that count toward elections and commits. */
   readonly voters: readonly Member[];
-  /** They follow the log and decide nothing. */
+  /** Members that replicate the log but do not vote. */
   readonly learners: readonly Member[];
 }
 
-/** The membership of a member that has not heard of any. */
+/** The empty membership, used until a member learns one. */
 export const NO_CONFIGURATION: Configuration = { voters: [], learners: [] };
 
-/** Voters that decide together. */
+/** The quorum size. */
 export function majorityOf({ voters }: Configuration): number {
   return (voters.length >> 1) + 1;
 }
@@ -37,17 +36,17 @@ export function reachedByMajority(
   return values[majorityOf(configuration) - 1] ?? 0;
 }
 
-/** Whether `id` elects and commits. */
+/** Whether `id` is a voter. */
 export function isVoter({ voters }: Configuration, id: MemberId): boolean {
   return voters.some((member) => member.id === id);
 }
 
-/** Everyone who follows the log. */
+/** All voters and learners. */
 export function membersOf({ voters, learners }: Configuration): readonly Member[] {
   return learners.length === 0 ? voters : [...voters, ...learners];
 }
 
-/** The bytes of a membership, the same on every member: JSON with sorted members. */
+/** Encodes a membership deterministically, as JSON with sorted members. */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const members = (list: readonly Member[]) =>
     [...list].sort((a, b) => a.id - b.id).map(({ id, address }) => ({ id, addr: address }));
@@ -57,7 +56,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
   );
 }
 
-/** Reads what `encodeConfiguration` wrote; `corrupt` when it is anything else. */
+/** Inverse of `encodeConfiguration`; throws `corrupt` on any other input. */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   let value: unknown;
   try {

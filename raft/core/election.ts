@@ -1,6 +1,6 @@
-// How a member becomes the leader: it asks whether it would win, then stands, then counts
-// (Raft §5.2, §5.4.1; dissertation §9.6; spec/raft.md §5.2). Rules: asking changes nothing;
-// nobody hears of a candidacy before it is durable; a vote that comes after its time is none.
+// Leader election with pre-vote (Raft §5.2, §5.4.1; dissertation §9.6; spec/raft.md §5.2). A
+// pre-vote changes no state, a candidacy is durable before vote requests are sent, and late votes
+// are ignored.
 
 import { isVoter, majorityOf } from "./configuration.ts";
 import { EntryKind } from "./entry.ts";
@@ -11,7 +11,7 @@ import { awaitLeader, follow, hearsLeader, mayStand, peersOf, voteIn } from "./r
 import type { MemberState } from "./state.ts";
 import { send } from "./state.ts";
 
-/** No leader was heard of for as long as this member waits: it asks whether it would win. */
+/** Handles an election timeout by starting a pre-vote. */
 export function electionTimeout(state: MemberState): void {
   follow(state, 0);
   awaitLeader(state);
@@ -22,7 +22,7 @@ export function electionTimeout(state: MemberState): void {
   countVotes(state);
 }
 
-/** Stands for election in a new term; `transfer` when the leader asked for it. */
+/** Starts an election in a new term; `transfer` is set during a leadership transfer. */
 export function stand(state: MemberState, transfer: boolean): void {
   follow(state, 0);
   awaitLeader(state);
@@ -41,7 +41,7 @@ function askForVotes(state: MemberState, term: number, pre: boolean, transfer: b
   }
 }
 
-/** Answers a request for a vote; newer terms have been adopted already unless it is a pre-vote. */
+/** Handles a vote request. Except for a pre-vote, the caller has already adopted a newer term. */
 export function onVoteRequest(state: MemberState, request: Message & VoteRequest): void {
   if (state.rejoin !== null) return;
   const { end } = state.log;
@@ -61,7 +61,7 @@ export function onVoteRequest(state: MemberState, request: Message & VoteRequest
   send(state, from, { kind: "vote_response", pre, granted });
 }
 
-/** Takes a vote, if it is for what this member asks for now and in time. */
+/** Counts a vote if it belongs to the current election and arrives before its deadline. */
 export function onVoteResponse(state: MemberState, response: Message & VoteResponse): void {
   const { candidacy, role, term, nowMs } = state;
   const wanted = role === "pre_candidate" ? term + 1 : term;
@@ -80,7 +80,7 @@ function countVotes(state: MemberState): void {
   else lead(state);
 }
 
-/** Takes the lead, and puts an entry of its own term into the log at once (Raft §8). */
+/** Becomes leader and immediately appends a no-op entry in the new term (Raft §8). */
 function lead(state: MemberState): void {
   const { log, nowMs } = state;
   const index = log.last + 1;

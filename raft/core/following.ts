@@ -1,6 +1,6 @@
-// How a follower makes its log the leader's (Raft §5.3, "AppendEntries RPC"; spec/raft.md §5.3).
-// Rules: only what a message shows is verified, so nothing beyond it is acknowledged, committed or
-// cut; a committed entry never goes.
+// The follower side of log replication (Raft §5.3, "AppendEntries RPC"; spec/raft.md §5.3). A
+// follower never acknowledges, commits or truncates beyond what a request has verified, and never
+// removes a committed entry.
 
 import { RaftError } from "../raft_error.ts";
 import type { Entry } from "./entry.ts";
@@ -12,7 +12,7 @@ import { acknowledge, send } from "./state.ts";
 import type { MemberState } from "./state.ts";
 import { decodeSnapshot } from "../snapshot/format.ts";
 
-/** A message of this term's leader came: no election is due. */
+/** Records contact with the current term's leader and resets the election timer. */
 function hearLeader(state: MemberState, leader: number): void {
   if (state.role === "leader") {
     throw new RaftError(
@@ -25,14 +25,14 @@ function hearLeader(state: MemberState, leader: number): void {
   awaitLeader(state);
 }
 
-/** Takes entries, or refuses them and says where to try next. */
+/** Appends the entries, or rejects them with a hint of where the leader should retry. */
 export function onAppendRequest(state: MemberState, request: Message & AppendRequest): void {
   hearLeader(state, request.from);
   const { log, journalId, level } = state;
   const { from, prevIndex, prevTerm, entries, commit, round } = request;
   state.leaderCommit = commit;
   const known = log.termAt(prevIndex);
-  // What lies before the log's begin was committed, so it agrees.
+  // Compacted entries were committed, so they match the leader's.
   if (prevIndex > log.last || (prevIndex > log.before.index && known !== prevTerm)) {
     const conflictIndex = known === null ? log.last + 1 : log.firstOfTerm(prevIndex);
     send(state, from, {
@@ -64,7 +64,7 @@ export function onAppendRequest(state: MemberState, request: Message & AppendReq
   });
 }
 
-/** Takes one entry: there already, new at the end, or instead of what another leader left. */
+/** Appends an entry unless it is already present, first truncating any conflicting suffix. */
 function take(state: MemberState, entry: Entry): void {
   const { log } = state;
   if (entry.index <= log.before.index || log.termAt(entry.index) === entry.term) return;
@@ -72,7 +72,7 @@ function take(state: MemberState, entry: Entry): void {
   appendEntry(state, entry);
 }
 
-/** Drops what another leader left, from `index` on. */
+/** Truncates the conflicting entries from `index` on. */
 function cutFrom({ log, commit, outbox, term }: MemberState, index: number): void {
   if (index <= commit) {
     throw new RaftError("log_matching", `committed entry ${index} would be replaced`);
@@ -81,7 +81,7 @@ function cutFrom({ log, commit, outbox, term }: MemberState, index: number): voi
   outbox.save({ kind: "truncate", from: index, term });
 }
 
-/** Takes a piece of a snapshot, and with the last one the whole of it (Raft §7). */
+/** Receives a snapshot chunk, and installs the snapshot after the last one (Raft §7). */
 export function onSnapshotRequest(state: MemberState, request: Message & SnapshotRequest): void {
   hearLeader(state, request.from);
   const { from, index, indexTerm, totalBytes } = request;
@@ -109,7 +109,7 @@ function answerPiece(
   acknowledge(state, to, { kind: "snapshot_response", index, nextOffset, done, journalId });
 }
 
-/** Replaces what the snapshot covers; `false` when the file is damaged and has to come again. */
+/** Installs the snapshot; returns `false` if the file is corrupt and must be resent. */
 function install(state: MemberState, incoming: IncomingSnapshot): boolean {
   let snapshot;
   try {

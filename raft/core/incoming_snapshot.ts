@@ -1,21 +1,21 @@
-// A snapshot that arrives in pieces. Rule: a piece counts only where the one before ended; memory
-// grows with what has arrived, never with what was announced (spec/raft.md §5.7).
+// Reassembles a snapshot from chunks, accepted only in order. Memory use grows with the bytes
+// received, never with the announced size (spec/raft.md §5.7).
 
 import type { SnapshotRequest } from "./messages.ts";
 
-/** The pieces of one snapshot file. */
+/** The chunks of one snapshot file received so far. */
 export class IncomingSnapshot {
   readonly #pieces: Uint8Array[] = [];
   #received = 0;
 
   constructor(readonly index: number, readonly indexTerm: number, readonly totalBytes: number) {}
 
-  /** The next byte that is wanted. */
+  /** Offset of the next expected byte. */
   get nextOffset(): number {
     return this.#received;
   }
 
-  /** Whether every byte is there. */
+  /** Whether all bytes have arrived. */
   get complete(): boolean {
     return this.#received === this.totalBytes;
   }
@@ -25,7 +25,7 @@ export class IncomingSnapshot {
     return index === this.index && indexTerm === this.indexTerm && totalBytes === this.totalBytes;
   }
 
-  /** Takes a piece if it is the next one. */
+  /** Adds a chunk if it is the next one; otherwise ignores it. */
   add({ offset, data }: SnapshotRequest): void {
     if (offset !== this.#received || offset + data.length > this.totalBytes) return;
     this.#pieces.push(data);

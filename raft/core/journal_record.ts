@@ -1,5 +1,5 @@
-// What a member has to remember across a crash, as records in the order in which they became true.
-// Rule: the journal is their fold; nothing is rewritten (spec/raft.md §3, spec/storage.md §22).
+// The state that a member persists across crashes, as an append-only sequence of records. Replaying
+// them in order restores the state (spec/raft.md §3, spec/storage.md §22).
 
 import type { Configuration } from "./configuration.ts";
 import type { Entry, MemberId, Position } from "./entry.ts";
@@ -11,38 +11,38 @@ export interface Snapshot extends Position {
   readonly bytes: Uint8Array;
 }
 
-/** One fact for the journal. */
+/** One state change to persist. */
 export type JournalRecord =
   /** An entry at the end of the log. */
   | { readonly kind: "entry"; readonly entry: Entry }
-  /** Every entry from index `from` on is void; `term` is that of the leader who replaced them. */
+  /** Discards entries from index `from` on; `term` is that of the leader that replaced them. */
   | { readonly kind: "truncate"; readonly from: number; readonly term: number }
-  /** The newest term, and whom this member voted for in it (0: nobody). */
+  /** The current term and this member's vote in it (0 for none). */
   | { readonly kind: "hard_state"; readonly term: number; readonly vote: MemberId }
-  /** Everything up to `index` is committed; a help at the next start. */
+  /** Entries up to `index` are committed; a hint for the next startup. */
   | { readonly kind: "commit_hint"; readonly index: number }
   /** A snapshot taken here or received from the leader. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot }
   /** Entries up to this one are no longer needed. */
   | { readonly kind: "purge"; readonly upTo: Position }
-  /** The hash of the membership with which the group began, once it is known. */
+  /** The hash of the group's initial membership, once known. */
   | { readonly kind: "genesis"; readonly hash: string }
   /** Whether this member lost its volume and may not vote yet. */
   | { readonly kind: "vote_withheld"; readonly withheld: boolean };
 
-/** What a member finds in its journal when it starts. */
+/** The state recovered from the journal at startup. */
 export interface Restored {
-  /** Random, made with the journal: tells a replaced volume from the one before. */
+  /** Random id generated with the journal, to detect a replaced volume. */
   readonly journalId: string;
-  /** Hash of the membership with which the group began; `null` while it is not known. */
+  /** Hash of the group's initial membership; `null` while unknown. */
   readonly genesis: string | null;
   readonly term: number;
   readonly vote: MemberId;
   readonly voteWithheld: boolean;
-  /** Everything up to here was committed; 0 when nothing is known. */
+  /** A lower bound on the commit index; 0 if unknown. */
   readonly commitHint: number;
   readonly snapshot: Snapshot | null;
-  /** Where the retained entries begin: the entry before the first one. */
+  /** Position just before the first retained entry. */
   readonly before: Position;
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: readonly Entry[];

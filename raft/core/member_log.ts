@@ -1,6 +1,6 @@
-// The part of the replicated log that a member holds, and the memberships in it. Rules: indexes are
-// consecutive; entries up to `before` were committed and are gone; what is durable is a bound that
-// a truncation lowers (Raft §5.3; spec/raft.md §5.3, §5.9).
+// A member's in-memory log and the memberships in it. Indexes are consecutive, entries up to
+// `before` were committed and compacted, and a truncation lowers the durable index (Raft §5.3;
+// spec/raft.md §5.3, §5.9).
 
 import { RaftError } from "../raft_error.ts";
 import { decodeConfiguration, NO_CONFIGURATION } from "./configuration.ts";
@@ -9,30 +9,30 @@ import { EntryKind } from "./entry.ts";
 import type { Entry, Position } from "./entry.ts";
 import type { Restored, Snapshot } from "./journal_record.ts";
 
-/** A membership and the entry that brought it. */
+/** A membership and the index of its entry. */
 interface Placed {
   readonly index: number;
   readonly configuration: Configuration;
 }
 
-/** How much of the log is taken at once. */
+/** Size limits for one batch of entries. */
 export interface BatchLimits {
   readonly entries: number;
-  /** Of their data; one entry is taken even if it is longer. */
+  /** Maximum total entry data; a batch always includes at least one entry. */
   readonly bytes: number;
 }
 
 export class MemberLog {
-  /** The entry before the first one that is held. */
+  /** Position just before the first retained entry. */
   before: Position;
   /** The newest snapshot. */
   snapshot: Snapshot | null;
-  /** Everything up to here is on this member's device. */
+  /** Highest index fsynced on this member. */
   durable: number;
-  /** End of what is being written; `null` while nothing is. */
+  /** Last index of the write in flight; `null` if there is none. */
   #writing: number | null = null;
   #entries: Entry[];
-  /** Bytes of all entries that are held. */
+  /** Total data size of the retained entries. */
   #bytes = 0;
   /** Oldest first; the first one is as of the snapshot or older. */
   #memberships: Placed[] = [];
@@ -51,7 +51,7 @@ export class MemberLog {
     return this.before.index + this.#entries.length;
   }
 
-  /** Where the log ends. */
+  /** Position of the last entry. */
   get end(): Position {
     return this.#entries.at(-1) ?? this.before;
   }
@@ -61,7 +61,7 @@ export class MemberLog {
     return this.#memberships.at(-1)?.configuration ?? NO_CONFIGURATION;
   }
 
-  /** The entry that brought the membership in effect; 0 when a snapshot did, or nothing. */
+  /** Index at which the current membership took effect; 0 if there is none. */
   get configurationIndex(): number {
     return this.#memberships.at(-1)?.index ?? 0;
   }
@@ -78,7 +78,7 @@ export class MemberLog {
     return this.#entries[index - this.before.index - 1]?.term ?? null;
   }
 
-  /** The entry at `index`, which is held. */
+  /** The entry at `index`, which must still be retained. */
   at(index: number): Entry {
     const entry = this.#entries[index - this.before.index - 1];
     if (entry === undefined) throw new RaftError("out_of_range", `no entry ${index} is held`);
@@ -98,7 +98,7 @@ export class MemberLog {
     return this.#entries.slice(start, end);
   }
 
-  /** Bytes of the entries that are held. */
+  /** Total data size of the retained entries. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -112,7 +112,7 @@ export class MemberLog {
     return bytes;
   }
 
-  /** First index of the run of entries of one term that `index` belongs to. */
+  /** First retained index with the same term as the entry at `index`. */
   firstOfTerm(index: number): number {
     const term = this.termAt(index);
     let first = index;
@@ -136,7 +136,7 @@ export class MemberLog {
     this.#note(entry);
   }
 
-  /** Drops every entry from `index` on, and the memberships that they brought. */
+  /** Drops every entry from `index` on, including membership entries. */
   truncateFrom(index: number): void {
     this.#forget(this.#entries.splice(index - this.before.index - 1));
     this.durable = Math.min(this.durable, index - 1);
@@ -144,7 +144,9 @@ export class MemberLog {
     while (this.configurationIndex >= index) this.#memberships.pop();
   }
 
-  /** Takes over `snapshot`: keeps the entries after it if the log agrees with it, else none. */
+  /**
+   * Installs `snapshot`. Keeps the log if it contains the snapshot's last entry, else clears it.
+   */
   install(snapshot: Snapshot): void {
     const { index, term, configuration } = snapshot;
     this.snapshot = snapshot;
@@ -157,7 +159,7 @@ export class MemberLog {
     this.#memberships = [{ index, configuration }];
   }
 
-  /** Forgets the entries up to `index`, which a snapshot covers. */
+  /** Compacts the entries up to `index`, which a snapshot must cover. */
   purge(index: number): void {
     const term = this.termAt(index)!;
     this.#forget(this.#entries.splice(0, index - this.before.index));
@@ -165,12 +167,12 @@ export class MemberLog {
     while ((this.#memberships[1]?.index ?? Infinity) <= index) this.#memberships.shift();
   }
 
-  /** Everything that is there is handed to the journal. */
+  /** Records that a journal write of all current entries has started. */
   beginWrite(): void {
     this.#writing = this.last;
   }
 
-  /** What was handed over is on the device. */
+  /** Records that the write in flight has been fsynced. */
   endWrite(): void {
     if (this.#writing !== null) this.durable = Math.max(this.durable, this.#writing);
     this.#writing = null;

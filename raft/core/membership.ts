@@ -1,6 +1,6 @@
-// Changes of who belongs to the group, one voter at a time (dissertation §4.1 with its published
-// correction; spec/raft.md §5.9). Rule: the next change waits until the last one is committed, and
-// the first one of a leader until an entry of its own term is.
+// Single-server membership changes (dissertation §4.1 with its published correction; spec/raft.md
+// §5.9). A change may start only after the previous one has committed and the leader has committed
+// an entry in its own term.
 
 import { knowsCommit } from "./commitment.ts";
 import { encodeConfiguration, isVoter, majorityOf, membersOf } from "./configuration.ts";
@@ -14,37 +14,37 @@ import type { MemberState } from "./state.ts";
 import { send } from "./state.ts";
 import { mostAdvanced } from "./transfer.ts";
 
-/** One step. */
+/** A single membership change. */
 export type MembershipChange =
-  /** A newcomer follows the log and decides nothing yet. */
+  /** Adds a non-voting member. */
   | { readonly kind: "add_learner"; readonly member: Member }
   /** A learner that has caught up becomes a voter. */
   | { readonly kind: "promote"; readonly id: MemberId }
   /** A voter becomes a learner. */
   | { readonly kind: "demote"; readonly id: MemberId }
   | { readonly kind: "remove"; readonly id: MemberId }
-  /** A member is reached at another address. */
+  /** Changes a member's address. */
   | { readonly kind: "move"; readonly member: Member };
 
-/** Why a change is not begun. */
+/** Why a membership change was refused. */
 export type ChangeRefusal =
   | "not_leader"
-  /** This leader does not know yet what is committed, or hands over. Try again. */
+  /** The leader has not yet committed in its term, or is transferring leadership. Retry. */
   | "not_ready"
-  /** The change before is not committed yet. Try again. */
+  /** The previous change is not committed yet. Retry. */
   | "change_in_progress"
   | "unknown_member"
   | "already_member"
-  /** The program has barred this id; `force` overrides. */
+  /** The application has barred this id; `force` overrides. */
   | "removed_member"
-  /** Lags by more than one batch. */
+  /** The learner lags by more than one batch. */
   | "not_caught_up"
-  /** Nobody would be left to decide. */
+  /** No voter would remain. */
   | "last_voter"
-  /** Too few of those who remain have answered lately; `force` overrides. */
+  /** Too few of the remaining voters have responded recently; `force` overrides. */
   | "would_lose_quorum";
 
-/** Begins a change; the index of its entry, or why not. */
+/** Starts a change; returns the index of its entry, or the refusal. */
 export function changeMembership(
   state: MemberState,
   change: MembershipChange,
@@ -66,7 +66,7 @@ export function changeMembership(
   return appendOwn(state, EntryKind.configuration, encodeConfiguration(next));
 }
 
-/** The membership after `change`, or why there is none. */
+/** Returns the membership after `change`, or the refusal. */
 export function changed(
   { voters, learners }: Configuration,
   change: MembershipChange,
@@ -100,13 +100,13 @@ function sorted(members: readonly Member[]): Member[] {
   return [...members].sort((a, b) => a.id - b.id);
 }
 
-/** Whether what a learner lacks fits one batch, which takes far less than an election timeout. */
+/** Whether a learner lags by at most one batch, which takes far less than an election timeout. */
 function hasCaughtUp({ log, leadership, limits }: MemberState, id: MemberId): boolean {
   const peer = leadership!.peers.get(id);
   return peer?.state === "replicate" && log.last - peer.match <= limits.entries;
 }
 
-/** Whether a majority of the voters of `next` has answered lately. */
+/** Whether a majority of the voters of `next` has responded recently. */
 function wouldDecide({ id: self, leadership, nowMs, timing }: MemberState, next: Configuration) {
   const active = next.voters.filter(({ id }) =>
     id === self || nowMs - (leadership!.peers.get(id)?.heardMs ?? -Infinity) < timing.electionMaxMs
@@ -114,7 +114,9 @@ function wouldDecide({ id: self, leadership, nowMs, timing }: MemberState, next:
   return active.length >= majorityOf(next);
 }
 
-/** After a committed change: lets go of who left, and of the lead if that is this member. */
+/**
+ * Once a change commits, drops removed peers and steps down if this member is no longer a voter.
+ */
 export function settleMembership(state: MemberState): void {
   const { log, commit, leadership, nowMs, timing } = state;
   const { configuration, configurationIndex } = log;
@@ -123,7 +125,7 @@ export function settleMembership(state: MemberState): void {
   if (peers.size >= membersOf(configuration).length) {
     const staying = new Set(membersOf(configuration).map(({ id }) => id));
     for (const [id, peer] of peers) {
-      // Whoever leaves is told that it is committed, so that it does not stand for election.
+      // A removed member must learn that its removal committed, or it would start elections.
       const told = peer.match >= configurationIndex && peer.sentCommit >= configurationIndex;
       const gone = nowMs - peer.heardMs >= timing.electionMaxMs;
       if (!staying.has(id) && (told || gone)) peers.delete(id);

@@ -1,5 +1,5 @@
-// What members say to each other (spec/raft.md §5.1). Rule: every message carries the term of its
-// sender, and no answer needs the question to be understood: answers may be lost, late or doubled.
+// Raft messages (spec/raft.md §5.1). Every message carries its sender's term. Responses are
+// self-contained, because they may be lost, delayed or duplicated.
 
 import type { Entry, MemberId } from "./entry.ts";
 
@@ -9,7 +9,7 @@ export interface VoteRequest {
   readonly pre: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader asked for this election (dissertation §3.10). */
+  /** The election is part of a leadership transfer (dissertation §3.10). */
   readonly transfer: boolean;
 }
 
@@ -28,7 +28,7 @@ export interface AppendRequest {
   readonly entries: readonly Entry[];
   /** The leader's commit index. */
   readonly commit: number;
-  /** Counts the times that the leader asked everyone whether it still leads. */
+  /** The heartbeat round, which the leader uses to confirm its leadership. */
   readonly round: number;
 }
 
@@ -36,20 +36,20 @@ export interface AppendRequest {
 export interface AppendResponse {
   readonly kind: "append_response";
   readonly ok: boolean;
-  /** The log agrees with the leader's up to here, durably; when `ok`. */
+  /** If `ok`: the follower's log durably matches the leader's up to this index. */
   readonly matchIndex: number;
-  /** The `prevIndex` that did not fit; when not `ok`. */
+  /** If not `ok`: the `prevIndex` that did not match. */
   readonly rejectedPrev: number;
-  /** Term of the entry that stood there, 0 for none, and the first index of that term. */
+  /** Term of the conflicting entry (0 if absent) and the first index of that term. */
   readonly conflictTerm: number;
   readonly conflictIndex: number;
   readonly round: number;
   readonly journalId: string;
-  /** The newest level of commands that the sender knows. */
+  /** The highest command level that the sender supports. */
   readonly level: number;
 }
 
-/** A piece of a snapshot file (Raft §7). */
+/** A chunk of a snapshot file (Raft §7). */
 export interface SnapshotRequest {
   readonly kind: "snapshot_request";
   /** The last entry that the snapshot covers. */
@@ -60,7 +60,7 @@ export interface SnapshotRequest {
   readonly data: Uint8Array;
 }
 
-/** Answers a `SnapshotRequest`: the next byte that is wanted, or that it is installed. */
+/** Answers a `SnapshotRequest` with the next expected offset, or `done` once installed. */
 export interface SnapshotResponse {
   readonly kind: "snapshot_response";
   readonly index: number;
@@ -74,11 +74,11 @@ export interface TimeoutNow {
   readonly kind: "timeout_now";
 }
 
-/** Asks the leader up to where a linearizable read has to see (spec/raft.md §5.5). */
+/** Asks the leader for the read index of a linearizable read (spec/raft.md §5.5). */
 export interface ReadRequest {
   readonly kind: "read_request";
   readonly context: number;
-  /** Sent by a member without its volume: wants the end of the log, not of what is committed. */
+  /** Set by a member that lost its volume: asks for the last index, not the commit index. */
   readonly catchUp: boolean;
   readonly journalId: string;
 }
@@ -90,7 +90,7 @@ export interface ReadResponse {
   readonly index: number | null;
 }
 
-/** What a message says. */
+/** The body of a message. */
 export type Content =
   | VoteRequest
   | VoteResponse
@@ -102,7 +102,7 @@ export type Content =
   | ReadRequest
   | ReadResponse;
 
-/** A message on its way. */
+/** A message body with its sender, recipient and term. */
 export type Message = Content & {
   readonly from: MemberId;
   readonly to: MemberId;

@@ -1,18 +1,18 @@
-// What a member wants written and sent, in an order that keeps its promises. Rule: no message goes
-// before the facts that it relies on are on the device: its term and vote always, for an
-// acknowledgement everything (Raft §5.1 "persistent state"; spec/raft.md §3.1).
+// Orders a member's journal writes and outgoing messages. A message is held until the state it
+// depends on is fsynced: always the term and vote, and for an acknowledgement all pending records
+// (Raft §5.1 "persistent state"; spec/raft.md §3.1).
 
 import type { JournalRecord } from "./journal_record.ts";
 import type { Message } from "./messages.ts";
 
 /** Records to be made durable by one flush. */
 export interface Write {
-  /** To be given back to `persisted`. */
+  /** Pass this to `persisted` once the write is durable. */
   readonly sequence: number;
   readonly records: readonly JournalRecord[];
 }
 
-/** Holds records until they are taken, and messages until they may leave. */
+/** Buffers records until they are written, and messages until they are safe to send. */
 export class Outbox {
   #records: JournalRecord[] = [];
   /** The last write that was taken, and the last one that is durable. */
@@ -23,17 +23,17 @@ export class Outbox {
   #held: { readonly after: number; readonly message: Message }[] = [];
   #sendable: Message[] = [];
 
-  /** Adds a fact to the next write. */
+  /** Adds a record to the next write. */
   save(record: JournalRecord): void {
     if (record.kind === "hard_state") {
       this.#hardState = this.#taken + 1;
-      // Of two in a row only the newer one was ever true on the device.
+      // Of two consecutive hard states in one write, only the newer needs to be persisted.
       if (this.#records.at(-1)?.kind === "hard_state") this.#records.pop();
     }
     this.#records.push(record);
   }
 
-  /** Sends `message` once the term is durable, or `everything` that is true now. */
+  /** Queues `message` until the term, or with `everything` every saved record, is durable. */
   send(message: Message, after: "term" | "everything"): void {
     const unsaved = this.#records.length > 0 ? this.#taken + 1 : this.#taken;
     const sequence = after === "term" ? this.#hardState : unsaved;
@@ -41,7 +41,7 @@ export class Outbox {
     else this.#held.push({ after: sequence, message });
   }
 
-  /** What has to be written next; `null` when there is nothing or a write is under way. */
+  /** Returns the next write; `null` if nothing is pending or a write is in flight. */
   takeWrite(): Write | null {
     if (this.#records.length === 0 || this.#taken > this.#durable) return null;
     const records = this.#records;
@@ -49,7 +49,7 @@ export class Outbox {
     return { sequence: ++this.#taken, records };
   }
 
-  /** The write `sequence` is on the device. */
+  /** Marks write `sequence` as fsynced and releases the messages that waited for it. */
   persisted(sequence: number): void {
     this.#durable = sequence;
     const held = this.#held;
@@ -60,7 +60,7 @@ export class Outbox {
     }
   }
 
-  /** Messages that may leave now, in order. */
+  /** Returns the messages that are ready to send, in order. */
   takeMessages(): Message[] {
     const messages = this.#sendable;
     if (messages.length > 0) this.#sendable = [];

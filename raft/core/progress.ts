@@ -1,19 +1,19 @@
-// What a leader knows of one follower's log, and what it may send it. Rules: `match` falls only
-// when the follower no longer has what it acknowledged; answers may be late, doubled or out of
-// order, and an old one changes nothing (spec/raft.md §5.3, "Leader progress per peer").
+// The leader's view of one follower's log, and flow control for it. `match` decreases only if the
+// follower has lost acknowledged entries. Responses may be late, duplicated or reordered; stale
+// ones are ignored (spec/raft.md §5.3, "Leader progress per peer").
 
 import type { Snapshot } from "./journal_record.ts";
 import type { AppendResponse } from "./messages.ts";
 
-/** Batches that may be under way to a follower whose log is known to agree. */
+/** Maximum batches in flight to a follower in the `replicate` state. */
 const MAX_INFLIGHT = 4;
 
-/** A snapshot on its way to a follower. */
+/** A snapshot being sent to a follower. */
 export interface SnapshotTransfer {
   readonly snapshot: Snapshot;
-  /** The next byte that the follower wants. */
+  /** The next byte offset that the follower expects. */
   offset: number;
-  /** When the piece at `offset` was sent; `null` when it was not. */
+  /** When the chunk at `offset` was sent; `null` if not yet. */
   sentMs: number | null;
 }
 
@@ -21,22 +21,22 @@ export interface SnapshotTransfer {
 export class Progress {
   /** The follower's log agrees with the leader's up to here, durably. */
   match = 0;
-  /** `probe`: where the logs part is being looked for, one message at a time. */
+  /** `probe`: the leader searches for the last matching index, one message at a time. */
   state: "probe" | "replicate" | "snapshot" = "probe";
-  /** Last index of every batch that is under way. */
+  /** Last index of every batch in flight. */
   inflight: number[] = [];
   transfer: SnapshotTransfer | null = null;
-  /** When anything of this term came from it. */
+  /** When the follower last responded in this term. */
   heardMs: number;
-  /** The newest round that it answered. */
+  /** The latest heartbeat round that the follower answered. */
   round = 0;
-  /** The newest round in which its log agreed. */
+  /** The latest round in which the follower accepted an append. */
   agreedRound = 0;
-  /** The commit index that it was told last. */
+  /** The last commit index sent to the follower. */
   sentCommit = 0;
-  /** The journal that its answers are about; empty until the first one. */
+  /** The follower's journal id; empty until its first response. */
   journalId = "";
-  /** The newest level of commands that it knows; 1 until it says. */
+  /** The highest command level that the follower supports; 1 until it reports one. */
   level = 1;
 
   constructor(
@@ -48,8 +48,8 @@ export class Progress {
   }
 
   /**
-   * Whether a batch may be sent. One that is not `full` waits for the answer to the one before it:
-   * until then more comes to it, and the follower's disk is busy anyway.
+   * Whether a batch may be sent. A batch that is not `full` waits for the previous response: it can
+   * grow meanwhile, and the follower's disk is busy anyway.
    */
   hasCapacity(full: boolean): boolean {
     if (this.state === "snapshot") return false;
@@ -57,13 +57,13 @@ export class Progress {
     return this.inflight.length < most;
   }
 
-  /** A batch that ends with `last` has been sent. */
+  /** Records that a batch ending at index `last` was sent. */
   sent(last: number): void {
     this.inflight.push(last);
     if (this.state === "replicate") this.next = last + 1;
   }
 
-  /** The follower's log agrees up to `index`. */
+  /** Records that the follower's log matches up to `index`. */
   matches(index: number): void {
     this.match = Math.max(this.match, index);
     this.inflight = this.inflight.filter((last) => last > this.match);
@@ -80,21 +80,21 @@ export class Progress {
     }
   }
 
-  /** Whether a refusal is about what is being tried now, and not an old one. */
+  /** Whether a rejection refers to the current attempt rather than a stale one. */
   isCurrent({ rejectedPrev }: AppendResponse): boolean {
     if (this.state === "probe") return rejectedPrev === this.next - 1;
     return this.state === "replicate" && rejectedPrev > this.match;
   }
 
   /**
-   * Whether it refuses what it acknowledged before: its volume was replaced by an older copy. One
-   * that only seems so, because answers came out of order, is sent something again.
+   * Whether the follower rejects entries that it had acknowledged, as after a restore from an older
+   * volume. A false positive from reordered responses only causes a resend.
    */
   hasForgotten({ rejectedPrev, round }: AppendResponse): boolean {
     return this.state !== "snapshot" && rejectedPrev <= this.match && round > this.agreedRound;
   }
 
-  /** Looks for the place where the logs part, from `next` on. */
+  /** Enters the `probe` state, starting at `next`. */
   probe(next = this.match + 1): void {
     this.state = "probe";
     this.transfer = null;
@@ -102,20 +102,20 @@ export class Progress {
     this.next = Math.max(next, this.match + 1);
   }
 
-  /** The log no longer holds what the follower needs: it gets `snapshot`. */
+  /** Enters the `snapshot` state, because the entries that the follower needs were compacted. */
   sendSnapshot(snapshot: Snapshot): void {
     this.state = "snapshot";
     this.inflight = [];
     this.transfer = { snapshot, offset: 0, sentMs: null };
   }
 
-  /** The follower says that it has another journal: what it acknowledged before is gone. */
+  /** Records that the follower has a new journal, so its earlier acknowledgements are void. */
   journalReplaced(journalId: string, next: number): void {
     this.journalId = journalId;
     this.forget(next);
   }
 
-  /** Nothing that it acknowledged counts any longer. */
+  /** Discards the follower's acknowledgements and probes from `next`. */
   forget(next: number): void {
     this.match = 0;
     this.probe(next);

@@ -1,26 +1,26 @@
-// How entries enter the log of a leader. Rule: what is not committed yet is bounded, in entries and
-// in bytes; what is beyond waits with the one who proposes it (spec/raft.md §8.1).
+// Appends proposals to the leader's log. The uncommitted tail is bounded in entries and bytes;
+// further proposals wait at the proposer (spec/raft.md §8.1).
 
 import { RaftError } from "../raft_error.ts";
 import { EntryKind } from "./entry.ts";
 import type { Entry } from "./entry.ts";
 import type { MemberState } from "./state.ts";
 
-/** Entries that may wait to be committed. */
+/** Maximum number of uncommitted entries. */
 const MAX_OPEN_ENTRIES = 1024;
-/** Their bytes: 16 MiB. */
+/** Maximum size of the uncommitted entries. */
 const MAX_OPEN_BYTES = 16 * 1024 * 1024;
 
-/** Why a member does not take a proposal now. */
+/** Why a proposal was refused. */
 export type ProposalRefusal =
   /** Ask the leader. */
   | "not_leader"
-  /** Another member is taking over. */
+  /** A leadership transfer is in progress. */
   | "transferring"
-  /** Too much is waiting to be committed. */
+  /** The limit on uncommitted entries is reached. */
   | "busy";
 
-/** Puts a command into the log; its index, or why not. */
+/** Appends a command; returns its index, or the refusal. */
 export function propose(state: MemberState, command: Uint8Array): number | ProposalRefusal {
   const { leadership, log, commit } = state;
   if (leadership === null) return "not_leader";

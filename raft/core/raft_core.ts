@@ -1,6 +1,6 @@
-// One member's consensus as a function of what it is told: time, messages, requests, finished
-// writes go in; records to write, messages to send and what is committed come out. Rule: no clock,
-// no chance, no I/O of its own, so that a simulation can run it (spec/raft.md §2).
+// The Raft state machine of one member. Inputs are time, messages, requests and completed writes;
+// outputs are records to write, messages to send and the commit index. It has no clock, randomness
+// or I/O of its own, so a simulation can drive it (spec/raft.md §2).
 
 import type { Configuration } from "./configuration.ts";
 import { advanceCommit } from "./commitment.ts";
@@ -27,34 +27,34 @@ import type { Timing } from "./timing.ts";
 import { onTimeoutNow, settleTransfer, transfer } from "./transfer.ts";
 import type { TransferRefusal } from "./transfer.ts";
 
-/** What a member starts with. */
+/** Options for `RaftCore`. */
 export interface CoreOptions {
   readonly id: MemberId;
   readonly timing: Timing;
-  /** In [0, 1); draws the waits for elections. */
+  /** Returns a number in [0, 1), to randomize election timeouts. */
   readonly random: () => number;
   readonly restored: Restored;
   /** A monotonic clock, milliseconds. */
   readonly nowMs: number;
-  /** The newest level of commands that this build knows (spec/raft.md §9.5). */
+  /** The highest command level that this build supports (spec/raft.md §9.5). */
   readonly level: number;
-  /** What one message carries at most. */
+  /** Size limits for one message. */
   readonly limits?: MessageLimits;
 }
 
-/** What follows from the inputs so far. */
+/** The pending work for the caller, like etcd's `Ready`. */
 export interface CoreOutput {
-  /** To be made durable by one flush; `null` when there is nothing or a write is under way. */
+  /** Records to persist in one flush; `null` if there are none or a write is in flight. */
   readonly write: Write | null;
-  /** May leave now. */
+  /** Messages that are safe to send now. */
   readonly messages: readonly Message[];
   readonly reads: readonly ReadOutcome[];
 }
 
-/** The consensus of one member. */
+/** The Raft state machine of one member. */
 export class RaftCore {
   readonly #state: MemberState;
-  /** The commit index that the journal knows, and when it was told. */
+  /** The last commit hint written to the journal, and when. */
   #hinted: number;
   #hintedMs: number;
 
@@ -91,7 +91,7 @@ export class RaftCore {
     awaitLeader(this.#state);
   }
 
-  /** What the member knows, to look at. */
+  /** A read-only view of the member's state. */
   get state(): Readonly<MemberState> {
     return this.#state;
   }
@@ -100,12 +100,12 @@ export class RaftCore {
     return this.#state.role;
   }
 
-  /** Who leads; 0 when that is not known. */
+  /** The leader's id; 0 if unknown. */
   get leader(): MemberId {
     return this.#state.leader;
   }
 
-  /** Entries up to here may be applied: committed, and on this member's device. */
+  /** Highest index that may be applied: committed, and fsynced on this member. */
   get applicable(): number {
     return Math.min(this.#state.commit, this.#state.log.durable);
   }
@@ -115,7 +115,7 @@ export class RaftCore {
     return this.#state.log.snapshot;
   }
 
-  /** The entry at `index`, which is held. */
+  /** The entry at `index`, which must still be retained. */
   entry(index: number): Entry {
     return this.#state.log.at(index);
   }
@@ -125,14 +125,14 @@ export class RaftCore {
     return this.#state.log.configurationAt(index);
   }
 
-  /** The newest level that every member knows; 1 while one of them was not heard of. */
+  /** The highest command level that all members support; 1 until each has reported its own. */
   get commonLevel(): number {
     const { leadership, level } = this.#state;
     const levels = [...leadership?.peers.values() ?? []].map((peer) => peer.level);
     return Math.min(level, ...levels);
   }
 
-  /** Time passes; to be called every 25 ms or so. */
+  /** Advances timers; call about every 25 ms. */
   tick(nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
@@ -143,7 +143,7 @@ export class RaftCore {
     askForTarget(state);
   }
 
-  /** A message came in. */
+  /** Handles an incoming message. */
   receive(message: Message, nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
@@ -182,37 +182,37 @@ export class RaftCore {
     }
   }
 
-  /** A message to `id` could not be delivered. */
+  /** Reports that a message to `id` could not be delivered. */
   unreachable(id: MemberId): void {
     onUnreachable(this.#state, id);
   }
 
-  /** Puts a command into the log; its index, or why not. It is sent with the next `take`. */
+  /** Appends a command, to be sent with the next `take`; returns its index, or the refusal. */
   propose(command: Uint8Array): number | ProposalRefusal {
     return propose(this.#state, command);
   }
 
-  /** Asks up to where a read has to see; the answer has the same `context`, 1 or more. */
+  /** Requests a read index. The outcome carries the same `context`, which must be 1 or more. */
   read(context: number): void {
     read(this.#state, context);
   }
 
-  /** Begins a change of who belongs to the group; the index of its entry, or why not. */
+  /** Starts a membership change; returns the index of its entry, or the refusal. */
   changeMembership(change: MembershipChange, force = false): number | ChangeRefusal {
     return changeMembership(this.#state, change, force);
   }
 
-  /** Hands the lead to `to`, or to whoever has most of the log; says to whom, or why not. */
+  /** Transfers leadership to `to` or the most up-to-date voter; returns the target or a refusal. */
   transfer(to?: MemberId): MemberId | TransferRefusal {
     return transfer(this.#state, to);
   }
 
-  /** Stops leading, if it does. */
+  /** Steps down if this member is the leader. */
   resign(): void {
     if (this.#state.leadership !== null) follow(this.#state, 0);
   }
 
-  /** A snapshot of the state machine was taken; entries up to `purgeTo` are no longer needed. */
+  /** Records a local snapshot and compacts the log up to at most `purgeTo`. */
   snapshotTaken(snapshot: Snapshot, purgeTo: number): void {
     const { log, outbox } = this.#state;
     if (snapshot.index <= (log.snapshot?.index ?? 0)) return;
@@ -224,7 +224,7 @@ export class RaftCore {
     outbox.save({ kind: "purge", upTo: log.before });
   }
 
-  /** Draws the conclusions from everything that came in, and hands over what follows from it. */
+  /** Processes the inputs so far and returns the resulting output. */
   take(): CoreOutput {
     const { log, outbox } = this.#state;
     this.#settle();
@@ -239,7 +239,7 @@ export class RaftCore {
     };
   }
 
-  /** The write `sequence` is on the device. */
+  /** Reports that write `sequence` has been fsynced. */
   persisted(sequence: number, nowMs: number): void {
     const state = this.#state;
     this.#advance(nowMs);
@@ -247,13 +247,13 @@ export class RaftCore {
     state.log.endWrite();
   }
 
-  /** A leader that was away too long must not act on what it hears next. */
+  /** Advances the clock. A leader that was paused too long steps down before handling input. */
   #advance(nowMs: number): void {
     this.#state.nowMs = nowMs;
     checkQuorum(this.#state);
   }
 
-  /** Who sends with an older term is told of the newer one, if it asked something. */
+  /** Rejects a request from an older term, so that its sender learns the current term. */
   #answerOld({ kind, from }: Message): void {
     const state = this.#state;
     const { log, journalId, level } = state;
@@ -285,7 +285,7 @@ export class RaftCore {
     settleMembership(state);
   }
 
-  /** Notes once a second what is committed, along with something that is written anyway. */
+  /** Piggybacks a commit hint on a write, at most once a second. */
   #withHint(write: Write): Write {
     const { commit, log, nowMs } = this.#state;
     const index = Math.min(commit, log.last);
@@ -296,8 +296,8 @@ export class RaftCore {
   }
 
   /**
-   * Entries after a snapshot that is being sent are needed as soon as it has arrived; not those for
-   * a follower that is gone, for which the log would grow without end.
+   * Index of the oldest snapshot being sent; later entries must be retained for its recipient.
+   * Unresponsive followers are ignored, or the log would grow without bound.
    */
   #oldestSent(): number {
     const { leadership, nowMs, timing } = this.#state;

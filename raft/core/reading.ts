@@ -1,6 +1,6 @@
-// Reads that see every write acknowledged before them, without an entry in the log (Raft §8;
-// dissertation §6.4; spec/raft.md §5.5). Rule: a read is bound to a round of heartbeats that began
-// after it came; clocks prove nothing.
+// Linearizable reads with ReadIndex, which need no log entry (Raft §8; dissertation §6.4;
+// spec/raft.md §5.5). A read is confirmed by a heartbeat round that began after it arrived, never
+// by a clock-based lease.
 
 import { knowsCommit } from "./commitment.ts";
 import { reachedByMajority } from "./configuration.ts";
@@ -10,7 +10,7 @@ import { answerRead } from "./roles.ts";
 import type { Leadership, MemberState } from "./state.ts";
 import { send } from "./state.ts";
 
-/** Asks up to where a read has to see; the answer is a `ReadOutcome` with this `context`. */
+/** Requests a read index; the result is a `ReadOutcome` with this `context`. */
 export function read(state: MemberState, context: number): void {
   const { leadership, leader, id, journalId, nowMs, timing } = state;
   if (leadership !== null) addRead(leadership, id, context, false);
@@ -25,7 +25,7 @@ function addRead(leadership: Leadership, from: number, context: number, catchUp:
   leadership.reads.push({ from, context, catchUp, index: null, round: 0 });
 }
 
-/** Another member asks. */
+/** Handles another member's request for a read index. */
 export function onReadRequest(state: MemberState, request: Message & ReadRequest): void {
   const { leadership } = state;
   const { from, context, catchUp, journalId } = request;
@@ -38,7 +38,7 @@ export function onReadRequest(state: MemberState, request: Message & ReadRequest
   addRead(leadership, from, context, catchUp);
 }
 
-/** The leader answered, or somebody who is none. */
+/** Handles the response to a forwarded read; the index is `null` if the peer is not the leader. */
 export function onReadResponse(state: MemberState, response: Message & ReadResponse): void {
   const at = state.remoteReads.findIndex(({ context }) => context === response.context);
   if (at < 0) return;
@@ -46,7 +46,7 @@ export function onReadResponse(state: MemberState, response: Message & ReadRespo
   state.readOutcomes.push({ context: response.context, index: response.index });
 }
 
-/** Gives up questions that nobody answered. */
+/** Fails forwarded reads that have timed out. */
 export function expireReads(state: MemberState): void {
   const { remoteReads, nowMs } = state;
   if (remoteReads.length === 0 || remoteReads[0]!.untilMs > nowMs) return;
@@ -79,7 +79,7 @@ export function settleReads(state: MemberState): void {
   });
 }
 
-/** The newest round that a majority has answered. */
+/** The latest heartbeat round that a majority has answered. */
 function confirmedRound({ id: self, log }: MemberState, { peers, round }: Leadership): number {
   return reachedByMajority(
     log.configuration,

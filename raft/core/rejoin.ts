@@ -1,24 +1,24 @@
-// A member that lost its volume (spec/raft.md §10.3). Rule: it may have given a vote and
-// acknowledged entries that it no longer knows, so it acknowledges nothing while such a vote could
-// still count, and votes again when it holds all that it may have held.
+// Rejoining after a lost volume (spec/raft.md §10.3). The member may have forgotten a vote and
+// acknowledged entries. It therefore acknowledges nothing while that vote could still count, and
+// votes again only once it has every entry that it may have had.
 
 import type { Message, ReadResponse } from "./messages.ts";
 import { send } from "./state.ts";
 import type { MemberState, Rejoin } from "./state.ts";
 import type { Timing } from "./timing.ts";
 
-/** Begins at `nowMs`, the start of the process. */
+/** Starts a rejoin; `nowMs` is the process start time. */
 export function beginRejoin(nowMs: number, { electionMaxMs }: Timing): Rejoin {
   const quietUntilMs = nowMs + 2 * electionMaxMs;
   return { quietUntilMs, askDueMs: quietUntilMs, target: null };
 }
 
-/** Whether a vote that this member forgot may still be counted: it must not be heard. */
+/** Whether the member must stay silent because a forgotten vote could still be counted. */
 export function mustBeQuiet({ rejoin, nowMs }: MemberState): boolean {
   return rejoin !== null && nowMs < rejoin.quietUntilMs;
 }
 
-/** Asks the leader how far its log goes, again and again: another one may have come. */
+/** Asks the leader for its last index, periodically because the leader may change. */
 export function askForTarget(state: MemberState): void {
   const { rejoin, leader, journalId, nowMs, timing } = state;
   if (rejoin === null || leader === 0 || nowMs < rejoin.askDueMs) return;
@@ -26,12 +26,12 @@ export function askForTarget(state: MemberState): void {
   send(state, leader, { kind: "read_request", context: 0, catchUp: true, journalId });
 }
 
-/** The leader said how far its log goes. */
+/** Records the leader's last index as the catch-up target. */
 export function onTarget({ rejoin }: MemberState, { index }: Message & ReadResponse): void {
   if (rejoin !== null && index !== null) rejoin.target = index;
 }
 
-/** Votes again when everything up to the target is here and committed. */
+/** Re-enables voting once the log is durable and committed up to the target. */
 export function settleRejoin(state: MemberState): void {
   const target = state.rejoin?.target ?? null;
   if (target === null || state.commit < target || state.log.durable < target) return;

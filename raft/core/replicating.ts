@@ -1,5 +1,6 @@
-// How a leader brings the others' logs to its own: finds where they part, then sends on without
-// waiting, and a snapshot to whoever is too far behind (Raft §5.3, §7; spec/raft.md §5.3, §5.7).
+// The leader side of log replication: probes for the last matching index, then pipelines batches,
+// and sends a snapshot if the needed entries were compacted (Raft §5.3, §7; spec/raft.md §5.3,
+// §5.7).
 
 import type { Entry, MemberId } from "./entry.ts";
 import type { AppendResponse, Message, SnapshotResponse } from "./messages.ts";
@@ -7,14 +8,14 @@ import type { Progress } from "./progress.ts";
 import type { MemberState, MessageLimits } from "./state.ts";
 import { send } from "./state.ts";
 
-/** 256 entries or 1 MiB, and 256 KiB of a snapshot. */
+/** Default limits per message: 256 entries or 1 MiB, and 256 KiB per snapshot chunk. */
 export const MESSAGE_LIMITS: MessageLimits = {
   entries: 256,
   bytes: 1024 * 1024,
   pieceBytes: 256 * 1024,
 };
 
-/** Asks everyone whether this member still leads, and tells them that it does. */
+/** Starts a heartbeat round, which both asserts and confirms leadership. */
 export function beginRound(state: MemberState): void {
   const leadership = state.leadership!;
   leadership.round++;
@@ -22,7 +23,7 @@ export function beginRound(state: MemberState): void {
   for (const [id, progress] of leadership.peers) heartbeat(state, id, progress);
 }
 
-/** Sends `id` whatever it may get now. */
+/** Sends follower `id` as much as flow control allows. */
 export function feed(state: MemberState, id: MemberId, progress: Progress): void {
   const { log: { last }, limits } = state;
   while (
@@ -40,7 +41,7 @@ function heartbeat(state: MemberState, id: MemberId, progress: Progress): void {
     progress.inflight = [];
     return sendBatch(state, id, progress);
   }
-  // Of a follower that waits for a snapshot nothing is known: the heartbeat claims nothing.
+  // The log of a follower that awaits a snapshot is unknown, so use `prevIndex` 0.
   sendAppend(state, id, progress, progress.state === "snapshot" ? 0 : progress.next - 1, []);
 }
 
@@ -61,7 +62,7 @@ function sendAppend(
   entries: readonly Entry[],
 ): void {
   const { log, commit, leadership } = state;
-  // Term 0 for an entry that is gone from the log: it fits none, so the follower says where it is.
+  // Term 0 for a compacted entry matches nothing, so the follower reports its position.
   const prevTerm = log.termAt(prevIndex) ?? 0;
   const { round } = leadership!;
   send(state, id, { kind: "append_request", prevIndex, prevTerm, entries, commit, round });
@@ -78,7 +79,7 @@ function sendPiece(state: MemberState, id: MemberId, { transfer }: Progress): vo
   transfer!.sentMs = state.nowMs;
 }
 
-/** The sender's progress, if it is a follower and speaks of the journal that it has now. */
+/** Records contact and returns the sender's progress; `null` for an unknown peer or journal. */
 function heard(state: MemberState, from: MemberId, journalId: string): Progress | null {
   const progress = state.leadership?.peers.get(from);
   if (progress === undefined) return null;
@@ -88,7 +89,7 @@ function heard(state: MemberState, from: MemberId, journalId: string): Progress 
   return progress;
 }
 
-/** Takes a follower's answer to a batch or a heartbeat. */
+/** Handles a follower's response to a batch or a heartbeat. */
 export function onAppendResponse(state: MemberState, response: Message & AppendResponse): void {
   const progress = heard(state, response.from, response.journalId);
   if (progress === null) return;
@@ -110,7 +111,7 @@ function partingPoint({ log }: MemberState, refusal: AppendResponse): number {
   return Math.min(next, rejectedPrev);
 }
 
-/** Takes a follower's answer to a piece of a snapshot. */
+/** Handles a follower's response to a snapshot chunk. */
 export function onSnapshotResponse(state: MemberState, response: Message & SnapshotResponse): void {
   const progress = heard(state, response.from, response.journalId);
   const transfer = progress?.transfer ?? null;
@@ -122,7 +123,7 @@ export function onSnapshotResponse(state: MemberState, response: Message & Snaps
   }
 }
 
-/** A message to `id` was lost: it is asked again where its log ends. */
+/** Handles a lost message to `id`: probes again, or resends the snapshot chunk. */
 export function onUnreachable(state: MemberState, id: MemberId): void {
   const progress = state.leadership?.peers.get(id);
   if (progress === undefined) return;

@@ -1,5 +1,5 @@
-// Changes of term and role that every other rule relies on. Rules: a term never falls and a vote in
-// it never changes; whoever stops leading answers what waits for it (Raft §5.1, Figure 2).
+// Term and role transitions. The term never decreases, a vote never changes within a term, and a
+// leader that steps down fails its pending reads (Raft §5.1, Figure 2).
 
 import { RaftError } from "../raft_error.ts";
 import { isVoter, membersOf, reachedByMajority } from "./configuration.ts";
@@ -7,18 +7,18 @@ import type { MemberId } from "./entry.ts";
 import type { MemberState } from "./state.ts";
 import { drawElectionWait } from "./timing.ts";
 
-/** Begins a new wait for a leader. */
+/** Resets the election timer. */
 export function awaitLeader(state: MemberState): void {
   state.electionDueMs = state.nowMs + drawElectionWait(state.timing, state.random());
 }
 
-/** Goes to a newer term, in which it has not voted. */
+/** Moves to a newer term as a follower that has not voted. */
 export function adoptTerm(state: MemberState, term: number): void {
   voteIn(state, term, 0);
   follow(state, 0);
 }
 
-/** Notes a vote in `term`; 0 for nobody. */
+/** Sets and persists the term and vote (0 for none). */
 export function voteIn(state: MemberState, term: number, vote: MemberId): void {
   if (!Number.isSafeInteger(term)) throw new RaftError("out_of_range", "the term exceeds 2^53");
   state.term = term;
@@ -39,7 +39,7 @@ export function follow(state: MemberState, leader: MemberId): void {
   state.candidacy = null;
 }
 
-/** Answers a read of this member, or of another one that asked it. */
+/** Answers a local or forwarded read. */
 export function answerRead(
   state: MemberState,
   from: MemberId,
@@ -53,13 +53,13 @@ export function answerRead(
   }
 }
 
-/** Whether a leader was heard of so recently that no election is due (dissertation §4.2.3). */
+/** Whether the leader was heard within the minimum election timeout (dissertation §4.2.3). */
 export function hearsLeader(state: MemberState): boolean {
   if (state.role === "leader") return true;
   return state.leader !== 0 && state.nowMs - state.leaderHeardMs < state.timing.electionMinMs;
 }
 
-/** Steps down from a lead that a majority no longer answers (dissertation §6.2). */
+/** Steps down if a majority has not responded within an election timeout (dissertation §6.2). */
 export function checkQuorum(state: MemberState): void {
   const { leadership, log, nowMs, timing, id: self } = state;
   if (leadership === null || nowMs - leadership.sinceMs < timing.electionMaxMs) return;
@@ -71,8 +71,8 @@ export function checkQuorum(state: MemberState): void {
 }
 
 /**
- * Whether this member may stand for election: it is a voter, or was one before a change that is not
- * committed yet. Without its log such a change may never be (dissertation §4.2.2).
+ * Whether this member may campaign: it is a voter, or was one before an uncommitted change, which
+ * might never commit without its log (dissertation §4.2.2).
  */
 export function mayStand({ log, commit, id, rejoin }: MemberState): boolean {
   if (rejoin !== null) return false;
@@ -80,7 +80,7 @@ export function mayStand({ log, commit, id, rejoin }: MemberState): boolean {
   return isVoter(log.configuration, id) || (changing && isVoter(log.configurationAt(commit), id));
 }
 
-/** Ids of everyone else who follows the log. */
+/** Ids of all other voters and learners. */
 export function peersOf(state: MemberState): MemberId[] {
   return membersOf(state.log.configuration).map(({ id }) => id).filter((id) => id !== state.id);
 }

@@ -1,5 +1,5 @@
-// Everything that one member of the group knows. Rule: only the functions of this folder change it,
-// each in the file of the rule that it carries out; time and chance come in from outside.
+// The Raft state of one member. Only the functions in this folder change it, one file per protocol
+// rule. Time and randomness are injected.
 
 import type { MemberId } from "./entry.ts";
 import type { IncomingSnapshot } from "./incoming_snapshot.ts";
@@ -9,62 +9,62 @@ import type { Outbox } from "./outbox.ts";
 import type { Progress } from "./progress.ts";
 import type { Timing } from "./timing.ts";
 
-/** What a member is at the moment. */
+/** A member's current role. */
 export type Role = "follower" | "pre_candidate" | "candidate" | "leader";
 
-/** What one message carries at most. */
+/** Size limits for one message. */
 export interface MessageLimits extends BatchLimits {
-  /** Bytes of a snapshot. */
+  /** Maximum size of a snapshot chunk. */
   readonly pieceBytes: number;
 }
 
-/** An election that this member tries to win. */
+/** The state of this member's current campaign. */
 export interface Candidacy {
-  /** Votes that come later no longer count. */
+  /** Deadline after which votes are ignored. */
   readonly untilMs: number;
   readonly granted: Set<MemberId>;
 }
 
-/** A read that waits until it is certain that this member still leads. */
+/** A read that waits for a majority to confirm this member's leadership. */
 export interface PendingRead {
-  /** Who asked: this member, or another with its `context`. */
+  /** The member that requested the read, possibly this one. */
   readonly from: MemberId;
   readonly context: number;
-  /** Wants the end of the log. */
+  /** Asks for the last index instead of the commit index. */
   readonly catchUp: boolean;
-  /** What it has to see; `null` until an entry of this term is committed. */
+  /** The read index; `null` until an entry of this term is committed. */
   index: number | null;
   /** The round that has to be answered by a majority. */
   round: number;
 }
 
-/** Handing the lead to another member. */
+/** A leadership transfer in progress. */
 export interface Transfer {
   readonly to: MemberId;
-  /** Given up then. */
+  /** Deadline after which the transfer is abandoned. */
   readonly untilMs: number;
   asked: boolean;
 }
 
-/** What a leader knows. */
+/** State that only the leader has. */
 export interface Leadership {
   readonly sinceMs: number;
-  /** Everyone else who follows the log. */
+  /** Replication progress of every other member. */
   readonly peers: Map<MemberId, Progress>;
   heartbeatDueMs: number;
-  /** Counts heartbeats to everyone. */
+  /** The current heartbeat round. */
   round: number;
   reads: PendingRead[];
   transfer: Transfer | null;
 }
 
-/** An answer to a read: the index that has to be applied first, or `null`: ask again. */
+/** The index to apply before serving a read, or `null` if the read must be retried. */
 export interface ReadOutcome {
   readonly context: number;
   readonly index: number | null;
 }
 
-/** A question to the leader that was not answered yet. */
+/** A pending read that was forwarded to the leader. */
 export interface RemoteRead {
   readonly context: number;
   readonly untilMs: number;
@@ -72,10 +72,10 @@ export interface RemoteRead {
 
 /** A member that lost its volume and may not vote yet (spec/raft.md §10.3). */
 export interface Rejoin {
-  /** Until then it acknowledges nothing: a vote that it forgot may still be counted somewhere. */
+  /** The member acknowledges nothing until then, since a forgotten vote could still count. */
   readonly quietUntilMs: number;
   askDueMs: number;
-  /** It may vote when its log reaches this; `null` until a leader said so. */
+  /** The index to reach before voting again; `null` until a leader reports it. */
   target: number | null;
 }
 
@@ -85,7 +85,7 @@ export interface MemberState {
   /** In [0, 1). */
   readonly random: () => number;
   readonly limits: MessageLimits;
-  /** The newest level of commands that this build knows. */
+  /** The highest command level that this build supports. */
   readonly level: number;
   readonly journalId: string;
   readonly log: MemberLog;
@@ -93,14 +93,14 @@ export interface MemberState {
   /** A monotonic clock, as of the newest input. */
   nowMs: number;
   term: number;
-  /** Whom it voted for in this term; 0 for nobody. */
+  /** The vote in this term; 0 for none. */
   vote: MemberId;
   role: Role;
-  /** Who leads this term; 0 when that is not known. */
+  /** The leader of this term; 0 if unknown. */
   leader: MemberId;
-  /** When the leader was heard last. */
+  /** Time of the last message from the leader. */
   leaderHeardMs: number;
-  /** Everything up to here is committed. */
+  /** The commit index. */
   commit: number;
   /**
    * The leader's commit index; this member's log may not reach as far. `null`: unknown, because a
@@ -121,7 +121,7 @@ export function send(state: MemberState, to: MemberId, content: Content, term = 
   state.outbox.send({ ...content, from: state.id, to, term }, "term");
 }
 
-/** Sends an acknowledgement: it leaves when everything that is true now is durable. */
+/** Sends an acknowledgement once all records saved so far are durable. */
 export function acknowledge(state: MemberState, to: MemberId, content: Content): void {
   state.outbox.send({ ...content, from: state.id, to, term: state.term }, "everything");
 }

@@ -1,20 +1,20 @@
-// How long a member waits for what (spec/raft.md §4). Rule: every wait is measured on a monotonic
-// clock in milliseconds, and an election's is drawn anew each time, so that rivals part ways.
+// Protocol timeouts (spec/raft.md §4), in milliseconds on a monotonic clock. The election timeout
+// is randomized on every reset to avoid split votes.
 
-/** Times of the protocol, in milliseconds. */
+/** Protocol timeouts, in milliseconds. */
 export interface Timing {
-  /** Between two heartbeats of a leader. */
+  /** The leader's heartbeat interval. */
   readonly heartbeatMs: number;
-  /** A follower waits at least this long for its leader, */
+  /** Minimum election timeout. */
   readonly electionMinMs: number;
-  /** and less than this. Also how long a leader leads without hearing from a majority. */
+  /** Maximum election timeout (exclusive). A leader without a quorum steps down after this long. */
   readonly electionMaxMs: number;
 }
 
-/** What `FELIX_RAFT_*` default to. */
+/** Defaults of the `FELIX_RAFT_*` timing variables. */
 export const DEFAULT_TIMING: Timing = { heartbeatMs: 150, electionMinMs: 600, electionMaxMs: 1200 };
 
-/** A wait for a leader; `random` is in [0, 1). */
+/** Picks an election timeout; `random` is in [0, 1). */
 export function drawElectionWait(timing: Timing, random: number): number {
   return timing.electionMinMs + random * (timing.electionMaxMs - timing.electionMinMs);
 }

@@ -1,5 +1,5 @@
-// Handing the lead to another voter without waiting for an election timeout (dissertation §3.10;
-// spec/raft.md §5.6). Rule: the other one has the whole log before it is asked to stand.
+// Leadership transfer, which avoids waiting for an election timeout (dissertation §3.10;
+// spec/raft.md §5.6). The target has the whole log before it is asked to campaign.
 
 import { isVoter } from "./configuration.ts";
 import type { MemberId } from "./entry.ts";
@@ -8,10 +8,10 @@ import { mayStand } from "./roles.ts";
 import type { MemberState } from "./state.ts";
 import { send } from "./state.ts";
 
-/** Why the lead is not handed over. */
+/** Why a leadership transfer was refused. */
 export type TransferRefusal = "not_leader" | "no_candidate";
 
-/** Begins to hand the lead to `to`, or to whoever has most of the log; says to whom, or why not. */
+/** Starts a transfer to `to` or the most up-to-date voter; returns the target or a refusal. */
 export function transfer(state: MemberState, to?: MemberId): MemberId | TransferRefusal {
   const { leadership, nowMs, timing } = state;
   if (leadership === null) return "not_leader";
@@ -24,7 +24,7 @@ export function transfer(state: MemberState, to?: MemberId): MemberId | Transfer
   return chosen;
 }
 
-/** The voter that holds most of the log; 0 when there is no other. */
+/** The other voter with the highest match index; 0 if there is none. */
 export function mostAdvanced({ log, leadership }: MemberState): MemberId {
   let best = 0;
   let match = -1;
@@ -36,7 +36,7 @@ export function mostAdvanced({ log, leadership }: MemberState): MemberId {
   return best;
 }
 
-/** Asks the other one to stand once it has everything; gives up after a while. */
+/** Sends `timeout_now` once the target has caught up; abandons the transfer at its deadline. */
 export function settleTransfer(state: MemberState): void {
   const leadership = state.leadership!;
   const { transfer, peers } = leadership;
@@ -48,7 +48,7 @@ export function settleTransfer(state: MemberState): void {
   }
 }
 
-/** The leader asks this member to take over. */
+/** Starts an election immediately, at the leader's request. */
 export function onTimeoutNow(state: MemberState): void {
   if (state.role !== "leader" && mayStand(state)) stand(state, true);
 }

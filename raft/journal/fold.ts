@@ -1,12 +1,12 @@
-// What the records of a journal add up to (spec/storage.md §22.3, spec/raft.md §3). Rules: a record
-// that does not follow from those before it is refused, never guessed at; a state is never changed,
-// but `entries` grows at its end, so that an older state comes back by cutting it.
+// Replays journal records into a state (spec/storage.md §22.3, spec/raft.md §3). A record that is
+// inconsistent with earlier ones is rejected, never repaired. States are immutable except that
+// `entries` is appended to in place, so truncating it restores an older state.
 
 import type { Entry, MemberId, Position } from "../core/entry.ts";
 import { RaftError } from "../raft_error.ts";
 import type { JournalMeta, SnapshotReference, StoredRecord } from "./record_codec.ts";
 
-/** What a member has written down. */
+/** A member's persisted state. */
 export interface JournalState {
   /** `null` before the first record. */
   readonly meta: JournalMeta | null;
@@ -14,22 +14,20 @@ export interface JournalState {
   readonly vote: MemberId;
   readonly voteWithheld: boolean;
   readonly commitHint: number;
-  /** The newest one. */
+  /** The latest snapshot. */
   readonly snapshot: SnapshotReference | null;
-  /**
-   * The entry before the first one. Its term is 0 while records that are gone would have told it.
-   */
+  /** Position before the first entry. The term is 0 if only deleted records contained it. */
   readonly before: Position;
   /** Consecutive, from `before.index + 1` on. */
   readonly entries: Entry[];
   /**
-   * The begin of the log was removed, and no record has yet told where entries go on; they do
-   * somewhere behind `before`.
+   * The head of the journal was deleted, and no record has yet shown at which index after `before`
+   * the entries resume.
    */
   readonly headless: boolean;
 }
 
-/** The state before the first record of a log, whose begin may have been removed. */
+/** The state before replay; `headless` if the head of the journal was deleted. */
 export function emptyState(headless: boolean): JournalState {
   return {
     meta: null,
@@ -44,14 +42,14 @@ export function emptyState(headless: boolean): JournalState {
   };
 }
 
-/** Index of the newest entry, or of the one that the next follows. */
+/** Index of the last entry, or `before.index` if there is none. */
 export function lastIndex({ before, entries }: JournalState): number {
   return before.index + entries.length;
 }
 
 /**
- * The state after one more record. Refused with `corrupt` when the record cannot follow, with
- * `log_matching` when it would void what is committed.
+ * Returns the state after `record`. Throws `corrupt` if the record is inconsistent with the state,
+ * and `log_matching` if it would discard committed entries.
  */
 export function fold(state: JournalState, record: StoredRecord): JournalState {
   switch (record.kind) {
@@ -142,8 +140,8 @@ function foldMeta(state: JournalState, meta: JournalMeta): JournalState {
 }
 
 /**
- * Refuses a state with which no member may start: `lost_records` when committed entries are
- * missing, `corrupt` when anything else is.
+ * Checks that a member can start from `state`. Throws `lost_records` if committed entries are
+ * missing, and `corrupt` if anything else is.
  */
 export function checkWhole(state: JournalState): void {
   const { meta, commitHint, snapshot, before } = state;

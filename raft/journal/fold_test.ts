@@ -1,5 +1,5 @@
-// What records add up to, and which cannot follow: each rule of the fold by a small example, also
-// for a log whose begin was removed.
+// One small example for each replay rule and each rejected record, also for a journal whose head
+// was deleted.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { NO_CONFIGURATION } from "../core/configuration.ts";
@@ -57,21 +57,21 @@ Deno.test("journal fold: entries, conflicts, snapshots and purges", () => {
   assertEquals(held([...four, snapshot(9, 2), entry(10, 2)]), "9/2 10/2");
 });
 
-Deno.test("journal fold: a log whose begin was removed goes on where it did", () => {
+Deno.test("journal fold: a trimmed journal resumes at the right index", () => {
   const told = [meta(), snapshot(8), purge(6)];
   assertEquals(held([entry(7), entry(8), ...told, entry(9)], true), "6/1 7/1 8/1 9/1");
   assertEquals(held([meta(), snapshot(6), purge(6), entry(7)], true), "6/1 7/1");
-  // Void: their marker is behind them, what they followed is gone.
+  // These entries are discarded by a later record, and their predecessors were trimmed.
   assertEquals(
     held([entry(9), truncate(7), entry(7, 2), ...told.slice(0, 1), snapshot(6), purge(6)], true),
     "6/1 7/2",
   );
-  // A snapshot taken while later entries were held that are gone by now.
+  // The snapshot was taken while later entries existed that have since been trimmed.
   assertEquals(held([snapshot(4), entry(7), entry(8), ...told], true), "6/1 7/1 8/1");
   assertEquals(held([snapshot(4), purge(2), entry(7), entry(8), ...told], true), "6/1 7/1 8/1");
 });
 
-Deno.test("journal fold: votes, and facts of which the newest counts", () => {
+Deno.test("journal fold: the latest vote and metadata records win", () => {
   const state = foldAll([
     ...four,
     hardState(1, 0),
@@ -86,7 +86,7 @@ Deno.test("journal fold: votes, and facts of which the newest counts", () => {
   assertEquals([term, vote, commitHint, voteWithheld, lastIndex(state)], [3, 0, 3, true, 4]);
 });
 
-Deno.test("journal fold: what cannot follow is refused", () => {
+Deno.test("journal fold: inconsistent records are rejected", () => {
   const refused: [string, RaftCode, StoredRecord[], boolean?][] = [
     ["nobody's journal", "corrupt", [entry(1)]],
     ["another journal", "corrupt", [meta("a"), meta("b")]],

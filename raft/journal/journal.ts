@@ -1,7 +1,6 @@
-// What a member remembers across a crash, on a segment log of its own (spec/storage.md §22,
-// spec/raft.md §3). Rules: a write is one append and one flush, and durable when it resolves; one
-// that is refused, by a full disk or for what it says, leaves nothing behind; after any other
-// failure nothing is taken any more.
+// A member's write-ahead log, stored in its own segment log (spec/storage.md §22, spec/raft.md §3).
+// A write is one append and one flush, and is durable when it resolves. A write rejected for a full
+// disk or invalid records leaves no trace; after any other failure all writes fail.
 
 import {
   DEFAULT_LOG_SETTINGS,
@@ -23,7 +22,7 @@ import { beginLog, replayLog } from "./replay.ts";
 import type { Mark, Replay } from "./replay.ts";
 import { referenceTo, SnapshotFiles } from "./snapshot_files.ts";
 
-/** Where a journal is and whose it is. */
+/** Location and owner of a journal. */
 export interface JournalOptions {
   readonly disk: Disk;
   /** The member's data directory. */
@@ -36,12 +35,12 @@ export interface JournalOptions {
   readonly nowMicros: () => number;
   /** Makes the random id of a new journal. */
   readonly newJournalId: () => string;
-  /** A segment is left for a new one before it outgrows this; 64 MiB when absent. */
+  /** Maximum segment size; default 64 MiB. */
   readonly segmentBytes?: number;
 }
 
 const SEGMENT_BYTES = 64 * 1024 * 1024;
-/** Removing segments costs several syncs: first the log has to grow by this part of a segment. */
+/** Trimming costs several fsyncs, so the log must first grow by this fraction of a segment. */
 const GROWTH = 1 / 64;
 
 /** An open journal; made by `Journal.open`. */
@@ -57,7 +56,7 @@ export class Journal {
   /** Size of the log when segments were last removed. */
   #trimmedBytes = 0;
   #writing = false;
-  /** Has its file already; its record may be to come. */
+  /** The snapshot whose file is already stored; its record may not be written yet. */
   #stored: Snapshot | null = null;
   #failure: RaftError | null = null;
   #closing: Promise<void> | null = null;
@@ -83,14 +82,14 @@ export class Journal {
   }
 
   /**
-   * Takes the directory for this process, recovers what is there and reads it; a new directory gets
-   * a journal that says whose it is. Errors: `StorageError` `locked` and `corruption`, `RaftError`
-   * `wrong_directory`, `lost_records`, `corrupt` and `log_matching`.
+   * Locks the directory, then recovers and replays the journal, or creates one that records its
+   * owner. Errors: `StorageError` `locked` and `corruption`, `RaftError` `wrong_directory`,
+   * `lost_records`, `corrupt` and `log_matching`.
    */
   static async open(options: JournalOptions): Promise<Journal> {
     const { disk, directory, clusterId, memberId, segmentBytes = SEGMENT_BYTES } = options;
     await disk.makeDirectory(directory);
-    // A state machine may keep secrets, and earlier releases left them open to all.
+    // The state may contain secrets, and earlier releases left it world-readable.
     for (const path of [directory, `${directory}/log`, `${directory}/snapshots`]) {
       disk.keepPrivate?.(path);
     }
@@ -113,7 +112,7 @@ export class Journal {
       if (!options.acceptsAnyOwner) checkOwner(replay.state, options);
       return new Journal(lock, log, snapshots, segmentBytes, replay);
     } catch (error) {
-      // What went wrong first is what there is to say.
+      // Report the original error, not a failure to close.
       await log?.close().catch(() => {});
       lock.release();
       throw error;
@@ -125,19 +124,19 @@ export class Journal {
     return this.#state.meta!.clusterId;
   }
 
-  /** What was there when the journal was opened. */
+  /** The state recovered when the journal was opened. */
   get restored(): Restored {
     return this.#restored;
   }
 
-  /** Lets go of the snapshot and the entries of `restored`, once the caller has them. */
+  /** Frees the snapshot and entries of `restored`, once the caller has taken them. */
   dropRestored(): void {
     this.#restored = { ...this.#restored, snapshot: null, entries: [] };
   }
 
   /**
-   * Writes the file of a snapshot ahead of its record, beside other writes: they need not wait for
-   * so many bytes. A `StorageError` leaves the journal as it was.
+   * Writes a snapshot's file ahead of its record, without blocking other writes. A `StorageError`
+   * leaves the journal unchanged.
    */
   async store(snapshot: Snapshot): Promise<void> {
     await this.#snapshots.store(snapshot);
@@ -145,10 +144,10 @@ export class Journal {
   }
 
   /**
-   * Makes `records` durable, in order; one call at a time. Entries are kept and must not change; a
-   * snapshot that is not newer than the one held is passed over. Errors that leave the journal as
-   * it was: `StorageError` `full` and `too_large`, and `RaftError` `corrupt`, `log_matching` and
-   * `lost_records` for records that cannot follow. Any other is `journal_failed`, from then on.
+   * Makes `records` durable, in order; one call at a time. Entries are retained and must not be
+   * modified; a snapshot no newer than the current one is skipped. Errors that leave the journal
+   * unchanged: `StorageError` `full` and `too_large`, and `RaftError` `corrupt`, `log_matching` and
+   * `lost_records` for inconsistent records. Any other becomes a permanent `journal_failed`.
    */
   async write(records: readonly JournalRecord[]): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
@@ -167,7 +166,7 @@ export class Journal {
     }
   }
 
-  /** Closes the journal and lets another process in. Twice does no harm. */
+  /** Closes the journal and releases the directory lock. Idempotent. */
   close(): Promise<void> {
     return this.#closing ??= this.#log.close().finally(() => this.#lock.release());
   }
@@ -207,12 +206,12 @@ export class Journal {
 
   #add(record: StoredRecord): void {
     this.#state = fold(this.#state, record);
-    // After each, because a crash may leave any number of them.
+    // Check after each record, because a crash may persist any prefix of the batch.
     if (record.kind !== "entry") checkWhole(this.#state);
     this.#batch.add(record);
   }
 
-  /** Before their records, so that what the journal names is there. */
+  /** Stores snapshot files first, so that no record refers to a missing file. */
   async #storeSnapshots(records: readonly JournalRecord[], old: JournalState): Promise<void> {
     for (const record of records) {
       if (record.kind !== "snapshot" || !isNewer(record.snapshot, old)) continue;
@@ -221,7 +220,7 @@ export class Journal {
     }
   }
 
-  /** Says again what is said in segments that are about to go, but for entries. */
+  /** Rewrites all state except entries, so that older segments can be deleted. */
   #restate(): void {
     const { meta, term, vote, voteWithheld, snapshot, before, commitHint } = this.#state;
     this.#add({ kind: "meta", meta: meta! });
@@ -232,18 +231,18 @@ export class Journal {
     this.#add({ kind: "commit_hint", index: commitHint });
   }
 
-  /** Removes segments without an entry that is held; `cut` is where the newest one begins. */
+  /** Deletes segments with no retained entries; `cut` is the start of the newest segment. */
   #trim(cut: Mark): void {
     const { before } = this.#state;
     this.#marks.push(cut);
     const passed = this.#marks.findLastIndex(({ last }) => last <= before.index);
     const [mark] = this.#marks.splice(0, passed + 1).slice(-1);
-    // A segment that stays is removed another time; nobody waits for it.
+    // Runs in the background; after a failure a later trim deletes the segments.
     if (mark !== undefined) this.#log.trimBefore(mark.offset).catch(() => {});
     this.#trimmedBytes = this.#log.bytes;
   }
 
-  /** What a write that met `error` says; the journal goes on only if nothing was written. */
+  /** Returns the error to throw. The journal stays usable only if nothing was written. */
   #judge(error: unknown): unknown {
     if (error instanceof RaftError) return error;
     const refused = error instanceof StorageError && this.#log.failure === null &&

@@ -1,5 +1,5 @@
-// A journal on a disk that counts, fills up, fails and rots: one flush a write, what is refused and
-// leaves nothing behind, what is final, and from which snapshot a member starts.
+// The journal under disk faults (full, failing, corrupt): one flush per write, which failures are
+// recoverable or permanent, and which snapshot a member starts from.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RealDisk, SimulatedDisk, StorageError } from "@felix/storage";
@@ -40,7 +40,7 @@ const open = (disk: Disk, options: Partial<JournalOptions> = {}): Promise<Journa
     ...options,
   });
 
-/** What a restart finds when the power goes now and takes all that was not synced. */
+/** Simulates a power loss that drops unsynced data, and returns the recovered state. */
 async function restart(disk: SimulatedDisk): Promise<Restored> {
   return (await open(disk.afterCrash({ names: "lost", data: "lost" }))).restored;
 }
@@ -53,7 +53,7 @@ async function assertFails(code: RaftCode, work: () => Promise<unknown>): Promis
 
 const indexes = (restored: Restored) => restored.entries.map(({ index }) => index);
 
-Deno.test("journal: a new directory gets an id that it keeps, and one owner", async () => {
+Deno.test("journal: a new directory gets a stable id and a single owner", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   const { journalId, ...rest } = journal.restored;
@@ -72,7 +72,7 @@ Deno.test("journal: a new directory gets an id that it keeps, and one owner", as
   assertEquals([restored.journalId, restored.genesis], [journalId, "abc"]);
 });
 
-Deno.test("journal: what it keeps is private, also in a directory of old", async () => {
+Deno.test("journal: files are private, even in an existing directory", async () => {
   await using folder = await temporaryFolder();
   const options = { directory: `${folder.path}/data`, newJournalId: () => "journal" };
   const first = await open(new RealDisk(), options);
@@ -87,7 +87,7 @@ Deno.test("journal: what it keeps is private, also in a directory of old", async
   assertEquals(directories.map(modeOf), [0o700, 0o700, 0o700]);
 });
 
-Deno.test("journal: a write is one flush, whatever is in it, and durable", async () => {
+Deno.test("journal: every write is durable after exactly one flush", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   let flushes = 0;
@@ -109,7 +109,7 @@ Deno.test("journal: a write is one flush, whatever is in it, and durable", async
   assertEquals(text(restored.entries[29]!.data), "entry 30");
 });
 
-Deno.test("journal: what is restored is the caller's, and can be let go of", async () => {
+Deno.test("journal: the caller owns the restored state and can release it", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write(entries(1, 3));
   const journal = await open(disk.afterCrash({ names: "lost", data: "lost" }));
@@ -121,7 +121,7 @@ Deno.test("journal: what is restored is the caller's, and can be let go of", asy
   await journal.write([entry(5)]);
 });
 
-Deno.test("journal: a full disk refuses a write, and the same one is taken with room", async () => {
+Deno.test("journal: a write refused by a full disk succeeds once space is freed", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk, { segmentBytes: 600 });
   await journal.write(entries(1, 4));
@@ -147,7 +147,7 @@ Deno.test("journal: a full disk refuses a write, and the same one is taken with 
   assertEquals(restored.snapshot?.index, 3);
 });
 
-Deno.test("journal: after a failed flush nothing is taken any more", async () => {
+Deno.test("journal: all writes fail after a failed flush", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   await journal.write([entry(1)]);
@@ -158,7 +158,7 @@ Deno.test("journal: after a failed flush nothing is taken any more", async () =>
   await journal.close();
 });
 
-Deno.test("journal: a record that cannot follow is refused with its whole write", async () => {
+Deno.test("journal: an inconsistent record rejects its whole write", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   await journal.write([...entries(1, 4), snapshot(2)]);
@@ -210,7 +210,7 @@ Deno.test("journal: purges keep the log short, over restarts too", async () => {
 
 const newestFile = "/data/snapshots/00000000000000000004-00000000000000000001.snap";
 
-Deno.test("journal: a damaged snapshot is passed over for the one before", async () => {
+Deno.test("journal: a damaged snapshot falls back to the previous one", async () => {
   const disk = new SimulatedDisk();
   const journal = await open(disk);
   await journal.write([...entries(1, 6), snapshot(2)]);
@@ -232,7 +232,7 @@ Deno.test("journal: a damaged snapshot is passed over for the one before", async
   await assertFails("corrupt", () => open(purged));
 });
 
-Deno.test("journal: snapshots without their journal are a lost journal", async () => {
+Deno.test("journal: snapshots with an empty journal are reported as data loss", async () => {
   const disk = new SimulatedDisk();
   await (await open(disk)).write([entry(1), snapshot(1)]);
   const left = new SimulatedDisk();
@@ -257,7 +257,7 @@ Deno.test("journal: damage inside the log is refused and left as it is", async (
   }
 });
 
-Deno.test("journal: the same on a real disk", async () => {
+Deno.test("journal: works on a real disk", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const disk = new RealDisk();

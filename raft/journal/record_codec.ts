@@ -1,6 +1,6 @@
-// Journal records as payloads of the segment log: byte 0 is the format, byte 1 the kind, then come
-// fields of fixed size and at most one of any (spec/raft.md §3, spec/storage.md §22.2). Rule:
-// integers are big-endian, and a byte that is not understood is refused, never skipped.
+// Encodes journal records as segment log payloads: format byte, kind byte, fixed-size fields and at
+// most one variable-size field (spec/raft.md §3, spec/storage.md §22.2). Integers are big-endian.
+// Unrecognized bytes are rejected, never skipped.
 
 import { getU64, setU64 } from "@felix/storage";
 import { decodeConfiguration, encodeConfiguration, isMemberId } from "../core/configuration.ts";
@@ -9,17 +9,17 @@ import type { Entry, EntryKind, MemberId, Position } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
 import { RaftError } from "../raft_error.ts";
 
-/** Whose journal it is. */
+/** Identifies the journal and its owner. */
 export interface JournalMeta {
   readonly clusterId: string;
   readonly memberId: MemberId;
-  /** Hash of the membership with which the group began; `null` while it is not known. */
+  /** Hash of the group's initial membership; `null` while unknown. */
   readonly genesis: string | null;
-  /** Made with the journal; never changes. */
+  /** Generated when the journal is created; never changes. */
   readonly journalId: string;
 }
 
-/** A snapshot as the journal names it; its bytes are in a file. */
+/** The journal's reference to a snapshot file. */
 export interface SnapshotReference extends Position {
   readonly configuration: Configuration;
   readonly fileBytes: number;
@@ -36,14 +36,14 @@ export type StoredRecord =
 const FORMAT = 1;
 /** Format and kind. */
 const HEAD_BYTES = 2;
-/** Each payload of an append is preceded by its length. */
+/** Size of the length prefix of each payload. */
 const PREFIX_BYTES = 4;
 const FIRST_BYTES = 1024;
-/** A buffer that one large append made larger is not kept. */
+/** `clear` frees a buffer that has grown beyond this size. */
 const RETAINED_BYTES = 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
-/** The byte of each kind, and the bytes of a payload before its field of any size. */
+/** Type byte and fixed-field size of each record kind. */
 const LAYOUT: Readonly<Record<StoredRecord["kind"], { kind: number; fixedBytes: number }>> = {
   entry: { kind: 0, fixedBytes: 19 },
   truncate: { kind: 1, fixedBytes: 18 },
@@ -55,7 +55,7 @@ const LAYOUT: Readonly<Record<StoredRecord["kind"], { kind: number; fixedBytes: 
   vote_withheld: { kind: 7, fixedBytes: 3 },
 };
 const KINDS = Object.keys(LAYOUT) as StoredRecord["kind"][];
-/** Kinds that end with a field of any size. */
+/** Kinds that end with a variable-size field. */
 const OPEN_KINDS: readonly StoredRecord["kind"][] = ["entry", "snapshot", "meta"];
 
 /** Records of one append, encoded back to back in the form that `SegmentLog.stageBody` takes. */
@@ -65,23 +65,23 @@ export class RecordBatch {
   #length = 0;
   #count = 0;
 
-  /** Records in it. */
+  /** Number of records in the batch. */
   get count(): number {
     return this.#count;
   }
 
-  /** What was added since `clear`; valid until the next change. */
+  /** The records encoded since `clear`; valid until the next change. */
   get body(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
 
-  /** Makes room for the next append. */
+  /** Empties the batch for the next append. */
   clear(): void {
     this.#length = this.#count = 0;
     if (this.#bytes.length > RETAINED_BYTES) this.#replace(new Uint8Array(FIRST_BYTES));
   }
 
-  /** Adds a record behind the others. */
+  /** Appends a record to the batch. */
   add(record: StoredRecord): void {
     const { kind, fixedBytes } = LAYOUT[record.kind];
     const open = openField(record);
@@ -111,7 +111,7 @@ export class RecordBatch {
   }
 }
 
-/** The field of any size with which a record ends; of most there is none. */
+/** A record's trailing variable-size field; empty for most kinds. */
 function openField(record: StoredRecord): Uint8Array {
   switch (record.kind) {
     case "entry":
@@ -164,7 +164,7 @@ function encodeFields(
   }
 }
 
-/** Reads a payload; `corrupt` unless all of it is understood. Entry data is a view of `payload`. */
+/** Decodes a payload; throws `corrupt` if it is malformed. Entry data is a view of `payload`. */
 export function decodeRecord(payload: Uint8Array): StoredRecord {
   const kind = KINDS[payload[1] ?? KINDS.length];
   if (payload[0] !== FORMAT || kind === undefined) {

@@ -62,7 +62,7 @@ for (const [name, record, hex] of GOLDEN) {
   });
 }
 
-Deno.test("journal record: a batch is its records back to back, each behind its length", () => {
+Deno.test("journal record: a batch is a sequence of length-prefixed records", () => {
   const batch = new RecordBatch();
   const data = new Uint8Array(3000).fill(7);
   for (let round = 0; round < 2; round++) {
@@ -78,7 +78,7 @@ Deno.test("journal record: a batch is its records back to back, each behind its 
   }
 });
 
-Deno.test("journal record: what is not understood is refused", () => {
+Deno.test("journal record: malformed records are rejected", () => {
   const bad = {
     "nothing": "",
     "half a head": "01",

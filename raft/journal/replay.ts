@@ -1,6 +1,6 @@
-// Reading a journal when it is opened: what its records add up to, and the snapshot to start from
-// (spec/storage.md §22.6). Rule: what does not hold together is refused and left as it is; a member
-// that lost what it had promised must not start as if it had not.
+// Replays a journal at startup and picks the snapshot to start from (spec/storage.md §22.6). An
+// inconsistent journal is rejected and left untouched: a member that lost acknowledged state must
+// not start as if it had not.
 
 import type { SegmentLog } from "@felix/storage";
 import type { Snapshot } from "../core/journal_record.ts";
@@ -12,25 +12,25 @@ import type { JournalMeta } from "./record_codec.ts";
 import { referenceTo } from "./snapshot_files.ts";
 import type { SnapshotFiles } from "./snapshot_files.ts";
 
-/** A place in the segment log: the entries held in front of `offset` go up to `last` at most. */
+/** A segment log offset; retained entries before `offset` have indexes of at most `last`. */
 export interface Mark {
   readonly offset: number;
   readonly last: number;
 }
 
-/** What a journal holds. */
+/** The result of replaying a journal. */
 export interface Replay {
   readonly state: JournalState;
   /** The snapshot of `state`, with its bytes. */
   readonly snapshot: Snapshot | null;
-  /** Places up to which segments may be removed some day, in order. */
+  /** Candidate offsets for trimming segments, ascending. */
   readonly marks: Mark[];
 }
 
-/** How much is read at a time, and so how far marks are apart. */
+/** Read size, and therefore the distance between marks. */
 const PAGE_BYTES = 256 * 1024;
 
-/** Says in an empty log whose it is; refused with `lost_records` when it was not always empty. */
+/** Writes the owner into an empty log; throws `lost_records` if snapshot files exist. */
 export async function beginLog(
   log: SegmentLog,
   snapshots: SnapshotFiles,
@@ -60,7 +60,7 @@ export async function replayLog(log: SegmentLog, snapshots: SnapshotFiles): Prom
   const newest = state.snapshot;
   const snapshot = await snapshots.load(state);
   if (newest !== null && snapshot !== null && snapshot.index < newest.index) {
-    // The entries that the newest one stood for are needed now, and are committed all the same.
+    // The entries that the unusable newest snapshot covered are still committed.
     const commitHint = Math.max(state.commitHint, newest.index);
     state = { ...state, snapshot: referenceTo(snapshot), commitHint };
   }

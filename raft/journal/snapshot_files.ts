@@ -1,6 +1,6 @@
-// The snapshot files of a member, named by the entry that they are as of (spec/raft.md §3, §5.7).
-// Rules: a file has its name only when all of it is on the device; a member starts from the newest
-// one that its journal names, from an older one only if the journal holds every entry behind that.
+// A member's snapshot files, named by their last entry (spec/raft.md §3, §5.7). A file gets its
+// final name only after it is fsynced. A member starts from the newest snapshot in its journal, or
+// from an older one only if the journal has every entry after it.
 
 import { crc32, readWhole, StorageError, writeFileSynced } from "@felix/storage";
 import type { Disk } from "@felix/storage";
@@ -17,29 +17,29 @@ function fileName({ index, term }: Position): string {
   return `${`${index}`.padStart(20, "0")}-${`${term}`.padStart(20, "0")}.snap`;
 }
 
-/** What the journal writes down of a snapshot. */
+/** Builds the journal's reference to a snapshot. */
 export function referenceTo({ index, term, configuration, bytes }: Snapshot): SnapshotReference {
   const checksum = crc32(bytes, 0, bytes.length);
   return { index, term, configuration, fileBytes: bytes.length, checksum };
 }
 
-/** The files of one directory, which is made for the first of them. */
+/** The snapshot files in one directory, which is created on first use. */
 export class SnapshotFiles {
   constructor(readonly disk: Disk, readonly directory: string) {}
 
-  /** Names of the snapshots that are there, oldest first. */
+  /** File names of the complete snapshots, oldest first. */
   get names(): string[] {
     return (this.disk.list(this.directory) ?? []).filter((name) => !name.endsWith(UNFINISHED));
   }
 
-  /** Removes what a crash left half written. */
+  /** Removes temporary files left by a crash. */
   removeUnfinished(): void {
     for (const name of this.disk.list(this.directory) ?? []) {
       if (name.endsWith(UNFINISHED)) this.disk.unlink(`${this.directory}/${name}`);
     }
   }
 
-  /** Makes a snapshot durable; on a full disk nothing of it stays. */
+  /** Makes a snapshot durable; on a full disk the partial file is removed. */
   async store(snapshot: Snapshot): Promise<void> {
     const { disk, directory } = this;
     const path = `${directory}/${fileName(snapshot)}`;
@@ -56,7 +56,7 @@ export class SnapshotFiles {
     await disk.syncDirectory(directory);
   }
 
-  /** Removes every file but those of `kept`; one that stays is removed the next time. */
+  /** Removes all files except those of `kept`; a failed removal is retried on the next call. */
   removeOthers(kept: readonly (Position | null)[]): void {
     const names = kept.map((position) => position === null ? "" : fileName(position));
     try {
@@ -68,7 +68,7 @@ export class SnapshotFiles {
     }
   }
 
-  /** The snapshot from which a member with this journal starts; `corrupt` when none will do. */
+  /** Loads the snapshot to start from; throws `corrupt` if none is usable. */
   async load(state: JournalState): Promise<Snapshot | null> {
     const newest = state.snapshot;
     if (newest === null) return null;
@@ -86,7 +86,7 @@ export class SnapshotFiles {
     throw new RaftError("corrupt", `the snapshot ${this.directory}/${newestName} ${reason}`);
   }
 
-  /** A snapshot that is what its name says; else `null`. */
+  /** Reads a snapshot; `null` if it is missing, corrupt or does not match its name. */
   async #read(name: string): Promise<Snapshot | null> {
     const bytes = await readWhole(this.disk, `${this.directory}/${name}`);
     if (bytes === null) return null;

@@ -1,5 +1,5 @@
-// What a command travels in: who sent it and its number there, so that a repeated one is applied
-// once, the leader's clock, and the level it needs (spec/raft.md §8.2, §8.3, §9.5). Big-endian:
+// The envelope around a command: client id and sequence number for deduplication, the leader's
+// clock, and the required command level (spec/raft.md §8.2, §8.3, §9.5). Big-endian:
 // version 1 | kind 1 | level 2 | member 4 | start 8 | born 8 | sequence 8 | done 8 | clock, ms 8
 // | command
 
@@ -7,35 +7,35 @@ import { RaftError } from "../raft_error.ts";
 import type { MemberId } from "../core/entry.ts";
 
 const VERSION = 1;
-/** What an envelope adds to its command. */
+/** Size of the envelope header. */
 export const ENVELOPE_BYTES = 48;
 const CLOCK_AT = 40;
 
-/** One start of a process that proposes: its commands are numbered 1, 2, 3... */
+/** Identifies a client session of a proposing process; its commands are numbered from 1. */
 export interface ClientId {
   readonly member: MemberId;
-  /** Drawn at the start: 0 to 2^53 - 1. */
+  /** Random id chosen when the session starts: 0 to 2^53 - 1. */
   readonly start: number;
-  /** Index that this member had applied then: no command of the client is older. */
+  /** The member's applied index when the session started; all its commands come later. */
   readonly born: number;
 }
 
-/** A command and what the group has to know of it. */
+/** A command with its replication metadata. */
 export interface Envelope {
-  /** `raise_level` makes `level` the group's own and holds no command. */
+  /** `raise_level` raises the group's command level to `level` and carries no command. */
   readonly kind: "command" | "raise_level";
-  /** The level that a member has to know to apply it. */
+  /** The command level that a member must support to apply it. */
   readonly level: number;
   readonly client: ClientId;
   readonly sequence: number;
-  /** The client has its answers up to this sequence: they can be forgotten. */
+  /** The client has all responses up to this sequence, so the group may discard them. */
   readonly done: number;
   /** Milliseconds since 1970; the leader writes it. */
   readonly nowMs: number;
   readonly command: Uint8Array;
 }
 
-/** Puts a command into its envelope; `out_of_range` for a number that is not exact. */
+/** Encodes an envelope; throws `out_of_range` unless its numbers are non-negative safe integers. */
 export function sealEnvelope(envelope: Envelope): Uint8Array {
   const bytes = new Uint8Array(ENVELOPE_BYTES + envelope.command.length);
   const view = new DataView(bytes.buffer);
@@ -52,14 +52,14 @@ export function sealEnvelope(envelope: Envelope): Uint8Array {
   return bytes;
 }
 
-/** The same envelope with the leader's clock; `out_of_range` when that is before 1970. */
+/** Copies an envelope and sets its clock; throws `out_of_range` for a time before 1970. */
 export function stampEnvelope(sealed: Uint8Array, nowMs: number): Uint8Array {
   const bytes = sealed.slice();
   writeNumber(new DataView(bytes.buffer), CLOCK_AT, nowMs);
   return bytes;
 }
 
-/** Opens an envelope; `command` is a view of `bytes`. `corrupt` when it is none. */
+/** Decodes an envelope; `command` is a view of `bytes`. Throws `corrupt` if malformed. */
 export function openEnvelope(bytes: Uint8Array): Envelope {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes.length < ENVELOPE_BYTES || view.getUint8(0) !== VERSION || view.getUint8(1) > 1) {

@@ -34,7 +34,7 @@ Deno.test("envelope: the leader's clock replaces the one inside and nothing else
   assertEquals(sealed.toHex(), GOLDEN);
 });
 
-Deno.test("envelope: whatever is sealed is opened, in the middle of a buffer too", () => {
+Deno.test("envelope: round-trips, also at an offset in a buffer", () => {
   const number = fc.maxSafeNat();
   const plain = { noNullPrototype: true };
   const envelopes = fc.record({
@@ -56,7 +56,7 @@ Deno.test("envelope: whatever is sealed is opened, in the middle of a buffer too
   }));
 });
 
-Deno.test("envelope: what is none is refused", () => {
+Deno.test("envelope: malformed bytes are rejected", () => {
   const bad = {
     "nothing": "",
     "cut short": GOLDEN.slice(0, 94),
@@ -69,7 +69,7 @@ Deno.test("envelope: what is none is refused", () => {
   }
 });
 
-Deno.test("envelope: numbers that are not exact are neither written nor read", () => {
+Deno.test("envelope: unsafe integers are neither written nor read", () => {
   for (const value of [2 ** 53, -1, 0.5, NaN]) {
     for (const field of ["sequence", "done", "nowMs"]) {
       const seal = () => sealEnvelope({ ...ENVELOPE, [field]: value });

@@ -1,28 +1,28 @@
-// The smallest useful state machine: text by key, for tests and examples. Rules: a command that
-// makes no sense is answered and changes nothing; the saved state is in the order of the keys'
-// UTF-8 bytes, whatever order they came in (spec/raft.md §9.1).
+// A minimal key-value state machine for tests and examples. An invalid command returns an error and
+// changes nothing. The saved state is sorted by the keys' UTF-8 bytes, regardless of insertion
+// order (spec/raft.md §9.1).
 
 import type { CommandContext, StateMachine } from "./state_machine.ts";
 
-/** What can be asked of a key. */
+/** An operation on one key. */
 export type KeyValueCommand =
   | { readonly op: "put"; readonly key: string; readonly value: string }
   | { readonly op: "delete"; readonly key: string }
-  /** Puts `value` if the key holds `expected`; `null` is for a key that holds nothing. */
+  /** Puts `value` if the current value is `expected`; `null` expects the key to be absent. */
   | {
     readonly op: "compare_and_set";
     readonly key: string;
     readonly expected: string | null;
     readonly value: string;
   }
-  /** Adds to a whole number in decimal; a key that holds nothing counts as 0. Since level 2. */
+  /** Adds to a decimal integer; an absent key counts as 0. Requires level 2. */
   | { readonly op: "increment"; readonly key: string; readonly by: number };
 
-/** What came of it. */
+/** The result of a command. */
 export type KeyValueAnswer =
-  /** What the key holds now. */
+  /** The key's value after the command. */
   | { readonly value: string | null }
-  /** `conflict`: the key holds something else. `invalid`: this is no command, or not for it. */
+  /** `conflict`: the value is not the expected one. `invalid`: malformed or inapplicable. */
   | { readonly error: "conflict" | "invalid" };
 
 const INVALID: KeyValueAnswer = { error: "invalid" };
@@ -37,31 +37,31 @@ export function encodeKeyValueCommand(command: KeyValueCommand): Uint8Array {
   return encodeJson(command);
 }
 
-/** Reads what `KeyValueMachine` answered. */
+/** Decodes a response of `KeyValueMachine`. */
 export function decodeKeyValueAnswer(answer: Uint8Array): KeyValueAnswer {
   return JSON.parse(new TextDecoder().decode(answer)) as KeyValueAnswer;
 }
 
-/** Text by key. */
+/** A state machine that maps strings to strings. */
 export class KeyValueMachine implements StateMachine {
   #values = new Map<string, string>();
 
-  /** With level 1 it is an older build, which cannot increment. */
+  /** Level 1 simulates an older build without `increment`. */
   constructor(readonly level: 1 | 2 = 2) {}
 
-  /** What `key` holds; `null` for nothing. */
+  /** The value of `key`; `null` if absent. */
   get(key: string): string | null {
     return this.#values.get(key) ?? null;
   }
 
-  /** Carries out a command; anything else is `invalid`. */
+  /** Applies a command; malformed input yields `invalid`. */
   apply(command: Uint8Array, { level }: CommandContext): Uint8Array {
     const known = decodeCommand(command);
     if (known === null || keyValueLevel(known) > level) return encodeJson(INVALID);
     return encodeJson(this.#carryOut(known));
   }
 
-  /** A line for every key. */
+  /** Serializes the state, one line per key. */
   *save(): Iterable<Uint8Array> {
     const encoder = new TextEncoder();
     const rows = [...this.#values].map((row) => ({ row, key: encoder.encode(row[0]) }));
@@ -69,7 +69,7 @@ export class KeyValueMachine implements StateMachine {
     for (const { row } of rows) yield encoder.encode(`${JSON.stringify(row)}\n`);
   }
 
-  /** Becomes the state that `save` wrote. */
+  /** Replaces the state with the output of `save`. */
   restore(state: Uint8Array): void {
     const lines = new TextDecoder().decode(state).split("\n").slice(0, -1);
     this.#values = new Map(lines.map((line) => JSON.parse(line) as [string, string]));
@@ -105,7 +105,7 @@ function encodeJson(value: KeyValueCommand | KeyValueAnswer): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** The command in `bytes`; `null` when there is none. */
+/** Decodes a command; `null` if malformed. */
 function decodeCommand(bytes: Uint8Array): KeyValueCommand | null {
   let parsed: unknown;
   try {
@@ -124,7 +124,7 @@ function decodeCommand(bytes: Uint8Array): KeyValueCommand | null {
   return null;
 }
 
-/** Half a surrogate pair has no UTF-8 bytes, and so no place in the order of keys. */
+/** Rejects lone surrogates, which have no UTF-8 encoding and so no defined key order. */
 function isText(value: unknown): value is string {
   return typeof value === "string" && value.isWellFormed();
 }

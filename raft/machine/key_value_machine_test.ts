@@ -1,5 +1,5 @@
-// What each command does and answers, and that the saved state follows from what the keys hold
-// alone, compared with the plainest map there is.
+// Each command's effect and response, and that the saved state depends only on the contents,
+// checked against a plain map.
 
 import { assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
@@ -27,7 +27,7 @@ function restored(state: string): KeyValueMachine {
   return machine;
 }
 
-Deno.test("key-value machine: each command answers what the key holds now", () => {
+Deno.test("key-value machine: each command returns the key's new value", () => {
   const machine = new KeyValueMachine();
   const steps: [KeyValueCommand, KeyValueAnswer][] = [
     [{ op: "delete", key: "a" }, { value: null }],
@@ -46,7 +46,7 @@ Deno.test("key-value machine: each command answers what the key holds now", () =
   assertEquals([machine.get("a"), machine.get("b")], ["five", null]);
 });
 
-Deno.test("key-value machine: only whole numbers that are exact are added to", () => {
+Deno.test("key-value machine: increment accepts only safe integers", () => {
   for (const held of ["", " 1", "1e3", "0x10", "0.5", "-0", "Infinity", "9007199254740991"]) {
     const machine = new KeyValueMachine();
     apply(machine, { op: "put", key: "a", value: held });
@@ -55,7 +55,7 @@ Deno.test("key-value machine: only whole numbers that are exact are added to", (
   }
 });
 
-Deno.test("key-value machine: what is no command is answered and changes nothing", () => {
+Deno.test("key-value machine: a malformed command fails and changes nothing", () => {
   const machine = restored('["a","1"]\n');
   const bad = [
     "",
@@ -83,7 +83,7 @@ Deno.test("key-value machine: what is no command is answered and changes nothing
   assertEquals(saved(machine), '["a","1"]\n');
 });
 
-Deno.test("key-value machine: every build refuses what is newer than the command's level", () => {
+Deno.test("key-value machine: operations above the command's level are rejected", () => {
   const increment: KeyValueCommand = { op: "increment", key: "a", by: 1 };
   assertEquals(keyValueLevel(increment), 2);
   assertEquals(keyValueLevel({ op: "delete", key: "a" }), 1);
@@ -102,7 +102,7 @@ Deno.test("key-value machine: keys are saved in the order of their UTF-8 bytes",
   assertEquals(saved(machine), keys.map((key) => `${JSON.stringify([key, "\n"])}\n`).join(""));
 });
 
-Deno.test("key-value machine: the saved state follows from what the keys hold alone", () => {
+Deno.test("key-value machine: the saved state depends only on the contents", () => {
   const text = fc.string({ unit: "binary", maxLength: 3 });
   const rows = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key });
   fc.assert(fc.property(rows, fc.array(text), fc.nat(), (kept, removed, turn) => {

@@ -1,13 +1,13 @@
-// A state machine as the group keeps it: each command once, the log's own clock, the level that all
-// members know. Rule: a command that this build does not know halts it, and is never skipped
-// (spec/raft.md §8.2, §8.3, §9.5).
+// Wraps a state machine with exactly-once application, a replicated clock and the group's command
+// level. A command that this build does not support halts it and is never skipped (spec/raft.md
+// §8.2, §8.3, §9.5).
 
 import { openEnvelope } from "./envelope.ts";
 import type { Remembered, SavedSessions } from "./sessions.ts";
 import { Sessions } from "./sessions.ts";
 import type { StateMachine } from "./state_machine.ts";
 
-/** Four bytes in front of the state: how long the text of sessions, clock and level is. */
+/** Size of the length prefix of the JSON that holds sessions, clock and level. */
 const PREFIX_BYTES = 4;
 
 interface SavedState {
@@ -20,11 +20,11 @@ interface SavedState {
 export class ReplicatedState {
   readonly #machine: StateMachine;
   readonly #sessions = new Sessions();
-  /** The newest clock of an applied command, milliseconds since 1970. */
+  /** The latest timestamp of any applied command, in milliseconds since 1970. */
   clockMs = 0;
   /** Commands up to this level may be proposed. */
   level = 1;
-  /** Commands that came again and were not applied again. */
+  /** Number of duplicate commands that were not reapplied. */
   repeated = 0;
 
   constructor(machine: StateMachine) {
@@ -51,7 +51,7 @@ export class ReplicatedState {
     return { kind: "answer", answer };
   }
 
-  /** The whole state in pieces; nothing may be applied until the last one is taken. */
+  /** Serializes the state in chunks; nothing may be applied until the last one is consumed. */
   *save(): Iterable<Uint8Array> {
     const { clockMs, level } = this;
     const saved: SavedState = { clock_ms: clockMs, level, sessions: this.#sessions.save() };
@@ -63,7 +63,9 @@ export class ReplicatedState {
     yield* this.#machine.save();
   }
 
-  /** Becomes the state that `save` wrote; `false` when it needs a newer build: nothing was done. */
+  /**
+   * Restores the output of `save`; returns `false`, changing nothing, if it needs a newer build.
+   */
   restore(bytes: Uint8Array): boolean {
     const ownBytes = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
     const end = PREFIX_BYTES + ownBytes;

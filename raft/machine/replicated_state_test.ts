@@ -1,5 +1,5 @@
-// What surrounds a state machine: each command once, a clock that never goes back, a level that
-// halts an older build, and all of it in the saved state.
+// The wrapper around a state machine: deduplication, a monotonic clock, a command level that halts
+// older builds, and their persistence in the saved state.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -24,7 +24,7 @@ function restored(bytes: Uint8Array): ReplicatedState {
   return state;
 }
 
-Deno.test("replicated state: a command that comes again is answered again, not applied", () => {
+Deno.test("replicated state: a duplicate command gets the cached response", () => {
   const machine = new KeyValueMachine();
   const state = new ReplicatedState(machine);
   assertEquals(answerIn(state.apply(sealed(INCREMENT), 1)), { value: "1" });
@@ -63,7 +63,7 @@ Deno.test("replicated state: a command of a newer build changes nothing at all",
   assertEquals(saved(state), before);
 });
 
-Deno.test("replicated state: the level rises and never falls, and older builds stay out", () => {
+Deno.test("replicated state: the level only rises and locks out older builds", () => {
   const state = new ReplicatedState(new KeyValueMachine());
   assertEquals(state.level, 1);
   for (const level of [2, 1]) {
@@ -86,7 +86,7 @@ Deno.test("replicated state, golden bytes", () => {
   assertEquals(text, `\0\0\0${String.fromCharCode(own.length)}${own}["a","1"]\n`);
 });
 
-Deno.test("replicated state: restored at any point, it goes on as if it had not been", () => {
+Deno.test("replicated state: a save and restore at any point changes nothing", () => {
   const commands = fc.array(
     fc.record({
       sequence: fc.integer({ min: 1, max: 12 }),

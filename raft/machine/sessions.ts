@@ -1,26 +1,26 @@
-// The answers that clients may still ask for again: a command that comes twice is applied once and
-// answered twice (spec/raft.md §8.2; dissertation §6.3). Rule: the table is replicated state, so it
-// changes by commands alone, and its bounds are the same everywhere.
+// Client sessions, which cache responses so that a retried command is applied only once
+// (spec/raft.md §8.2; dissertation §6.3). The table is replicated state: only commands change it,
+// and its limits are the same on every member.
 
 import type { ClientId } from "./envelope.ts";
 
-/** Clients that are remembered; the one whose last command is oldest goes first. */
+/** Maximum number of sessions; the least recently active one is evicted first. */
 const MAX_CLIENTS = 256;
-/** Answers that are remembered for a client. */
+/** Maximum number of cached responses per client. */
 export const MAX_ANSWERS = 4096;
-/** A longer answer is not kept: the client reads the state instead. */
+/** Longer responses are not cached; the client reads the state instead. */
 const MAX_ANSWER_BYTES = 4096;
 
-/** What a repeated command is answered. */
+/** The result returned for a duplicate command. */
 export type Remembered =
   | { readonly kind: "answer"; readonly answer: Uint8Array }
-  /** It was applied; the answer was too long to keep. */
+  /** The command was applied, but its response was too long to cache. */
   | { readonly kind: "applied" }
-  /** Too old to know: it is not applied. */
+  /** The command is too old to deduplicate, so it is not applied now. */
   | { readonly kind: "expired" };
 
 interface Session {
-  /** Everything up to here is over. */
+  /** Sequences up to this one have expired. */
   floor: number;
   /** Index of its last command. */
   lastIndex: number;
@@ -31,20 +31,20 @@ interface Session {
 /** Key, floor, last index, and the answers in base64 by sequence. */
 type SavedSession = [string, number, number, (readonly [number, string | null])[]];
 
-/** How far was forgotten, and every client. */
+/** The eviction index and all sessions, in serialized form. */
 export type SavedSessions = [number, SavedSession[]];
 
-/** Answers by client and sequence. */
+/** Cached responses by client and sequence. */
 export class Sessions {
   readonly #sessions = new Map<string, Session>();
-  /** No client that was forgotten had a command after this entry. */
+  /** Highest index of any command from an evicted client. */
   #forgotten = 0;
 
-  /** What is known of a command that came before; `null` when it is new. */
+  /** The cached result of a duplicate command; `null` if the command is new. */
   recall(client: ClientId, sequence: number): Remembered | null {
     const session = this.#sessions.get(keyOf(client));
     if (session === undefined) {
-      // One that is older than a forgotten one may have been forgotten itself.
+      // A client that started before an evicted client's last command may have been evicted too.
       return client.born < this.#forgotten ? { kind: "expired" } : null;
     }
     if (sequence <= session.floor) return { kind: "expired" };
@@ -53,7 +53,7 @@ export class Sessions {
     return answer === null ? { kind: "applied" } : { kind: "answer", answer };
   }
 
-  /** Notes the answer to a command that was applied at `index`. */
+  /** Caches the response to a command that was applied at `index`. */
   remember(client: ClientId, sequence: number, answer: Uint8Array, index: number): void {
     const session = this.#open(keyOf(client));
     session.lastIndex = index;
@@ -63,13 +63,13 @@ export class Sessions {
     }
   }
 
-  /** The client has every answer up to `done`. */
+  /** Discards responses up to sequence `done`, which the client has received. */
   release(client: ClientId, done: number): void {
     const session = this.#sessions.get(keyOf(client));
     if (session !== undefined && done > session.floor) this.#raise(session, done);
   }
 
-  /** The table for JSON. Its order is that of the log, and so the same on every member. */
+  /** Serializes the table. Its order follows the log, so it is the same on every member. */
   save(): SavedSessions {
     const rows = [...this.#sessions].map(([key, { floor, lastIndex, answers }]): SavedSession => {
       const kept = [...answers].map(([at, answer]) => [at, answer?.toBase64() ?? null] as const);
@@ -78,7 +78,7 @@ export class Sessions {
     return [this.#forgotten, rows];
   }
 
-  /** Becomes the table that `save` wrote. */
+  /** Replaces the table with the output of `save`. */
   restore([forgotten, rows]: SavedSessions): void {
     this.#sessions.clear();
     this.#forgotten = forgotten;

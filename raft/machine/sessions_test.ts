@@ -1,5 +1,5 @@
-// What is remembered of clients, for how long, and that two tables that went through the same
-// commands are the same table, saved and restored in between or not.
+// Session retention limits, and that the same commands produce the same table with or without a
+// save and restore in between.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -10,7 +10,7 @@ const client = (start: number, born = 0): ClientId => ({ member: 1, start, born 
 const answer = (value: number) => Uint8Array.of(value);
 const EXPIRED = { kind: "expired" } as const;
 
-Deno.test("sessions: an answer is known until the client has it", () => {
+Deno.test("sessions: a response is cached until the client confirms it", () => {
   const sessions = new Sessions();
   assertEquals(sessions.recall(client(1), 1), null);
   for (const sequence of [3, 1, 2]) {
@@ -28,7 +28,7 @@ Deno.test("sessions: an answer is known until the client has it", () => {
   assertEquals(sessions.save(), [0, [["1:1", 2, 2, [[3, "Aw=="]]]]]);
 });
 
-Deno.test("sessions: of an answer of more than 4 KiB only the fact is kept", () => {
+Deno.test("sessions: a response over 4 KiB is recorded only as applied", () => {
   const sessions = new Sessions();
   sessions.remember(client(1), 1, new Uint8Array(4096), 1);
   sessions.remember(client(1), 2, new Uint8Array(4097), 2);
@@ -36,7 +36,7 @@ Deno.test("sessions: of an answer of more than 4 KiB only the fact is kept", () 
   assertEquals(sessions.recall(client(1), 2), { kind: "applied" });
 });
 
-Deno.test("sessions: 4096 answers are kept for a client, the newest by number", () => {
+Deno.test("sessions: a client's latest 4096 responses are cached", () => {
   const sessions = new Sessions();
   for (let sequence = 4096; sequence >= 1; sequence--) {
     sessions.remember(client(1), sequence, answer(1), 5000 - sequence);
@@ -47,7 +47,7 @@ Deno.test("sessions: 4096 answers are kept for a client, the newest by number", 
   assertEquals(sessions.recall(client(1), 2), { kind: "answer", answer: answer(1) });
 });
 
-Deno.test("sessions: 256 clients are kept, those with the newest commands", () => {
+Deno.test("sessions: the 256 most recently active clients are retained", () => {
   const sessions = new Sessions();
   for (let start = 1; start <= 256; start++) sessions.remember(client(start), 1, answer(1), start);
   sessions.remember(client(1), 2, answer(2), 257);
@@ -57,7 +57,7 @@ Deno.test("sessions: 256 clients are kept, those with the newest commands", () =
   for (const table of [sessions, restored]) {
     assertEquals(table.recall(client(1), 1), { kind: "answer", answer: answer(1) });
     assertEquals(table.recall(client(3), 1), { kind: "answer", answer: answer(1) });
-    // Client 2 went; its last command was entry 2. Who was there before may have gone as well.
+    // Client 2 was evicted with its last command at entry 2, so older clients may have been too.
     assertEquals(table.recall(client(2), 1), EXPIRED);
     assertEquals(table.recall(client(2), 2), EXPIRED);
     assertEquals(table.recall(client(300, 1), 1), EXPIRED);
@@ -65,7 +65,7 @@ Deno.test("sessions: 256 clients are kept, those with the newest commands", () =
   }
 });
 
-Deno.test("sessions: the same commands make the same table, restored in between or not", () => {
+Deno.test("sessions: the table is deterministic across save and restore", () => {
   const step = fc.record({
     start: fc.integer({ min: 1, max: 300 }),
     sequence: fc.integer({ min: 1, max: 9 }),

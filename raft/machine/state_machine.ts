@@ -1,30 +1,30 @@
-// What the group keeps the same on every member. Rule: a state machine follows from its commands
-// alone: no clock, no chance, no configuration, no order of insertion (spec/raft.md §9.1).
+// The interface of a replicated state machine. Its state must depend on the commands alone, not on
+// a clock, randomness, configuration or insertion order (spec/raft.md §9.1).
 
-/** What a command may know besides the state. */
+/** Deterministic inputs that accompany a command. */
 export interface CommandContext {
-  /** Of the entry that holds the command. */
+  /** Log index of the command. */
   readonly index: number;
-  /** Wall clock of the leader that took it, milliseconds since 1970; never goes back. */
+  /** The proposing leader's wall clock, in milliseconds since 1970; never decreases. */
   readonly nowMs: number;
   /**
-   * The level that the command was sent with. What is newer has to be refused, by every build: an
-   * older one would not know it, and their states would part.
+   * The level that the command was sent with. Every build must reject features above it: an older
+   * build would not understand them, and the states would diverge.
    */
   readonly level: number;
 }
 
 /** A deterministic state machine. */
 export interface StateMachine {
-  /** The newest level of commands that this build knows, 1 or more (spec/raft.md §9.5). */
+  /** The highest command level that this build supports, 1 or more (spec/raft.md §9.5). */
   readonly level: number;
-  /** Applies a command and answers it; a refusal is an answer too. It never throws. */
+  /** Applies a command and returns its response, which may be a rejection. Never throws. */
   apply(command: Uint8Array, context: CommandContext): Uint8Array;
   /**
-   * The state in pieces, the same bytes on every member that has applied the same commands. Nothing
-   * is applied until the last piece is taken.
+   * Serializes the state in chunks, byte-identical on all members that applied the same commands.
+   * Nothing is applied until the last chunk is consumed.
    */
   save(): Iterable<Uint8Array>;
-  /** Becomes the state that `save` wrote. */
+  /** Replaces the state with the output of `save`. */
   restore(state: Uint8Array): void;
 }

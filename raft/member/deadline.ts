@@ -1,7 +1,7 @@
-// Waiting for something, but not for ever. Rule: a time that somebody sets may be longer than the
-// runtime's timers, which fire at once when they are given more than they take.
+// Timeout helpers. Durations are clamped, because the runtime's timers fire immediately when the
+// delay exceeds their maximum.
 
-/** Most milliseconds that a timer of the runtime waits: 24 days. */
+/** Maximum delay of a runtime timer: about 24 days. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** Resolves after `ms` milliseconds. */
@@ -9,7 +9,7 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, timerMs(ms)));
 }
 
-/** What `promise` resolves to, or `null` after `ms` milliseconds. */
+/** The result of `promise`, or `null` after `ms` milliseconds. */
 export async function within<Value>(ms: number, promise: Promise<Value>): Promise<Value | null> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<null>((resolve) => {
@@ -22,7 +22,7 @@ export async function within<Value>(ms: number, promise: Promise<Value>): Promis
   }
 }
 
-/** `ms` as a timer may be given it. */
+/** Clamps `ms` to the range that timers accept. */
 export function timerMs(ms: number): number {
   return Math.min(Math.max(0, ms), LONGEST_TIMER_MS);
 }

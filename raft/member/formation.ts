@@ -1,6 +1,5 @@
-// How a member that remembers nothing finds out what it belongs to (spec/raft.md §10.2, §10.3).
-// Rule: a group is founded once: as soon as anybody has more than the first entry, an empty member
-// joins.
+// Decides whether an empty member creates a group or joins one (spec/raft.md §10.2, §10.3). A group
+// is created only once: if any peer has more than the first entry, an empty member joins.
 
 import { createHash } from "node:crypto";
 import { encodeConfiguration } from "../core/configuration.ts";
@@ -9,22 +8,20 @@ import { EntryKind } from "../core/entry.ts";
 import type { MemberId } from "../core/entry.ts";
 import type { JournalRecord } from "../core/journal_record.ts";
 
-/** What a member says about itself when another one asks. */
+/** The status that a member reports to a peer during bootstrap. */
 export interface Standing {
-  /** `null`: it remembers nothing either. */
+  /** `null` if the member has no state either. */
   readonly lastIndex: number | null;
   readonly leader: MemberId;
 }
 
-/**
- * `new`: this group may be founded now. `existing`: it was, and a member without memory joins it.
- */
+/** `new`: the group may be created now. `existing`: an empty member may only join. */
 export type InitialState = "new" | "existing";
 
 /**
- * What an empty member does next; `standings` holds what the others said, `null` for no answer. A
- * `patient` one founds with everybody, so that nobody has to join right after; else a majority is
- * enough.
+ * Decides an empty member's next step. `standings` holds the peers' responses, `null` for none.
+ * With `patient`, creating the group requires all members, so that none has to join right
+ * afterwards; otherwise a majority is enough.
  */
 export function classifyMembers(
   standings: readonly (Standing | null)[],
@@ -40,13 +37,13 @@ export function classifyMembers(
   return initial === "new" && answers.length + 1 >= enough ? "found" : "wait";
 }
 
-/** Tells groups apart that were founded under one name: a hash of name and first members. */
+/** Hashes the cluster id and initial members, to distinguish groups created under one id. */
 export function genesisHash(clusterId: string, members: readonly Member[]): string {
   const data = encodeConfiguration({ voters: members, learners: [] });
   return createHash("sha256").update(clusterId).update("\n").update(data).digest("hex");
 }
 
-/** What every founding member writes first, the same on each of them. */
+/** The initial journal records, identical on every founding member. */
 export function foundingRecords(clusterId: string, members: readonly Member[]): JournalRecord[] {
   const data = encodeConfiguration({ voters: members, learners: [] });
   return [

@@ -1,6 +1,5 @@
-// Begins a new group from the state of another one, when too many of its members are lost
-// (spec/raft.md §13). Every member of the new group imports the same file into an empty directory,
-// and is then started as an existing one.
+// Restores a new group from a snapshot after a permanent loss of quorum (spec/raft.md §13). Every
+// member imports the same file into an empty directory and then starts as an existing member.
 
 import type { Disk } from "@felix/storage";
 import type { Position } from "../core/entry.ts";
@@ -11,8 +10,8 @@ import { genesisHash } from "./formation.ts";
 import type { MemberSettings } from "./settings.ts";
 
 /**
- * Writes the state in `file` into the directory of `settings`, whose members make up the new group.
- * `corrupt` when the file is damaged, `wrong_directory` when the directory holds a member already.
+ * Writes the state in `file` into the directory of `settings`, whose members form the new group.
+ * Throws `corrupt` for a damaged file, and `wrong_directory` if the directory already has state.
  */
 export async function importSnapshot(
   { directory, clusterId, memberId, members }: Pick<

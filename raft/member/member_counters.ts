@@ -1,10 +1,9 @@
-// What a member counts, as plain numbers bumped in place by whoever does the work; `metrics.ts`
-// reads them.
+// A member's counters: plain numbers incremented in place, and read by `metrics.ts`.
 
 import type { MemberId } from "../core/entry.ts";
 import type { AccessReason } from "../peers/access.ts";
 
-/** How often something was done, and how long it took altogether. */
+/** Count and total duration of an operation. */
 export interface Durations {
   count: number;
   seconds: number;
@@ -12,7 +11,7 @@ export interface Durations {
 
 /** Counts since the process began. */
 export class MemberCounters {
-  /** Requests and connections that were turned away. */
+  /** Rejected requests and connections, by reason. */
   readonly peersRefused: Record<AccessReason, number> = {
     cluster_id: 0,
     token: 0,
@@ -21,27 +20,27 @@ export class MemberCounters {
     target: 0,
     genesis: 0,
   };
-  /** Times that messages to a member were not delivered. */
+  /** Delivery failures, by peer. */
   readonly unreachable: Map<MemberId, number> = new Map();
-  /** Commands sent on to the leader. */
+  /** Commands forwarded to the leader. */
   forwarded = 0;
-  /** Writes and reads for which no majority answered in time. */
+  /** Writes and reads that timed out waiting for a quorum. */
   timeouts = 0;
-  /** Times that another member, or another term of the same one, began to lead. */
+  /** Leader changes, including re-elections of the same member. */
   leaderChanges = 0;
   /** Elections that this member won. */
   electionsWon = 0;
-  /** Writes, from the call to the answer. */
+  /** Write latency, from call to response. */
   readonly writes: Durations = { count: 0, seconds: 0 };
-  /** Appends to the journal, from the call until they are on the device. */
+  /** Journal append latency, including fsync. */
   readonly syncs: Durations = { count: 0, seconds: 0 };
-  /** Entries in them. */
+  /** Entries appended to the journal. */
   entriesWritten = 0;
-  /** How late the newest tick was, milliseconds. */
+  /** Delay of the latest tick, in milliseconds. */
   loopLagMs = 0;
 }
 
-/** Counts `work` and how long it takes. */
+/** Runs `work` and adds its duration to `durations`. */
 export async function timed<Result>(
   durations: Durations,
   work: () => Promise<Result>,

@@ -1,13 +1,13 @@
-// A member's numbers under the names that operators know (spec/raft.md §14), in the text format of
-// Prometheus. Rule: a label is a member's id or one of a few reasons, so there are few series.
+// A member's metrics in Prometheus text format (spec/raft.md §14). Labels are limited to member ids
+// and a few fixed reasons, to keep cardinality low.
 
 import type { Durations, MemberCounters } from "./member_counters.ts";
 import type { MemberStatus } from "./status.ts";
 
-/** Numbers by label; one without a label has the label "". */
+/** Values by label set; an unlabelled value uses "". */
 type Series = Iterable<readonly [label: string, value: number]>;
 
-/** Everything that is known of a member, as text. */
+/** Renders all of a member's metrics. */
 export function metricsText(status: MemberStatus, counters: MemberCounters): string {
   const lines: string[] = [];
   const add = (kind: "gauge" | "counter", name: string, help: string, series: Series | number) => {

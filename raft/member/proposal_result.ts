@@ -1,14 +1,14 @@
-// What became of a command that is applied, and the same as bytes for the member that forwarded it:
+// The result of an applied command, and its encoding for the member that forwarded it:
 // index 8 | kind 1 | answer
 
 import { getU64, setU64 } from "@felix/storage";
 import { RaftError } from "../raft_error.ts";
 import type { Remembered } from "../machine/sessions.ts";
 
-/** The entry of a command and what the state machine said. */
+/** A command's log index and the state machine's response. */
 export type ProposalResult = Remembered & { readonly index: number };
 
-/** What a write that succeeded gives: `applied` stands for an answer that was too long to keep. */
+/** The result of a successful write; `applied` means that the response was too long to cache. */
 export type WriteResult = Exclude<ProposalResult, { readonly kind: "expired" }>;
 
 const KINDS: readonly Remembered["kind"][] = ["answer", "applied", "expired"];

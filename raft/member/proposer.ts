@@ -6,14 +6,14 @@ import { sealEnvelope } from "../machine/envelope.ts";
 import type { ClientId } from "../machine/envelope.ts";
 import { MAX_ANSWERS } from "../machine/sessions.ts";
 
-/** A command on its way. */
+/** A command in flight. */
 export interface Proposal {
   readonly sequence: number;
-  /** The same bytes for every attempt. */
+  /** The encoded envelope, reused for every retry. */
   readonly sealed: Uint8Array;
 }
 
-/** The commands of one process. */
+/** One client session, which assigns sequence numbers to commands. */
 export class Proposer {
   readonly #client: ClientId;
   #sequence = 0;
@@ -25,15 +25,15 @@ export class Proposer {
   }
 
   /**
-   * Whether one more command would push the answer to the oldest open one out of the group's
-   * memory: another client has to go on.
+   * Whether one more command would evict the response to the oldest pending one from the session
+   * table; if so, the caller must start a new session.
    */
   get isSpent(): boolean {
     const [oldest = this.#sequence] = this.#open;
     return this.#sequence + 1 - oldest >= MAX_ANSWERS;
   }
 
-  /** Seals a command that needs `level`. */
+  /** Assigns the next sequence number to a command and wraps it in an envelope. */
   begin(command: Uint8Array, level: number): Proposal {
     const sequence = ++this.#sequence;
     this.#open.add(sequence);
@@ -46,7 +46,7 @@ export class Proposer {
     };
   }
 
-  /** The caller has its answer, or will not ask again. */
+  /** Marks a proposal as answered or abandoned. */
   finish({ sequence }: Proposal): void {
     this.#open.delete(sequence);
   }

@@ -1,4 +1,4 @@
-// A process numbers its commands within what the group remembers of it.
+// A proposer keeps its sequence numbers within the session table's window.
 
 import { assertEquals } from "@std/assert";
 import { openEnvelope } from "../machine/envelope.ts";
@@ -7,7 +7,7 @@ import { Proposer } from "./proposer.ts";
 
 const COMMAND = new Uint8Array(0);
 
-Deno.test("proposer: what is done is below the oldest command without an answer", () => {
+Deno.test("proposer: `done` stays below the oldest unanswered command", () => {
   const proposer = new Proposer(1, 7, 0);
   const [first, second] = [proposer.begin(COMMAND, 1), proposer.begin(COMMAND, 1)];
   proposer.finish(second);
@@ -16,7 +16,7 @@ Deno.test("proposer: what is done is below the oldest command without an answer"
   assertEquals(openEnvelope(proposer.begin(COMMAND, 1).sealed).done, 2);
 });
 
-Deno.test("proposer: one that waits long for an answer is spent before the group forgets", () => {
+Deno.test("proposer: a session is retired before a pending response is evicted", () => {
   const proposer = new Proposer(1, 7, 0);
   const stuck = proposer.begin(COMMAND, 1);
   let others = 0;

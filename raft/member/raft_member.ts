@@ -1,7 +1,6 @@
-// One member of the group as a process runs it: finds out what it belongs to, speaks with the
-// others, and writes and reads for its caller (spec/raft.md §8, §10). Rule: a write whose outcome
-// nobody knows is asked again under its number until the time is over, and never failed as if
-// undone.
+// A running Raft member: bootstraps or joins its group, talks to peers, and serves writes and reads
+// (spec/raft.md §8, §10). A write with an unknown outcome is retried under the same sequence number
+// until its deadline, and is never reported as not applied.
 
 import { randomBytes } from "node:crypto";
 import type { MemberId } from "../core/entry.ts";
@@ -33,17 +32,17 @@ import type { MemberOptions } from "./settings.ts";
 import { statusOf, whyNotReady } from "./status.ts";
 import type { MemberStatus } from "./status.ts";
 
-/** An attempt to write or to read waits this long for one member. */
+/** Timeout of one write or read attempt. */
 const ATTEMPT_MS = 2000;
-/** How long to wait when nobody is known to lead. */
+/** Delay between attempts, for example while no leader is known. */
 const PAUSE_MS = 50;
-/** How long a member that ends waits for another one to lead. */
+/** Maximum wait for a leadership transfer at shutdown. */
 const HANDOVER_MS = 1500;
-/** How often an empty member asks the others what they are. */
+/** Interval at which an empty member polls its peers. */
 const FORM_MS = 200;
-/** How many times it waits for all of them to found a group. */
+/** Polls to wait for all members before a majority may create the group. */
 const PATIENCE = 10;
-/** The largest command. */
+/** Maximum size of a command. */
 export const MAX_COMMAND_BYTES: number = 1024 * 1024;
 
 /** A running member. */
@@ -51,7 +50,7 @@ export class RaftMember {
   readonly #options: MemberOptions;
   readonly #identity: PeerIdentity;
   readonly #peers: Peers;
-  /** Read anew for every connection; `null`: there are none. */
+  /** Read for each new connection, so that reloads take effect; `null` without TLS. */
   readonly #tls: { -readonly [Name in keyof PeerTls]: string } | null;
   readonly #counters = new MemberCounters();
   #journal: Journal;
@@ -63,7 +62,7 @@ export class RaftMember {
   #isExpected = false;
   #joining: Promise<void> = Promise.resolve();
   #findingOut: Promise<void> = Promise.resolve();
-  /** Resolves when the member knows what it belongs to. */
+  /** Resolves once the member has created, joined or restored its group. */
   readonly #started = Promise.withResolvers<void>();
 
   private constructor(options: MemberOptions, journal: Journal) {
@@ -84,9 +83,8 @@ export class RaftMember {
   }
 
   /**
-   * Opens the journal and the peer listener; the member goes on from what it remembers, or finds
-   * out what it belongs to while this resolves. Errors are those of `Journal.open` and of the
-   * listener.
+   * Opens the journal and the peer listener. A member with state resumes from it; an empty one
+   * bootstraps in the background. Errors are those of `Journal.open` and of the listener.
    */
   static async start(options: MemberOptions): Promise<RaftMember> {
     const journal = await openJournal(options);
@@ -124,7 +122,7 @@ export class RaftMember {
     return this.#listener?.port ?? 0;
   }
 
-  /** Connections that are made from now on show `tls`; answers whether that is something else. */
+  /** Uses `tls` for new connections; returns whether the certificates changed. */
   renewCertificates(tls: PeerTls): boolean {
     const shown = this.#tls;
     const isSame = shown?.cert === tls.cert && shown.key === tls.key && shown.ca === tls.ca;
@@ -134,30 +132,30 @@ export class RaftMember {
     return true;
   }
 
-  /** The replica at work; `null` while the member finds out what it belongs to. */
+  /** The running replica; `null` until the member has found its group. */
   get loop(): ReplicaLoop | null {
     return this.#loop;
   }
 
-  /** What an operator wants to know. */
+  /** The member's current status. */
   get status(): MemberStatus {
     return statusOf(this.#options.settings, this.#journal.restored.journalId, this.#loop);
   }
 
-  /** Its numbers for Prometheus, as text. */
+  /** The member's metrics in Prometheus text format. */
   get metrics(): string {
     return metricsText(this.status, this.#counters);
   }
 
-  /** Why the member must not be asked yet; `null` when it may (spec/raft.md §11.1). */
+  /** Why the member is not ready; `null` if it is (spec/raft.md §11.1). */
   get notReady(): string | null {
     return this.#closed ? "draining" : whyNotReady(this.#options.settings, this.#loop);
   }
 
   /**
-   * Has the group apply `command`; resolves when this member's state holds it. Errors: `too_large`;
-   * `upgrade_in_progress` when not every member knows `level`; `no_quorum` when the time is over
-   * and `expired` when nobody knows any more: the command may have been applied, or may be yet.
+   * Replicates `command` and resolves once this member has applied it. Errors: `too_large`;
+   * `upgrade_in_progress` if not every member supports `level`; `no_quorum` on timeout and
+   * `expired` if the session was evicted. After the last two the outcome is unknown.
    */
   write(command: Uint8Array, level = 1): Promise<WriteResult> {
     return timed(this.#counters.writes, () => this.#counted(() => this.#write(command, level)));
@@ -183,15 +181,15 @@ export class RaftMember {
     } finally {
       proposer.finish(proposal);
     }
-    // What comes next gets new numbers. So does this command, if it was certainly not applied.
+    // Start a new session. Retry this command in it only if it was certainly not applied.
     if (this.#proposer === proposer) this.#proposer = this.#newProposer();
     if (attempts === 1) return await this.#write(command, level);
     throw new RaftError("expired", "the group no longer knows whether it applied the command");
   }
 
   /**
-   * Waits until this member's state holds every write that was acknowledged before; `no_quorum`
-   * when nobody could say so in time.
+   * Waits until this member has applied every previously acknowledged write; throws `no_quorum` on
+   * timeout.
    */
   async barrier(): Promise<void> {
     const deadline = performance.now() + this.#options.settings.writeTimeoutMs;
@@ -210,7 +208,7 @@ export class RaftMember {
     }
   }
 
-  /** Tries once to have a sealed command applied, here or by the leader; `null`: ask again. */
+  /** Makes one attempt to apply a sealed command, locally or via the leader; `null` means retry. */
   async propose(sealed: Uint8Array, mayForward = true): Promise<ProposalResult | null> {
     const loop = this.#loop;
     if (loop === null) return null;
@@ -230,32 +228,32 @@ export class RaftMember {
     return answer?.status === 200 ? decodeResult(answer.body) : null;
   }
 
-  /** The whole state with every write acknowledged so far, as a file for `importSnapshot`. */
+  /** Returns a snapshot file for `importSnapshot` that includes every acknowledged write. */
   async export(): Promise<Uint8Array> {
     await this.barrier();
     return this.#loop!.replica.export();
   }
 
-  /** Begins a change of who belongs to the group; only the leader can. */
+  /** Starts a membership change; leader only. */
   changeMembership(change: MembershipChange, force = false): number | ChangeRefusal {
     const isBarred = change.kind === "add_learner" && this.#options.isRemoved?.(change.member.id);
     if (isBarred && !force) return "removed_member";
     return this.#loop?.ask((replica) => replica.changeMembership(change, force)) ?? "not_leader";
   }
 
-  /** Hands the lead to `to`, or to whoever has most of the log. */
+  /** Transfers leadership to `to`, or to the most up-to-date voter. */
   transfer(to?: MemberId): MemberId | TransferRefusal {
     return this.#loop?.ask((replica) => replica.transfer(to)) ?? "not_leader";
   }
 
-  /** Asks another member; `null` when it did not answer. */
+  /** Sends a request to another member; `null` if it does not respond. */
   request(to: MemberId, route: string, body: Uint8Array): Promise<PeerAnswer | null> {
     return this.#peers.request(to, route, body, ATTEMPT_MS);
   }
 
   /**
-   * Has the program of the leading member answer `question`: see `MemberOptions.answer`.
-   * `no_quorum` when nobody leads or answers; the question may have been heard.
+   * Sends `question` to the application on the leader; see `MemberOptions.answer`. Throws
+   * `no_quorum` if there is no leader or no response; the request may still have been handled.
    */
   async askLeader(question: Uint8Array): Promise<Uint8Array> {
     const own = await this.answerAsLeader(question);
@@ -266,13 +264,13 @@ export class RaftMember {
     return answer.body;
   }
 
-  /** For the routes. */
+  /** Passes `question` to the local application; `null` if not the leader or without a handler. */
   answerAsLeader(question: Uint8Array): Promise<Uint8Array> | null {
     const { answer } = this.#options;
     return answer === undefined || this.status.role !== "leader" ? null : answer(question);
   }
 
-  /** Hands over the lead, if this member has it, and ends. */
+  /** Transfers leadership if this member is the leader, then shuts down. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -289,7 +287,7 @@ export class RaftMember {
     await this.#journal.close();
   }
 
-  /** Goes on from what the journal holds. */
+  /** Starts the replica from the journal's recovered state. */
   #run(restored: Restored): void {
     const { settings, machine, failed } = this.#options;
     const { memberId: id, timing, snapshots } = settings;
@@ -315,7 +313,7 @@ export class RaftMember {
     return new Proposer(this.#options.settings.memberId, start, this.#loop!.replica.applied);
   }
 
-  /** An empty member asks the others until it is clear whether there is a group. */
+  /** Polls the peers until this empty member can create or join a group. */
   async #findOut(): Promise<void> {
     const { settings, tell } = this.#options;
     const { members, memberId, initialState, clusterId, foundsWithAll = false } = settings;
@@ -323,7 +321,7 @@ export class RaftMember {
     for (let asked = 0; !this.#closed; asked++) {
       const standings = await Promise.all(others.map(({ id }) => this.#conditionOf(id)));
       if (this.#closed) return;
-      // A sole founder has nobody to ask, so it listens for a group that has grown around it.
+      // A sole founder has no peers to poll, so it first listens for a group that has since grown.
       const isListening = foundsWithAll && others.length === 0 &&
         (asked < PATIENCE || this.#isExpected);
       const verdict = isListening
@@ -346,7 +344,7 @@ export class RaftMember {
     }
   }
 
-  /** Asks the leader for one change of membership after another, until this member votes. */
+  /** Asks the leader to add and then promote this member, until it is a voter. */
   async #join(): Promise<void> {
     const { members, memberId } = this.#options.settings;
     const others = members.filter(({ id }) => id !== memberId);
@@ -371,7 +369,7 @@ export class RaftMember {
     return JSON.parse(new TextDecoder().decode(answer.body)) as Standing;
   }
 
-  /** What the settings say, or else the membership. */
+  /** A member's address from the settings, or else from the membership. */
   #addressOf(id: MemberId): string | null {
     const known = this.#options.settings.members.find((member) => member.id === id);
     if (known !== undefined) return known.address;
@@ -379,12 +377,12 @@ export class RaftMember {
     return [...voters, ...learners].find((member) => member.id === id)?.address ?? null;
   }
 
-  /** Waits until the member knows what it belongs to. */
+  /** Waits until the member has found its group. */
   #start(deadline: number): Promise<void> | undefined {
     return this.#loop === null ? reach(deadline, this.#started.promise) : undefined;
   }
 
-  /** Tries again until there is an answer or the time is over. */
+  /** Retries `attempt` until it returns a result; throws `no_quorum` at the deadline. */
   async #until<Answer>(
     deadline: number,
     attempt: () => Promise<Answer | null>,
@@ -406,7 +404,7 @@ function noQuorum(): RaftError {
   return new RaftError("no_quorum", "no quorum responded in time; a write may still be applied");
 }
 
-/** Waits for `promise`; `no_quorum` when that takes until `deadline`. */
+/** Waits for `promise`; throws `no_quorum` at `deadline`. */
 async function reach(deadline: number, promise: Promise<void>): Promise<void> {
   const reached = promise.then(() => true);
   if (await within(deadline - performance.now(), reached) === null) throw noQuorum();

@@ -1,5 +1,5 @@
-// Members of a group in one process, over real connections: what their callers are promised
-// (raft/README.md R5 to R7), and the bugs of spec/raft.md §16 that show only in a whole member.
+// A group in one process over real connections: the guarantees to callers (raft/README.md R5 to
+// R7), and the bugs of spec/raft.md §16 that only a complete member shows.
 
 import { SimulatedDisk } from "@felix/storage";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -39,7 +39,7 @@ Deno.test("raft member: a write through any member is seen by a read on any othe
   }
 });
 
-Deno.test("raft member: the leader's program answers whoever is asked", async () => {
+Deno.test("raft member: askLeader reaches the leader from any member", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   const leader = await leaderOf(group);
@@ -55,11 +55,11 @@ Deno.test("raft member: the leader's program answers whoever is asked", async ()
   assertEquals(error.code, "no_quorum");
 });
 
-Deno.test("raft member: a leader that ends hands over first", async () => {
+Deno.test("raft member: a leader transfers leadership before it shuts down", async () => {
   await using group = await TestGroup.of(3, {
     timing: { heartbeatMs: 100, electionMinMs: 20_000, electionMaxMs: 40_000 },
   });
-  // Nobody stands by itself within the time of this test but the first.
+  // Only the first member's election timeout can expire during this test.
   await group.start(2);
   await group.start(3);
   await group.start(1, { timing: { heartbeatMs: 30, electionMinMs: 150, electionMaxMs: 300 } });
@@ -68,7 +68,7 @@ Deno.test("raft member: a leader that ends hands over first", async () => {
   assert(await leaderOf(group) !== leader);
 });
 
-Deno.test("raft bug 18: a majority without a memory founds no second group", async () => {
+Deno.test("raft bug 18: a wiped majority does not create a second group", async () => {
   await using group = await TestGroup.of(3, { initialState: "existing" });
   const members = await group.startAll();
   await pause(3000);
@@ -78,7 +78,7 @@ Deno.test("raft bug 18: a majority without a memory founds no second group", asy
   }
 });
 
-Deno.test("raft member: told to found with all, an empty majority waits for the rest", async () => {
+Deno.test("raft member: with foundsWithAll, an empty majority waits for the rest", async () => {
   await using group = await TestGroup.of(3, { foundsWithAll: true });
   const members = [await group.start(1), await group.start(2)];
   await pause(3000);
@@ -86,12 +86,12 @@ Deno.test("raft member: told to found with all, an empty majority waits for the 
   await ready([...members, await group.start(3)]);
 });
 
-Deno.test("raft member: a process that the group has forgotten still writes", async () => {
+Deno.test("raft member: a process whose session was evicted can still write", async () => {
   await using group = await TestGroup.of(1);
   const member = await group.start(1);
   await member.write(put("a", "first"));
   const born = member.status.applied;
-  // As many others as the group remembers have written since.
+  // Fill the session table with other clients.
   for (let start = 1; start <= 256; start++) {
     const client = { member: 9, start, born };
     const numbers = { sequence: 1, done: 0, nowMs: 0 };
@@ -113,7 +113,7 @@ Deno.test("raft member: a command that is too large is refused, forwarded or not
   }
 });
 
-Deno.test("raft member: an operator's nonsense is answered as such", async () => {
+Deno.test("raft member: malformed operator requests get an error response", async () => {
   await using group = await TestGroup.of(1);
   const member = await group.start(1);
   for (const text of ["", "null", "7", "{}", `{"kind":"remove","id":0}`]) {
@@ -122,7 +122,7 @@ Deno.test("raft member: an operator's nonsense is answered as such", async () =>
   }
 });
 
-Deno.test("raft member: one that ends while it founds its group ends", async () => {
+Deno.test("raft member: can shut down while creating its group", async () => {
   for (let ms = 0; ms < 60; ms += 4) {
     await using group = await TestGroup.of(2);
     for (const { disk } of group.all) disk.beforeSync = () => pause(10);
@@ -133,7 +133,7 @@ Deno.test("raft member: one that ends while it founds its group ends", async () 
   }
 });
 
-Deno.test("raft bug 28: without a majority a write ends in time", async () => {
+Deno.test("raft bug 28: a write times out without a majority", async () => {
   await using group = await TestGroup.of(3, { writeTimeoutMs: 1500 });
   const members = await group.startAll();
   await ready(members);
@@ -194,7 +194,7 @@ for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
     follower.disk = copy;
     const restored = await group.start(follower.id);
     const isInSync = () => follower.machine.get("count") === `${writes}`;
-    // It catches up faster than anybody polls: it is asked whenever it touches its disk.
+    // It catches up too fast to poll, so sample readiness on every disk access.
     const said = new Set<string | null>();
     copy.beforeOperation = () => {
       if (!isInSync()) said.add(restored.notReady);
@@ -214,7 +214,7 @@ Deno.test("raft bug 35: a directory has one member at a time", async () => {
   group.all[0]!.running = first;
 });
 
-Deno.test("raft member: a follower whose disk is full holds up no write", async () => {
+Deno.test("raft member: a follower with a full disk does not block writes", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -229,7 +229,7 @@ Deno.test("raft member: a follower whose disk is full holds up no write", async 
   assertEquals(follower.failure, null);
 });
 
-Deno.test("raft member: a leader whose disk is full lets another one lead", async () => {
+Deno.test("raft member: a leader with a full disk steps down", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -246,7 +246,7 @@ Deno.test("raft member: a leader whose disk is full lets another one lead", asyn
   assertEquals(group.all[leader - 1]!.machine.get("a"), "b");
 });
 
-Deno.test("raft member: a disk that fails ends the member, and the group goes on", async () => {
+Deno.test("raft member: a disk failure stops the member but not the group", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -259,7 +259,7 @@ Deno.test("raft member: a disk that fails ends the member, and the group goes on
   await members[leader - 1]!.write(put("c", "d"));
 });
 
-Deno.test("raft member: metrics say who leads, what was written and what was refused", async () => {
+Deno.test("raft member: metrics report the leader, writes and rejections", async () => {
   await using group = await TestGroup.of(3);
   const members = await group.startAll();
   await ready(members);
@@ -278,7 +278,7 @@ Deno.test("raft member: metrics say who leads, what was written and what was ref
   assertEquals(value(follower, `peer_rejected_total{reason="token"}`), "0");
 });
 
-Deno.test("raft member: one that is started from an older copy gets what it lacks", async () => {
+Deno.test("raft member: catches up after a restore from an older volume", async () => {
   await using group = await TestGroup.of(3);
   await ready(await group.startAll());
   const leader = await leaderOf(group);

@@ -1,6 +1,6 @@
-// Makes a group of one from the directory of a stopped member, when a majority is lost
-// (spec/raft.md §13). Rule: every entry of the log is applied, also one that this member did not
-// know to be committed, because the lost members may have acknowledged it.
+// Recovers a single-member group from a stopped member's directory after quorum loss (spec/raft.md
+// §13). Every log entry is applied, even one not known to be committed, because the lost members
+// may have acknowledged it.
 
 import type { Disk } from "@felix/storage";
 import { randomBytes } from "node:crypto";

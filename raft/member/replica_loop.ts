@@ -1,7 +1,6 @@
-// Runs a `Replica`: gives it time and finished writes, and carries out what it decides
-// (spec/raft.md §6). Rules: what came in since the last turn is one write and one flush, and one
-// write is under way at a time; a full disk is tried again, any other failure of the journal is the
-// end.
+// Drives a `Replica`: feeds it time and completed writes, and performs its I/O (spec/raft.md §6).
+// Each turn's records share one write and flush, with one write in flight at a time. A write to a
+// full disk is retried; any other journal failure is fatal.
 
 import { StorageError } from "@felix/storage";
 import { clearInterval, setImmediate, setInterval, setTimeout } from "node:timers";
@@ -15,12 +14,12 @@ import type { Outcome, Replica } from "../replica.ts";
 import { timed } from "./member_counters.ts";
 import type { MemberCounters } from "./member_counters.ts";
 
-/** How often the replica looks at the clock, milliseconds. */
+/** Tick interval, in milliseconds. */
 const TICK_MS = 25;
-/** Between two attempts to write to a full disk. */
+/** Retry interval for writes to a full disk. */
 const FULL_MS = 1000;
 
-/** What a loop is made of. */
+/** Options for `ReplicaLoop`. */
 export interface ReplicaLoopOptions {
   readonly replica: Replica;
   readonly journal: Journal;
@@ -28,11 +27,11 @@ export interface ReplicaLoopOptions {
   readonly counters: MemberCounters;
   /** The time for commands, in milliseconds since the Unix epoch. */
   readonly wallMs: () => number;
-  /** The replica or its journal cannot go on. */
+  /** Called on a fatal error of the replica or its journal. */
   readonly failed: (error: unknown) => void;
 }
 
-/** A replica at work. */
+/** The event loop of a replica. */
 export class ReplicaLoop {
   readonly replica: Replica;
   readonly #options: ReplicaLoopOptions;
@@ -47,7 +46,7 @@ export class ReplicaLoop {
   #stopped = false;
   #writing: Promise<void> = Promise.resolve();
   #storing: Promise<void> = Promise.resolve();
-  /** The disk has no room for what this member has to write. */
+  /** Whether the last journal write failed because the disk is full. */
   diskIsFull = false;
 
   constructor(options: ReplicaLoopOptions) {
@@ -63,7 +62,7 @@ export class ReplicaLoop {
     this.#do(() => this.replica.tick(nowMs));
   }
 
-  /** Counts changes of who leads. */
+  /** Counts leader changes. */
   #watchLead(): void {
     const { counters } = this.#options;
     const { leader, state: { term, id } } = this.replica.core;
@@ -73,17 +72,17 @@ export class ReplicaLoop {
     if (leader === id) counters.electionsWon++;
   }
 
-  /** A message came in. */
+  /** Handles an incoming message. */
   receive(message: Message): void {
     this.#do(() => this.replica.receive(message, performance.now()));
   }
 
-  /** A message to `id` was not delivered. */
+  /** Reports that a message to `id` was not delivered. */
   unreachable(id: MemberId): void {
     this.#do(() => this.replica.unreachable(id));
   }
 
-  /** Puts a sealed command into the log; what became of it, or why it is not there. */
+  /** Proposes a sealed command; returns a promise of its outcome, or the refusal. */
   propose(sealed: Uint8Array): Promise<Outcome> | ProposalRefusal | "upgrade_in_progress" {
     const { promise, ticket } = this.#ticket();
     const refusal = this.#do(() => this.replica.propose(ticket, sealed, this.#options.wallMs()));
@@ -92,25 +91,25 @@ export class ReplicaLoop {
     return refusal ?? "busy";
   }
 
-  /** Whether this member's state now holds every write acknowledged before; `false`: ask again. */
+  /** Waits until every previously acknowledged write is applied locally; `false` means retry. */
   async read(): Promise<boolean> {
     const { promise, ticket } = this.#ticket();
     this.#do(() => this.replica.read(ticket));
     return (await promise).kind === "readable";
   }
 
-  /** Resolves when the state holds the entry at `index`. */
+  /** Resolves once the entry at `index` is applied. */
   applied(index: number): Promise<void> {
     if (this.replica.applied >= index) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push({ index, resolve }));
   }
 
-  /** Asks the replica for something else; what it says. */
+  /** Runs `question` on the replica and returns its result; `undefined` once stopped. */
   ask<Answer>(question: (replica: Replica) => Answer): Answer | undefined {
     return this.#do(() => question(this.replica));
   }
 
-  /** Does nothing more once the write that is under way is done. */
+  /** Stops the loop and waits for writes in flight. */
   async stop(): Promise<void> {
     this.#stopped = true;
     clearInterval(this.#timer);
@@ -125,7 +124,7 @@ export class ReplicaLoop {
     return { promise, ticket };
   }
 
-  /** Lets the replica do something; what follows is seen to once, after everything of this turn. */
+  /** Runs `action` and schedules a single microtask to process the resulting output. */
   #do<Answer>(action: () => Answer): Answer | undefined {
     if (this.#stopped) return undefined;
     if (!this.#awake) {
@@ -169,7 +168,7 @@ export class ReplicaLoop {
     }
   }
 
-  /** Without room there is no snapshot this time, and the log stays longer. */
+  /** Stores a snapshot. On a storage error it is skipped and the log is not compacted. */
   async #store(snapshot: Snapshot): Promise<void> {
     let stored = true;
     try {
@@ -191,7 +190,7 @@ export class ReplicaLoop {
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "full") return this.#fail(error);
       this.diskIsFull = true;
-      // Nobody waits for the disk of a leader.
+      // Step down, so that the group does not wait for this member's disk.
       this.#do(() => this.replica.resign());
       await new Promise((resolve) => setTimeout(resolve, FULL_MS));
       if (!this.#stopped) await this.#write({ records, sequence });

@@ -1,5 +1,5 @@
-// What a member answers to other members and to operators (spec/raft.md §7). A route is the last
-// part of `/internal/raft/...`; bodies are JSON but for commands and their results.
+// The requests that a member serves to peers and operators (spec/raft.md §7). A route is the last
+// segment of `/internal/raft/...`. Bodies are JSON, except for commands and their results.
 
 import type { Member } from "../core/configuration.ts";
 import { isAddress, isMemberId } from "../core/configuration.ts";
@@ -13,20 +13,20 @@ import { encodeResult } from "./proposal_result.ts";
 import type { ProposalResult } from "./proposal_result.ts";
 import type { MemberStatus } from "./status.ts";
 
-/** What the routes ask a member for. */
+/** The part of a member that the routes use. */
 export interface AskedMember {
   readonly status: MemberStatus;
   readonly notReady: string | null;
   readonly metrics: string;
   export(): Promise<Uint8Array>;
-  /** `null`: it does not lead. */
+  /** Returns `null` if this member is not the leader. */
   answerAsLeader(question: Uint8Array): Promise<Uint8Array> | null;
   propose(sealed: Uint8Array, mayForward: boolean): Promise<ProposalResult | null>;
   changeMembership(change: MembershipChange, force: boolean): number | ChangeRefusal;
   transfer(to?: MemberId): MemberId | TransferRefusal;
 }
 
-/** Answers one request; a failure has its code as `error`. */
+/** Handles one request; a failure returns its code in `error`. */
 export async function answerRequest(
   member: AskedMember,
   route: string,
@@ -89,7 +89,7 @@ async function propose(member: AskedMember, sealed: Uint8Array): Promise<PeerAns
   return jsonAnswer(503, { error: "unavailable", leader: member.status.leader });
 }
 
-/** A number is what was asked for; a word says why not. */
+/** Maps a result to a response: a number is success, a string is the refusal. */
 function refusable({ status }: AskedMember, answer: number | string): PeerAnswer {
   if (typeof answer === "number") return jsonAnswer(200, { result: answer });
   if (answer !== "not_leader") return jsonAnswer(409, { error: answer });

@@ -6,7 +6,7 @@ import type { MemberStatus } from "./status.ts";
 
 type Membership = Pick<MemberStatus, "voters" | "learners">;
 
-/** What a member at `address` asks of a leader with this membership next. */
+/** The next change that the member at `address` should request, given the leader's membership. */
 export function nextAdmissionStep(
   { id, lastIndex, voteWithheld }: Pick<MemberStatus, "id" | "lastIndex" | "voteWithheld">,
   address: string,

@@ -1,4 +1,4 @@
-// What a member has to know to start. Times are in milliseconds.
+// A member's startup settings. Times are in milliseconds.
 
 import type { Disk } from "@felix/storage";
 import type { Member } from "../core/configuration.ts";
@@ -9,17 +9,17 @@ import type { PeerTls } from "../peers/peer_link.ts";
 import type { SnapshotPolicy } from "../snapshot/snapshot_builder.ts";
 import type { InitialState } from "./formation.ts";
 
-/** How a member runs. */
+/** The configuration of one member. */
 export interface MemberSettings {
   readonly memberId: MemberId;
   readonly clusterId: string;
-  /** For this member alone; made if it is missing. */
+  /** This member's own data directory; created if missing. */
   readonly directory: string;
-  /** Everyone at the founding, this member included; later the addresses that hold. */
+  /** The initial members, including this one. Later, these addresses override the membership's. */
   readonly members: readonly Member[];
-  /** Of the peer listener. */
+  /** Bind address of the peer listener. */
   readonly hostname: string;
-  /** 0 takes any port that is free. */
+  /** Port of the peer listener; 0 picks a free one. */
   readonly port: number;
   /** 32 characters or more; `null` for a throwaway group without one. */
   readonly token: string | null;
@@ -33,26 +33,26 @@ export interface MemberSettings {
   readonly snapshots: SnapshotPolicy;
   /** A write that cannot be committed fails after this. */
   readonly writeTimeoutMs: number;
-  /** A member that lags by more entries is not ready. */
+  /** Maximum apply lag, in entries, at which a member still reports ready. */
   readonly readyMaxLag: number;
 }
 
-/** What a member is given. */
+/** The settings and dependencies of a member. */
 export interface MemberOptions {
   readonly settings: MemberSettings;
   readonly machine: StateMachine;
   readonly disk: Disk;
-  /** Something worth a line in the log. */
+  /** Logs an event. */
   readonly tell: (event: string, details: Readonly<Record<string, unknown>>) => void;
   /**
-   * What this program answers as the leader, for `RaftMember.askLeader`. Not part of the log: what
-   * it knows ends with its leading.
+   * Handles `RaftMember.askLeader` requests while this member leads. They bypass the log, so any
+   * state behind them is lost with leadership.
    */
   readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
   /** The time that this member, as leader, gives to commands; default: the wall clock. */
   readonly wallMs?: () => number;
   /** Whether member `id` was removed permanently, so that it is not added again without force. */
   readonly isRemoved?: (id: MemberId) => boolean;
-  /** The member cannot go on: the process has to end, and to start anew. */
+  /** Called on a fatal error; the process must exit and restart. */
   readonly failed: (error: unknown) => void;
 }

@@ -1,5 +1,5 @@
-// What a member says about itself, to operators and to whoever routes traffic (spec/raft.md §11).
-// Rule: everything here is known on the spot; no other member is asked.
+// A member's status and readiness, for operators and load balancers (spec/raft.md §11). Computed
+// from local state only, without contacting peers.
 
 import type { Configuration } from "../core/configuration.ts";
 import type { MemberId } from "../core/entry.ts";
@@ -7,21 +7,21 @@ import type { Role } from "../core/state.ts";
 import type { ReplicaLoop } from "./replica_loop.ts";
 import type { MemberSettings } from "./settings.ts";
 
-/** How far a follower is, as its leader sees it. */
+/** A follower's replication progress, as its leader sees it. */
 export interface FollowerStatus {
   readonly id: MemberId;
   readonly match: number;
   readonly state: "probe" | "replicate" | "snapshot";
-  /** Milliseconds since it answered. */
+  /** Milliseconds since its last response. */
   readonly silentMs: number;
 }
 
-/** A member at a moment. */
+/** The current status of a member. */
 export interface MemberStatus extends Configuration {
   readonly id: MemberId;
   readonly role: Role | "waiting";
   readonly term: number;
-  /** 0 when nobody is known to lead. */
+  /** The leader's id; 0 if unknown. */
   readonly leader: MemberId;
   readonly firstIndex: number;
   readonly lastIndex: number;
@@ -31,13 +31,13 @@ export interface MemberStatus extends Configuration {
   readonly journalId: string;
   readonly voteWithheld: boolean;
   readonly level: number;
-  /** Commands that came again and were not applied again. */
+  /** Number of duplicate commands that were not reapplied. */
   readonly repeated: number;
-  /** Of a leader only. */
+  /** Empty unless this member is the leader. */
   readonly followers: readonly FollowerStatus[];
 }
 
-/** The status of a member; `loop` is `null` while it does not know what it belongs to. */
+/** The status of a member; `loop` is `null` until it has found its group. */
 export function statusOf(
   { memberId: id }: MemberSettings,
   journalId: string,
@@ -83,7 +83,7 @@ export function statusOf(
   };
 }
 
-/** Why a member must not be asked yet; `null` when it may. */
+/** Why a member is not ready; `null` if it is. */
 export function whyNotReady(
   { readyMaxLag, timing, memberId }: MemberSettings,
   loop: ReplicaLoop | null,

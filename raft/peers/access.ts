@@ -1,11 +1,11 @@
-// Who may speak to a member (spec/raft.md §7). Rule: the checks come before anything else, in this
-// order, and each refusal has its own status and is counted.
+// Authenticates requests to a member (spec/raft.md §7). The checks run first and in a fixed order;
+// each rejection has a defined status and is counted.
 
 import { timingSafeEqual } from "node:crypto";
 import { isMemberId } from "../core/configuration.ts";
 import type { MemberId } from "../core/entry.ts";
 
-/** What every request to a peer listener says of its sender. */
+/** Headers that identify the sender of a request to a peer listener. */
 export const PeerHeader = {
   cluster: "x-felix-raft-cluster-id",
   token: "authorization",
@@ -15,10 +15,10 @@ export const PeerHeader = {
   genesis: "x-felix-raft-genesis",
 } as const;
 
-/** The version of what members say to each other. */
+/** Version of the peer protocol. */
 const PEER_PROTOCOL = "1";
 
-/** What the members of a group share, and which one this is. */
+/** A member's id and its group's credentials. */
 export interface PeerIdentity {
   readonly clusterId: string;
   readonly memberId: MemberId;
@@ -37,10 +37,10 @@ export interface AccessRefusal {
   readonly reason: AccessReason;
 }
 
-/** Headers by their name in small letters. */
+/** HTTP headers by lowercase name. */
 export type Headers = Readonly<Record<string, string | string[] | undefined>>;
 
-/** The headers with which a member presents itself to `to`; 0 when it is an operator who asks. */
+/** The headers for a request to member `to`; `to` is 0 for an operator's request. */
 export function peerHeaders(identity: PeerIdentity, to: MemberId): Record<string, string> {
   const { clusterId, memberId, token, genesis } = identity;
   return {
@@ -52,9 +52,7 @@ export function peerHeaders(identity: PeerIdentity, to: MemberId): Record<string
   };
 }
 
-/**
- * Why `headers` may not pass; `null` when they may. A `member` has to say who it is and to whom.
- */
+/** Returns why `headers` are rejected, or `null`. A `member` must also send `from` and `to`. */
 export function refuse(
   headers: Headers,
   identity: PeerIdentity,
@@ -77,7 +75,7 @@ function isSender(from: string | string[] | undefined): boolean {
   return /^[1-9]\d*$/.test(`${from}`) && isMemberId(Number(from));
 }
 
-/** Compares without telling by the time it takes where the difference is. */
+/** Compares in constant time. */
 function isSecret(given: string | string[] | undefined, secret: string): boolean {
   const encoder = new TextEncoder();
   const [theirs, ours] = [encoder.encode(`${given ?? ""}`), encoder.encode(secret)];

@@ -1,4 +1,4 @@
-// Who may speak to a member: each check of spec/raft.md §7, in its order and with its status.
+// Peer authentication: each check of spec/raft.md §7, in order and with its status.
 
 import { assertEquals, assertMatch } from "@std/assert";
 import { PeerHeader, peerHeaders, refuse } from "./access.ts";
@@ -11,7 +11,7 @@ const identity = (memberId: number, genesis: string | null = "ab"): PeerIdentity
   genesis,
 });
 
-/** In the order of the spec: what is wrong, the status and the reason. */
+/** In spec order: the invalid header and value, the status and the reason. */
 const CHECKS: readonly [string, string, number, AccessReason][] = [
   [PeerHeader.cluster, "green", 403, "cluster_id"],
   [PeerHeader.token, `Bearer ${"u".repeat(32)}`, 401, "token"],
@@ -21,22 +21,22 @@ const CHECKS: readonly [string, string, number, AccessReason][] = [
   [PeerHeader.genesis, "cd", 403, "genesis"],
 ];
 
-Deno.test("a member that says everything right may pass", () => {
+Deno.test("a member with valid headers is accepted", () => {
   assertEquals(refuse(peerHeaders(identity(1), 2), identity(2), true), null);
 });
 
-Deno.test("raft bug 38: each check has its status, the target among them", () => {
+Deno.test("raft bug 38: each check, including the target, has its status", () => {
   let headers: Headers = peerHeaders(identity(1), 2);
   for (const [name, value, status, reason] of CHECKS.toReversed()) {
     const right = peerHeaders(identity(1), 2);
     assertEquals(refuse({ ...right, [name]: value }, identity(2), true), { status, reason });
-    // This one and every later one is wrong.
+    // This header and those of all later checks are invalid.
     headers = { ...headers, [name]: value };
     assertEquals(refuse(headers, identity(2), true), { status, reason });
   }
 });
 
-Deno.test("a header that is missing does not pass, but for the genesis", () => {
+Deno.test("every header except the genesis hash is required", () => {
   for (const [name, , status, reason] of CHECKS) {
     const { [name]: _missing, ...headers } = peerHeaders(identity(1), 2);
     const refusal = name === PeerHeader.genesis ? null : { status, reason };
@@ -44,13 +44,13 @@ Deno.test("a header that is missing does not pass, but for the genesis", () => {
   }
 });
 
-Deno.test("the genesis counts only when both know it", () => {
+Deno.test("the genesis hash is compared only if both sides have one", () => {
   for (const [theirs, ours] of [["ab", null], [null, "ab"], [null, null]] as const) {
     assertEquals(refuse(peerHeaders(identity(1, theirs), 2), identity(2, ours), true), null);
   }
 });
 
-Deno.test("a sender is a member's id", () => {
+Deno.test("the sender header must be a valid member id", () => {
   const headers = peerHeaders(identity(1), 2);
   for (const from of ["", "0", "-1", "1.5", "1e3", " 1", "01", "2147483648", "1, 1", "x"]) {
     const refusal = refuse({ ...headers, [PeerHeader.from]: from }, identity(2), true);
@@ -59,7 +59,7 @@ Deno.test("a sender is a member's id", () => {
   assertEquals(refuse({ ...headers, [PeerHeader.from]: "2147483647" }, identity(2), true), null);
 });
 
-Deno.test("an operator does not say who it is, but needs the token", () => {
+Deno.test("an operator needs the token but no sender id", () => {
   const { [PeerHeader.token]: token, ...headers } = peerHeaders(identity(1), 0);
   assertEquals(headers[PeerHeader.from], undefined);
   assertEquals(refuse({ ...headers, [PeerHeader.token]: token }, identity(2), false), null);
@@ -69,12 +69,12 @@ Deno.test("an operator does not say who it is, but needs the token", () => {
   }
 });
 
-Deno.test("a group without a token asks for none", () => {
+Deno.test("a group without a token does not require one", () => {
   const open = { ...identity(1), token: null };
   assertEquals(refuse(peerHeaders(open, 2), { ...open, memberId: 2 }, true), null);
 });
 
-Deno.test("the token is compared without telling by the time where it differs", async () => {
+Deno.test("the token is compared in constant time", async () => {
   const source = await Deno.readTextFile(new URL("./access.ts", import.meta.url));
   assertMatch(source, /token !== null && !isSecret\(/);
   assertMatch(source, /timingSafeEqual\(theirs, ours\)/);

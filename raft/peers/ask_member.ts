@@ -1,4 +1,4 @@
-// One question to a member over plain HTTP, as operators and tools ask.
+// Sends a single HTTP request to a member, for operators and tools.
 
 import http from "node:http";
 import type { IncomingMessage } from "node:http";
@@ -9,7 +9,7 @@ import type { PeerIdentity } from "./access.ts";
 import type { PeerTls } from "./peer_link.ts";
 import type { PeerAnswer } from "./requests.ts";
 
-/** How a group is reached from outside. */
+/** Credentials for reaching a group from outside. */
 export interface GroupAccess extends Pick<PeerIdentity, "clusterId" | "token"> {
   readonly tls: PeerTls | null;
 }

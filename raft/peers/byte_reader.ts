@@ -1,10 +1,10 @@
-// Bytes read one field after the other; big-endian. Rule: a length that reaches beyond what is
-// there is refused before anything is made of it.
+// Reads big-endian fields in sequence. A length that exceeds the remaining input is rejected before
+// it is used.
 
 import { getU64 } from "@felix/storage";
 import { RaftError } from "../raft_error.ts";
 
-/** Reads fields from the begin of some bytes on. */
+/** A cursor over a byte array. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
@@ -39,13 +39,13 @@ export class ByteReader {
     throw new RaftError("out_of_range", "a number from a peer is beyond 2^53");
   }
 
-  /** `size` bytes, as a view. */
+  /** Reads `size` bytes as a view. */
   raw(size: number): Uint8Array {
     const at = this.#skip(size);
     return this.#bytes.subarray(at, at + size);
   }
 
-  /** A length and that many bytes, as a view. */
+  /** Reads length-prefixed bytes as a view. */
   sized(): Uint8Array {
     return this.raw(this.u32());
   }

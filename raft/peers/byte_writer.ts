@@ -4,7 +4,7 @@ import { setU64 } from "@felix/storage";
 
 const FIRST_BYTES = 4096;
 
-/** Collects fields; `take` hands them over. */
+/** A growable write buffer; `take` returns its contents. */
 export class ByteWriter {
   #bytes = new Uint8Array(FIRST_BYTES);
   #view = new DataView(this.#bytes.buffer);
@@ -36,24 +36,24 @@ export class ByteWriter {
     setU64(this.#view, at, value);
   }
 
-  /** Bytes as they are. */
+  /** Writes bytes without a length prefix. */
   raw(bytes: Uint8Array): void {
     const at = this.#room(bytes.length);
     this.#bytes.set(bytes, at);
   }
 
-  /** A length and that many bytes. */
+  /** Writes length-prefixed bytes. */
   sized(bytes: Uint8Array): void {
     this.u32(bytes.length);
     this.raw(bytes);
   }
 
-  /** Writes at `at`, where four bytes were left for it, how much follows `headBytes` after it. */
+  /** Fills in the 4-byte length reserved at `at` with the bytes written after `at + headBytes`. */
   closeLength(at: number, headBytes: number): void {
     this.#view.setUint32(at, this.#length - at - headBytes);
   }
 
-  /** Everything that was written, for the caller to keep. */
+  /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const bytes = this.#bytes.slice(0, this.#length);
     this.#length = 0;
@@ -61,7 +61,7 @@ export class ByteWriter {
     return bytes;
   }
 
-  /** Where the next `size` bytes go; may replace the buffer and its view. */
+  /** Reserves `size` bytes and returns their offset; may replace the buffer and its view. */
   #room(size: number): number {
     const at = this.#length;
     this.#length += size;

@@ -1,16 +1,16 @@
-// What members put on a connection: frames of a length, a kind and a payload. Messages go one way
-// and are not answered; a request gets one answer with its number. Rule: a frame's length is
-// checked before any of it is kept, and each payload is copied once, into memory of its own.
+// Framing of peer connections: length, kind, payload. Messages are one-way; a request gets one
+// response with the same id. The length is checked before anything is buffered, and each payload is
+// copied once, into its own buffer.
 
 import { RaftError } from "../raft_error.ts";
 
-/** What a frame holds; the value is its byte. */
+/** Frame types; each value is the type byte on the wire. */
 export const FrameKind = { message: 0, request: 1, answer: 2 } as const;
 
 /** One of `FrameKind`. */
 export type FrameKind = typeof FrameKind[keyof typeof FrameKind];
 
-/** A frame as it came in. */
+/** A received frame. */
 export interface Frame {
   readonly kind: FrameKind;
   readonly payload: Uint8Array;
@@ -18,17 +18,17 @@ export interface Frame {
 
 /** Length and kind. */
 const HEAD_BYTES = 5;
-/** The longest payload: a batch of entries, or one entry that is longer. */
+/** Maximum payload size; fits a batch of entries or a single larger entry. */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
 
-/** Puts frames together from the pieces in which a connection brings them. */
+/** Reassembles frames from the chunks read from a connection. */
 export class RaftFrameReader {
   readonly #head = new Uint8Array(HEAD_BYTES);
   #headBytes = 0;
   #payload: Uint8Array | null = null;
   #payloadBytes = 0;
 
-  /** Takes the next piece; the frames that it completes. `corrupt` when it cannot be one. */
+  /** Consumes a chunk and yields the frames it completes; throws `corrupt` on an invalid header. */
   *push(piece: Uint8Array): Iterable<Frame> {
     let at = 0;
     while (at < piece.length) {

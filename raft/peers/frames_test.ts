@@ -1,5 +1,5 @@
-// Frames come together from whatever pieces a connection brings, and what cannot be one is refused
-// as soon as its head is there.
+// Frames are reassembled from arbitrary chunks, and an invalid frame is rejected as soon as its
+// header arrives.
 
 import { assertEquals, assertThrows } from "@std/assert";
 import { RaftError } from "../raft_error.ts";
@@ -28,11 +28,11 @@ function head(length: number, kind: number): Uint8Array {
   return bytes;
 }
 
-Deno.test("several frames in one piece, the last one without a payload", () => {
+Deno.test("several frames in one chunk, the last one without a payload", () => {
   assertEquals([...new RaftFrameReader().push(encode(FRAMES))], FRAMES);
 });
 
-Deno.test("frames that are cut anywhere come together", () => {
+Deno.test("frames split at any byte are reassembled", () => {
   const bytes = encode(FRAMES);
   for (let cut = 0; cut <= bytes.length; cut++) {
     const reader = new RaftFrameReader();
@@ -44,21 +44,21 @@ Deno.test("frames that are cut anywhere come together", () => {
   assertEquals(single, FRAMES);
 });
 
-Deno.test("a frame is there as soon as its last byte is", () => {
+Deno.test("a frame is yielded as soon as its last byte arrives", () => {
   const reader = new RaftFrameReader();
   assertEquals([...reader.push(head(0, FrameKind.request))].length, 1);
   assertEquals([...reader.push(head(1, FrameKind.request))].length, 0);
   assertEquals([...reader.push(new Uint8Array(1))].length, 1);
 });
 
-Deno.test("a payload is memory of its own", () => {
+Deno.test("a payload does not share memory with the input", () => {
   const bytes = encode(FRAMES.slice(0, 1));
   const [frame] = new RaftFrameReader().push(bytes);
   bytes.fill(0xFF);
   assertEquals(frame, FRAMES[0]);
 });
 
-Deno.test("a length beyond the bound and an unknown kind are refused with the head", () => {
+Deno.test("an oversized length or unknown kind is rejected at the header", () => {
   for (const [length, kind] of [[MAX_FRAME_BYTES + 1, 0], [2 ** 32 - 1, 1], [0, 3], [9, 255]]) {
     const error = assertThrows(
       () => [...new RaftFrameReader().push(head(length!, kind!))],

@@ -1,6 +1,6 @@
-// Messages between members as bytes: kind, sender, receiver and term, then the fields of the kind
-// in the order of `core/messages.ts`. Rule: what does not decode to a whole message is refused, and
-// nothing after it is read.
+// Binary encoding of Raft messages: kind, sender, receiver and term, then the kind's fields in the
+// order of `core/messages.ts`. Input that is not exactly one message is rejected, and nothing after
+// it is read.
 
 import type { Entry, EntryKind } from "../core/entry.ts";
 import type { Content, Message } from "../core/messages.ts";
@@ -8,7 +8,7 @@ import { RaftError } from "../raft_error.ts";
 import { ByteReader } from "./byte_reader.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 
-/** The byte of a kind is its place here. */
+/** A kind's type byte is its index in this list. */
 const KINDS: readonly Content["kind"][] = [
   "vote_request",
   "vote_response",
@@ -23,7 +23,7 @@ const KINDS: readonly Content["kind"][] = [
 
 const flag = (value: boolean) => value ? 1 : 0;
 
-/** Writes a message behind what is there. */
+/** Appends a message to `writer`. */
 export function encodeMessage(writer: ByteWriter, message: Message): void {
   writer.u8(KINDS.indexOf(message.kind));
   writer.u32(message.from);
@@ -78,7 +78,7 @@ export function encodeMessage(writer: ByteWriter, message: Message): void {
   }
 }
 
-/** Reads what `encodeMessage` wrote; entries and pieces are views of `bytes`. */
+/** Inverse of `encodeMessage`; entry and chunk data are views of `bytes`. */
 export function decodeMessage(bytes: Uint8Array): Message {
   const reader = new ByteReader(bytes);
   const kind = KINDS[reader.u8()];
@@ -139,7 +139,7 @@ function decodeContent(reader: ByteReader, kind: Content["kind"]): Content {
   }
 }
 
-/** The index follows from the entry's place. */
+/** The index is omitted: it follows from the entry's position in the batch. */
 function encodeEntry(writer: ByteWriter, { term, kind, data }: Entry): void {
   writer.u64(term);
   writer.u8(kind);

@@ -1,5 +1,5 @@
-// Messages as bytes: every kind comes back as it was, the layout stays what running members speak,
-// and whatever else arrives is refused with a `RaftError`, quickly.
+// Message encoding: every kind round-trips, the layout stays compatible with running members, and
+// any other input fails quickly with a `RaftError`.
 
 import { assert, assertEquals, assertLess, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -14,7 +14,7 @@ const yes = fc.boolean();
 const text = fc.string();
 const data = fc.uint8Array({ maxLength: 40 });
 
-/** Kind by kind; a kind that is missing here is an error of types. */
+/** One generator per kind; a missing kind is a type error. */
 const CONTENTS: { [Kind in Content["kind"]]: fc.Arbitrary<Extract<Content, { kind: Kind }>> } = {
   vote_request: fc.record({
     kind: fc.constant("vote_request"),
@@ -89,7 +89,7 @@ function encode(message: Message): Uint8Array {
   return writer.take();
 }
 
-/** Decodes bytes that may be anything: a message or a `RaftError`, nothing else. */
+/** Decodes arbitrary bytes; only a message or a `RaftError` is acceptable. */
 function tryDecode(bytes: Uint8Array): void {
   try {
     decodeMessage(bytes);
@@ -144,7 +144,7 @@ Deno.test("golden bytes: a request for a vote", () => {
   assertEquals(encode(vote).toHex(), `000000000300000001001fffffffffffff01${u64(7)}${u64(6)}00`);
 });
 
-Deno.test("a message that ends too early, or goes on, is refused", () => {
+Deno.test("a truncated message or trailing bytes are rejected", () => {
   fc.assert(fc.property(anyMessage, (message) => {
     const bytes = encode(message);
     for (let end = 0; end < bytes.length; end++) {
@@ -154,7 +154,7 @@ Deno.test("a message that ends too early, or goes on, is refused", () => {
   }));
 });
 
-Deno.test("flipped and random bytes are a message or refused", () => {
+Deno.test("corrupted and random bytes either decode or throw RaftError", () => {
   fc.assert(fc.property(anyMessage, fc.integer({ min: 1, max: 255 }), (message, flip) => {
     const bytes = encode(message);
     for (let at = 0; at < bytes.length; at++) {
@@ -168,7 +168,7 @@ Deno.test("flipped and random bytes are a message or refused", () => {
   }));
 });
 
-Deno.test("a count or a length that promises gigabytes costs nothing", () => {
+Deno.test("a huge count or length is rejected without allocating", () => {
   const bytes = encode(APPEND);
   const countAt = 17 + 4 * 8;
   const startMs = performance.now();
@@ -185,7 +185,7 @@ Deno.test("a count or a length that promises gigabytes costs nothing", () => {
   assertLess(performance.now() - startMs, 5000);
 });
 
-Deno.test("numbers beyond 2^53 are refused, that of an entry included", () => {
+Deno.test("numbers beyond 2^53 are rejected, including entry indexes", () => {
   const bytes = encode({ kind: "timeout_now", from: 1, to: 2, term: 0 });
   for (const term of ["0020000000000000", "8000000000000000", "ffffffffffffffff"]) {
     bytes.set(Uint8Array.fromHex(term), 9);

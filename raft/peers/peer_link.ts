@@ -1,6 +1,6 @@
-// The connection on which this member speaks to another one; it hears it on the other's own. Rules:
-// what waits is bounded, and dropped rather than kept when the other one does not read, since Raft
-// sends again; a connection that does not answer is given up and made anew.
+// The outgoing connection to one peer; the peer sends its messages on its own connection. The send
+// buffer is bounded and dropped if the peer does not read, since Raft retransmits. An unresponsive
+// connection is closed and reopened.
 
 import http from "node:http";
 import https from "node:https";
@@ -17,35 +17,35 @@ import type { PeerAnswer } from "./requests.ts";
 export interface PeerTls {
   readonly cert: string;
   readonly key: string;
-  /** Who signs the members' certificates. */
+  /** CA of the member certificates. */
   readonly ca: string;
 }
 
-/** Where a link leads and how it presents itself. */
+/** The address and credentials of a link. */
 export interface PeerLinkOptions {
   /** `host:port`. */
   readonly address: string;
   readonly headers: () => Record<string, string>;
   readonly tls: PeerTls | null;
-  /** A message was not delivered. */
+  /** Called when a message was not delivered. */
   readonly lost: () => void;
 }
 
-/** Bytes that may wait for the other one. */
+/** Maximum bytes buffered for the peer. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 const CONNECT_MS = 500;
-/** From one attempt to connect to the next, at least. */
+/** Minimum interval between connection attempts. */
 const RETRY_MS = 100;
-/** How often a connection has to prove that the other one reads it, and how long that may take. */
+/** Interval and timeout of the liveness probe. */
 const PROOF_MS = 1000;
 const PROOF_WAIT_MS = 3000;
 
-/** A way to one other member. */
+/** A connection to one peer that reconnects on demand. */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   readonly #writer = new ByteWriter();
   #socket: Socket | null = null;
-  /** Ends the attempt to connect; `null` when there is none. */
+  /** Aborts the current connection attempt; `null` if there is none. */
   #giveUp: (() => void) | null = null;
   #closed = false;
   /** When the last attempt began. */
@@ -66,7 +66,7 @@ export class PeerLink {
     this.#flush();
   }
 
-  /** Asks the other member; `null` when no answer came within `timeoutMs`. */
+  /** Sends a request; resolves to `null` if no response arrives within `timeoutMs`. */
   request(route: string, body: Uint8Array, timeoutMs: number): Promise<PeerAnswer | null> {
     const id = this.#nextId++ >>> 0;
     const { promise, resolve } = Promise.withResolvers<PeerAnswer | null>();
@@ -82,7 +82,7 @@ export class PeerLink {
     return promise;
   }
 
-  /** Ends the connection; what waits is dropped. */
+  /** Closes the connection and drops buffered data. */
   close(): void {
     this.#closed = true;
     this.#giveUp?.();
@@ -97,14 +97,14 @@ export class PeerLink {
     else if (this.#giveUp === null) this.#connect();
   }
 
-  /** What waits will not arrive, and no question gets its answer. */
+  /** Drops buffered data and fails all pending requests. */
   #lose(): void {
     this.#writer.take();
     for (const answer of [...this.#questions.values()]) answer(null);
     if (!this.#closed) this.#options.lost();
   }
 
-  /** What is sent meanwhile waits: who hears that it was lost may send again at once. */
+  /** Connects, rate-limited and buffering meanwhile, since `lost` may trigger an instant resend. */
   #connect(): void {
     let request: http.ClientRequest | null = null;
     const giveUp = () => {
@@ -173,7 +173,7 @@ export class PeerLink {
   }
 }
 
-/** Asks for a connection; `null` when the address, which others may have sent, is none. */
+/** Starts the upgrade request; `null` if the address, which may come from a peer, is invalid. */
 function requestStream({ address, headers, tls }: PeerLinkOptions): http.ClientRequest | null {
   const url = URL.parse(`http://${address}`);
   if (url === null) return null;

@@ -1,5 +1,5 @@
-// A link and a listener on real sockets: what is sent arrives or is told to be lost, soon; what one
-// peer does wrong costs only its own connection; and nothing is left when both are closed.
+// A link and a listener on real sockets: messages arrive or are promptly reported lost, a faulty
+// peer affects only its own connection, and closing leaks nothing.
 
 import { assertEquals, assertGreater, assertLess } from "@std/assert";
 import { poll, within } from "../../tests/support/poll.ts";
@@ -10,7 +10,7 @@ const NOTHING = new Uint8Array(0);
 const MIB = 1024 * 1024;
 const terms = ({ messages }: Hearer) => messages.map(({ term }) => term);
 
-/** Gives a link its connection, and reads nothing of what it sends. */
+/** Accepts a link's connection and then never reads from it. */
 async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
   const connection = await server.accept();
   await connection.read(new Uint8Array(4096));
@@ -20,7 +20,7 @@ async function accept(server: Deno.TcpListener): Promise<Deno.TcpConn> {
   return connection;
 }
 
-Deno.test("messages arrive in their order, those from before the connection included", async () => {
+Deno.test("messages arrive in order, including those sent before connecting", async () => {
   const hearer = new Hearer();
   const listener = await hearer.listen();
   const link = new CountingLink(listener.port);
@@ -35,7 +35,7 @@ Deno.test("messages arrive in their order, those from before the connection incl
   await listener.close();
 });
 
-Deno.test("each of several questions gets its own answer, whatever their order", async () => {
+Deno.test("concurrent requests get their own responses, in any order", async () => {
   const hearer = new Hearer();
   const first = Promise.withResolvers<void>();
   hearer.answer = async (route, body, from) => {
@@ -56,7 +56,7 @@ Deno.test("each of several questions gets its own answer, whatever their order",
   await listener.close();
 });
 
-Deno.test("a question without an answer ends with null when its time is over", async () => {
+Deno.test("an unanswered request resolves to null at its timeout", async () => {
   const hearer = new Hearer();
   const late = Promise.withResolvers<void>();
   hearer.answer = async (route, body) => {
@@ -66,7 +66,7 @@ Deno.test("a question without an answer ends with null when its time is over", a
   const listener = await hearer.listen();
   const link = new CountingLink(listener.port);
   assertEquals(await link.request("slow", NOTHING, 50), null);
-  // The answer that comes too late is nobody's.
+  // The late response is ignored.
   late.resolve();
   assertEquals((await link.request("quick", NOTHING, 30_000))?.status, 200);
   assertEquals(link.lost, 0);
@@ -74,7 +74,7 @@ Deno.test("a question without an answer ends with null when its time is over", a
   await listener.close();
 });
 
-Deno.test("nobody listens: it is told, and no question waits for its time", async () => {
+Deno.test("without a listener, messages are reported lost and requests fail fast", async () => {
   const listener = await new Hearer().listen();
   const { port } = listener;
   await listener.close();
@@ -98,13 +98,13 @@ Deno.test({
     const startMs = performance.now();
     link.send([messageOf(1)]);
     await poll(() => link.lost >= 5);
-    // A pause between two attempts, whatever their number since.
+    // Connection attempts are rate-limited.
     assertGreater((performance.now() - startMs) / link.lost, 50);
     link.close();
   },
 });
 
-Deno.test("a link comes back when the other one does", async () => {
+Deno.test("a link reconnects when the peer returns", async () => {
   const hearer = new Hearer();
   const first = await hearer.listen();
   const { port } = first;
@@ -144,17 +144,17 @@ Deno.test({
   },
 });
 
-Deno.test("a connection on which nobody answers is given up", async () => {
+Deno.test("an unresponsive connection is closed", async () => {
   const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const link = new CountingLink(server.addr.port);
-  // Not even the request for a connection is answered.
+  // Not even the upgrade request is answered.
   const question = link.request("any", NOTHING, 300_000);
   const silent = await server.accept();
   assertEquals(await within(question, "a question to a silent one"), null);
-  // The attempt has ended for the other side, too.
+  // The peer also sees the attempt closed.
   while (await within(silent.read(new Uint8Array(4096)), "the end of an attempt") !== null);
   silent.close();
-  // A connection, and silence from then on.
+  // The peer accepts the connection and then stays silent.
   link.send([messageOf(1)]);
   const deaf = await accept(server);
   const { lost } = link;
@@ -164,7 +164,7 @@ Deno.test("a connection on which nobody answers is given up", async () => {
   server.close();
 });
 
-Deno.test("what waits for a peer that does not read is bounded", async () => {
+Deno.test("the send buffer is bounded when the peer does not read", async () => {
   const server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const link = new CountingLink(server.addr.port);
   const data = new Uint8Array(MIB / 4);
@@ -179,7 +179,7 @@ Deno.test("what waits for a peer that does not read is bounded", async () => {
     sent += 8 * data.length;
     return link.lost > 0;
   });
-  // The bound, and what the system keeps for a connection.
+  // The limit plus the kernel's socket buffers.
   assertLess(sent, 32 * MIB);
   assertLess(Deno.memoryUsage().rss - before, 128 * MIB);
   link.close();

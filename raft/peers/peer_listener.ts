@@ -1,7 +1,6 @@
-// Where the other members, and operators, reach this one: one port for connections between members
-// and for plain HTTP requests (spec/raft.md §7). Rules: nobody gets past `refuse`; with
-// certificates, nobody without one gets that far; a connection that sends nonsense, or proves
-// nothing in time, is closed, and only that one.
+// One port for both peer connections and operators' HTTP requests (spec/raft.md §7). Every request
+// must pass `refuse`, and with TLS the client needs a certificate first. A connection that sends
+// malformed data or does not authenticate in time is closed without affecting others.
 
 import http from "node:http";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -19,23 +18,23 @@ import type { PeerTls } from "./peer_link.ts";
 import { decodeRequest, encodeAnswer, jsonAnswer } from "./requests.ts";
 import type { PeerAnswer, PeerHandler } from "./requests.ts";
 
-/** Below this path a route's name stands. */
+/** Path prefix of all routes. */
 const ROOT = "/internal/raft/";
-/** A member proves every second that it is there; one that was silent for so long is gone. */
+/** Idle timeout of a peer connection; a live peer sends a probe every second. */
 const IDLE_MS = 10_000;
-/** From connecting to the first request that is let in, whatever is sent meanwhile. */
+/** Time allowed from connecting to the first authenticated request, regardless of traffic. */
 const PROOF_MS = 10_000;
 /** A longer body closes its connection: TLS sockets have no backpressure to stop a sender. */
 const MAX_BODY_BYTES = MAX_FRAME_BYTES + 4 * 1024 * 1024;
 
-/** What a listener is made of. */
+/** Options for `PeerListener`. */
 export interface PeerListenerOptions {
   readonly identity: PeerIdentity;
   readonly tls: PeerTls | null;
   readonly handler: PeerHandler;
-  /** Told of everyone who was turned away. */
+  /** Called for every rejected request or connection. */
   readonly refused: (reason: AccessReason) => void;
-  /** How long a connection has to prove who it is; default 10 s. */
+  /** Time allowed for a connection to authenticate; default 10 s. */
   readonly proofMs?: number;
 }
 
@@ -44,7 +43,7 @@ export class PeerListener {
   readonly #options: PeerListenerOptions;
   readonly #server: http.Server;
   readonly #sockets = new Set<Socket>();
-  /** What ends each connection that has proved nothing yet, by `endsOf`. */
+  /** Timers that close connections which have not authenticated yet, keyed by `endsOf`. */
   readonly #deadlines = new Map<string, ReturnType<typeof setTimeout>>();
 
   private constructor(options: PeerListenerOptions) {
@@ -75,7 +74,7 @@ export class PeerListener {
   ): Promise<PeerListener> {
     const listener = new PeerListener(options);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // Stays: later errors, of a process without free descriptors for one, must not end it.
+    // Never removed: a later error, such as descriptor exhaustion, must not crash the process.
     listener.#server.on("error", reject);
     listener.#server.listen(port, hostname, resolve);
     await promise;
@@ -88,7 +87,7 @@ export class PeerListener {
     return typeof address === "object" && address !== null ? address.port : 0;
   }
 
-  /** Whoever connects from now on is shown `tls`; its authority is asked for as well. */
+  /** Uses the certificate and CA in `tls` for new connections. */
   renewCertificates(tls: PeerTls): void {
     if (this.#server instanceof https.Server) this.#server.setSecureContext({ ...tls });
   }
@@ -124,7 +123,7 @@ export class PeerListener {
       await this.#ask(request);
     response.writeHead(answer.status, { "content-type": "application/json" });
     response.end(answer.body);
-    // What nobody read of this request would be in the way of the next one.
+    // Drain the unread body, or it would block the next request on this connection.
     request.resume();
   }
 
@@ -135,7 +134,7 @@ export class PeerListener {
     let bytes = 0;
     for await (const piece of request as AsyncIterable<Uint8Array>) {
       bytes += piece.length;
-      // The rest is read and forgotten: who still sends does not hear the answer.
+      // Read and discard the excess: a client that is still sending would miss the response.
       if (bytes <= MAX_FRAME_BYTES) pieces.push(piece);
     }
     if (bytes > MAX_FRAME_BYTES) return jsonAnswer(413, { error: "payload_too_large" });
@@ -143,7 +142,7 @@ export class PeerListener {
     return await this.#answer(path.slice(ROOT.length), body, 0);
   }
 
-  /** A handler that fails costs its asker the answer, and nobody anything else. */
+  /** Calls the handler; a failure becomes a 500 response for this request only. */
   async #answer(route: string, body: Uint8Array, from: MemberId): Promise<PeerAnswer> {
     try {
       return await this.#options.handler.request(route, body, from);
@@ -162,11 +161,11 @@ export class PeerListener {
     return jsonAnswer(refusal.status, { error: refusal.reason });
   }
 
-  /** A member wants a connection of its own; `head` is what it sent on it already. */
+  /** Handles a peer's upgrade request; `head` is the data that it has already sent. */
   #accept({ headers }: IncomingMessage, socket: Socket, head: Uint8Array): void {
     const end = () => socket.destroy();
     socket.on("error", end);
-    // A half that is open would stay so for ever.
+    // A half-open connection would otherwise never close.
     socket.on("end", end);
     socket.setTimeout(IDLE_MS, end);
     const refusal = this.#reject(socket, headers, true);
@@ -185,7 +184,7 @@ export class PeerListener {
       try {
         for (const frame of frames.push(piece)) this.#take(frame, from, socket, writer);
       } catch {
-        // Nonsense, or a handler that failed at it: the end of this connection, not of the process.
+        // Malformed data or a handler error closes this connection, not the process.
         end();
       }
     };
@@ -197,13 +196,13 @@ export class PeerListener {
     const { handler, identity } = this.#options;
     if (kind === FrameKind.message) {
       const message = decodeMessage(payload);
-      // Whoever says that it is somebody else is not listened to.
+      // Drop messages whose sender or recipient does not match the connection's.
       if (message.from === from && message.to === identity.memberId) handler.message(message);
       return;
     }
     const { id, route, body } = decodeRequest(payload);
     this.#answer(route, body, from).then((answer) => {
-      // Answers that nobody reads are not collected.
+      // Disconnect a peer that does not read its responses, instead of buffering them.
       if (socket.writableLength > MAX_FRAME_BYTES) socket.destroy();
       if (socket.destroyed) return;
       encodeAnswer(writer, id, answer);
@@ -212,7 +211,7 @@ export class PeerListener {
   }
 }
 
-/** Names a connection: under TLS a request comes on another socket than was accepted. */
+/** Identifies a connection by address: under TLS, requests arrive on a different socket object. */
 function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${remoteAddress} ${remotePort}`;
 }

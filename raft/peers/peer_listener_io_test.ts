@@ -1,5 +1,5 @@
-// What a listener does with those who are not as they should be: each is refused or closed, with a
-// status, and everyone else goes on; plain HTTP reaches the same routes.
+// A listener rejects or disconnects misbehaving clients, with a status, without affecting others.
+// Plain HTTP reaches the same routes.
 
 import { assertEquals, assertGreater, assertLess, assertMatch } from "@std/assert";
 import { poll, within } from "../../tests/support/poll.ts";
@@ -24,7 +24,7 @@ const REFUSALS: readonly [string, Record<string, string>, number][] = [
   ["genesis", { "x-felix-raft-genesis": "cd" }, 403],
 ];
 
-/** A test that leaves no timer, socket or promise behind, with a member that listens. */
+/** Defines a test with a listening member; it must leak no timer, socket or promise. */
 function test(name: string, run: (hearer: Hearer, listener: PeerListener) => Promise<void>): void {
   const fn = async () => {
     const hearer = new Hearer();
@@ -38,7 +38,7 @@ function test(name: string, run: (hearer: Hearer, listener: PeerListener) => Pro
   Deno.test({ name, fn });
 }
 
-/** Connects and writes `text`, or that member 1 wants a connection; and what is `behind` it. */
+/** Connects and writes `text` (by default member 1's upgrade request), followed by `behind`. */
 async function connect(
   port: number,
   text?: string,
@@ -56,7 +56,7 @@ async function connect(
   return connection;
 }
 
-/** What comes until the other side ends the connection. */
+/** Reads until the other side closes the connection. */
 async function readAll(connection: Deno.TcpConn): Promise<string> {
   let text = "";
   const piece = new Uint8Array(4096);
@@ -75,7 +75,7 @@ async function readAll(connection: Deno.TcpConn): Promise<string> {
 }
 
 test(
-  "who is refused gets the status, is counted, and loses what it sends",
+  "a rejected peer gets a status, is counted, and its data is dropped",
   async (hearer, { port }) => {
     for (const [reason, headers, status] of REFUSALS) {
       assertMatch(
@@ -91,7 +91,7 @@ test(
   },
 );
 
-test("a sender that says that it is somebody else is not listened to", async (hearer, { port }) => {
+test("a message with a forged sender is dropped", async (hearer, { port }) => {
   const link = new CountingLink(port);
   link.send([messageOf(1, 3), { ...messageOf(2), to: 3 }, messageOf(3)]);
   await poll(() => hearer.messages.length > 0);
@@ -99,11 +99,11 @@ test("a sender that says that it is somebody else is not listened to", async (he
   link.close();
 });
 
-test("a connection that sends nonsense is closed, and others go on", async (_hearer, { port }) => {
+test("malformed data closes only the connection that sent it", async (_hearer, { port }) => {
   const link = new CountingLink(port);
   await link.request("any", NOTHING, 30_000);
   assertMatch(await readAll(await connect(port, "nonsense\r\n\r\n")), /^(HTTP\/1.1 400 .*)?/);
-  // A frame that is too long, one of an unknown kind, a message and a question that are none.
+  // An oversized frame, an unknown kind, a malformed message and a malformed request.
   for (const hex of ["ffffffff00", "0000000109", "0000000100ff", "0000000101ff"]) {
     const connection = await connect(port);
     await connection.read(new Uint8Array(4096));
@@ -115,7 +115,7 @@ test("a connection that sends nonsense is closed, and others go on", async (_hea
   link.close();
 });
 
-test("a connection that its other half has ended is closed", async (_hearer, { port }) => {
+test("a half-closed connection is closed", async (_hearer, { port }) => {
   const connection = await connect(port);
   await connection.read(new Uint8Array(4096));
   await connection.closeWrite();
@@ -134,7 +134,7 @@ test("a listener closes with connections of every kind open", async (_hearer, { 
   setTimeout(() => open.forEach((connection) => connection.close()), 0);
 });
 
-test("a frame that came with the request for a connection is heard", async (hearer, { port }) => {
+test("a frame sent together with the upgrade request is delivered", async (hearer, { port }) => {
   const writer = new ByteWriter();
   writeFrame(writer, FrameKind.message, () => encodeMessage(writer, messageOf(1)));
   const connection = await connect(port, undefined, {}, writer.take());
@@ -142,7 +142,7 @@ test("a frame that came with the request for a connection is heard", async (hear
   connection.close();
 });
 
-test("answers that nobody reads are not collected", async (hearer, { port }) => {
+test("unread responses are not buffered without bound", async (hearer, { port }) => {
   const body = new Uint8Array(4 * 1024 * 1024);
   hearer.answer = () => Promise.resolve({ status: 200, body });
   const connection = await connect(port);
@@ -154,7 +154,7 @@ test("answers that nobody reads are not collected", async (hearer, { port }) => 
 });
 
 test(
-  "a handler that fails ends neither the process nor other questions",
+  "a handler error affects neither the process nor other requests",
   async (hearer, { port }) => {
     const link = new CountingLink(port);
     hearer.answer = (route, body) => {
@@ -179,7 +179,7 @@ test(
 );
 
 test(
-  "a body that nobody wants is not in the way of the next request",
+  "an unread body does not block the next request",
   async (_hearer, { port }) => {
     const body = new Uint8Array(1024 * 1024);
     const ask = (more: string) => `POST /else HTTP/1.1\r\nhost: a\r\n${more}\r\n\r\n`;
@@ -242,12 +242,12 @@ Deno.test({
     await readAll(await connect(port, "nonsense\r\n\r\n"));
     assertEquals(hearer.messages, []);
     await listener.close();
-    // Nor does a member speak to a listener with a certificate of somebody else.
+    // A member also refuses a listener whose certificate is from another CA.
     const impostor = await hearer.listen(0, { ...STRANGER_TLS, ca: MEMBER_TLS.ca });
     const member = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
     assertEquals(await within(member.request("any", NOTHING, 300_000), "an impostor"), null);
     member.close();
-    // With another certificate it is let in without a restart.
+    // After a certificate reload the listener is accepted without a restart.
     impostor.renewCertificates(MEMBER_TLS);
     const again = new CountingLink(`localhost:${impostor.port}`, {}, MEMBER_TLS);
     assertEquals((await again.request("any", NOTHING, 30_000))?.status, 200);

@@ -1,5 +1,5 @@
-// The links of a member to all others. Rule: a link is made when something is to be sent, and made
-// anew when the other member has moved.
+// A member's links to its peers. A link is created on first use and replaced when the peer's
+// address changes.
 
 import type { MemberId } from "../core/entry.ts";
 import type { Message } from "../core/messages.ts";
@@ -9,17 +9,17 @@ import { PeerLink } from "./peer_link.ts";
 import type { PeerTls } from "./peer_link.ts";
 import type { PeerAnswer } from "./requests.ts";
 
-/** What the links share. */
+/** Options shared by all links. */
 export interface PeersOptions {
   readonly identity: PeerIdentity;
   readonly tls: PeerTls | null;
-  /** `host:port` of a member; `null` when nobody knows. */
+  /** `host:port` of a member; `null` if unknown. */
   readonly addressOf: (id: MemberId) => string | null;
-  /** A message to `id` was not delivered. */
+  /** Called when a message to `id` was not delivered. */
   readonly lost: (id: MemberId) => void;
 }
 
-/** Ways to all other members. */
+/** Routes messages and requests to the peers' links. */
 export class Peers {
   readonly #options: PeersOptions;
   readonly #links = new Map<MemberId, { readonly address: string; readonly link: PeerLink }>();
@@ -29,13 +29,13 @@ export class Peers {
     this.#options = options;
   }
 
-  /** Sends each message to its receiver; those to the same one go together. */
+  /** Sends messages, batched by recipient. */
   send(messages: readonly Message[]): void {
     const byReceiver = Map.groupBy(messages, ({ to }) => to);
     for (const [to, some] of byReceiver) this.#linkTo(to)?.send(some);
   }
 
-  /** Asks a member; `null` when no answer came within `timeoutMs`. */
+  /** Sends a request; resolves to `null` if no response arrives within `timeoutMs`. */
   request(
     to: MemberId,
     route: string,

@@ -1,5 +1,5 @@
-// The links of one member: each message goes to its receiver, wherever that is now, and after the
-// end nothing goes anywhere.
+// A member's links: each message reaches its recipient's current address, and nothing is sent after
+// closing.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";

@@ -1,5 +1,5 @@
-// Requests between members, on a connection or over plain HTTP: a route with a body, and an answer
-// with an HTTP status and a body.
+// Requests to a member, over a peer connection or HTTP. A request has a route and a body; a
+// response has an HTTP status and a body.
 
 import type { MemberId } from "../core/entry.ts";
 import type { Message } from "../core/messages.ts";
@@ -7,22 +7,22 @@ import { ByteReader } from "./byte_reader.ts";
 import type { ByteWriter } from "./byte_writer.ts";
 import { FrameKind } from "./frames.ts";
 
-/** What a member is asked. */
+/** A request to a member. */
 export interface PeerRequest {
-  /** Of a question on a connection; the answer has the same. */
+  /** Correlates a request with its response on a connection. */
   readonly id: number;
   readonly route: string;
   readonly body: Uint8Array;
 }
 
-/** What it says. */
+/** A member's response. */
 export interface PeerAnswer {
-  /** As in HTTP: 200 when it did what was asked. */
+  /** An HTTP status; 200 on success. */
   readonly status: number;
   readonly body: Uint8Array;
 }
 
-/** What a member does with what others send. */
+/** Handles incoming messages and requests. */
 export interface PeerHandler {
   message(message: Message): void;
   /** `from` is 0 when an operator asks. */
@@ -66,12 +66,12 @@ export function decodeAnswer(payload: Uint8Array): PeerAnswer & { readonly id: n
   return { id: reader.u32(), status: reader.u16(), body: reader.raw(reader.left) };
 }
 
-/** Writes length and kind around what `write` writes. */
+/** Writes a frame whose payload is produced by `write`. */
 export function writeFrame(writer: ByteWriter, kind: FrameKind, write: () => void): void {
   const at = writer.length;
   writer.u32(0);
   writer.u8(kind);
   write();
-  // The kind belongs to the head and is not counted.
+  // The length excludes the 5-byte header, which includes the kind.
   writer.closeLength(at, 5);
 }

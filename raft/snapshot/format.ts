@@ -1,5 +1,5 @@
-// The snapshot file: magic "FXMS", version, a JSON header, the state, a checksum over all of it
-// (spec/raft.md §5.7). Rule: bytes that do not verify are refused before anything is made of them.
+// The snapshot file: magic "FXMS", version, a JSON header, the state, and a checksum over all of it
+// (spec/raft.md §5.7). The checksum is verified before anything is parsed.
 
 import { crc32 } from "@felix/storage";
 import { decodeConfiguration, encodeConfiguration } from "../core/configuration.ts";
@@ -64,7 +64,7 @@ function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && value as number >= 1;
 }
 
-/** The text of the header, once the rest is verified. */
+/** Verifies the magic, checksum and version, and returns the header text. */
 function headerOf(bytes: Uint8Array): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const end = bytes.length - CHECKSUM_BYTES;

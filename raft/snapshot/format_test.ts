@@ -1,5 +1,5 @@
-// The bytes of a snapshot file, and that nothing but such bytes is taken for one: a peer may send
-// anything, and it must not stop the member that gets it.
+// The snapshot file format, and rejection of all other input: a peer may send anything, and that
+// must not crash the receiver.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { crc32 } from "@felix/storage";
@@ -40,7 +40,7 @@ Deno.test("snapshot file, golden bytes", () => {
   assertEquals(snapshotBody(snapshot), ascii("state"));
 });
 
-Deno.test("snapshot file: any state comes back, in the middle of a buffer too", () => {
+Deno.test("snapshot file: round-trips, also at an offset in a buffer", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(9), (body, before) => {
     const { bytes } = encodeSnapshot(POSITION, CONFIGURATION, body);
     const buffer = new Uint8Array(before + bytes.length + 5).fill(0xFF);
@@ -63,7 +63,7 @@ Deno.test("snapshot file: every flipped bit and every truncation is refused", ()
   assertRefused(Uint8Array.of(...whole, 0), "a byte too many");
 });
 
-Deno.test("snapshot file: what is wrong in spite of its checksum is refused", () => {
+Deno.test("snapshot file: bad contents with a valid checksum are rejected", () => {
   const members = '{"voters":[],"learners":[]}';
   assert(decodeSnapshot(file(`{"index":1,"term":1,"config":${members}}`)).index === 1);
   const deep = "[".repeat(200_000) + "]".repeat(200_000);

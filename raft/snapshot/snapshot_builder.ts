@@ -1,32 +1,34 @@
-// When a snapshot is due, and how it is taken without holding up the group: piece by piece, while
-// consensus goes on and only applying waits (spec/raft.md §3.2, §5.7).
+// Snapshot policy and incremental snapshot creation. Consensus continues while a snapshot is built;
+// only applying pauses (spec/raft.md §3.2, §5.7).
 
 import type { Configuration } from "../core/configuration.ts";
 import type { Position } from "../core/entry.ts";
 import type { Snapshot } from "../core/journal_record.ts";
 import { encodeSnapshot } from "./format.ts";
 
-/** How much log a member keeps. */
+/** When to take snapshots and how much log to retain. */
 export interface SnapshotPolicy {
   /**
-   * Entries applied since the last snapshot that make another one due, once they take as many bytes
-   * as that one.
+   * Take a snapshot after this many applied entries, provided that they total at least the size of
+   * the last snapshot.
    */
   readonly everyEntries: number;
-  /** The same in bytes; also what is kept at most behind a snapshot. */
+  /**
+   * Take a snapshot after this many applied bytes. A larger log is compacted up to the snapshot.
+   */
   readonly everyBytes: number;
-  /** Entries kept behind a snapshot, for followers that are a little late. */
+  /** Entries retained before a snapshot's index, for slightly lagging followers. */
   readonly keptEntries: number;
 }
 
-/** What `FELIX_RAFT_*` default to. */
+/** Defaults of the `FELIX_RAFT_*` snapshot variables. */
 export const DEFAULT_SNAPSHOT_POLICY: SnapshotPolicy = {
   everyEntries: 500,
   everyBytes: 64 * 1024 * 1024,
   keptEntries: 1000,
 };
 
-/** Bytes of state that one turn writes. */
+/** Bytes of state serialized per turn. */
 const TURN_BYTES = 1024 * 1024;
 
 /** A snapshot that is being taken. */
@@ -43,7 +45,7 @@ export class SnapshotBuilder {
     this.#pieces = state[Symbol.iterator]();
   }
 
-  /** Goes on for one turn; the snapshot when it is complete, else `null`. */
+  /** Serializes one turn's worth; returns the snapshot once complete, else `null`. */
   proceed(): Snapshot | null {
     const until = this.#bytes + TURN_BYTES;
     while (this.#bytes < until) {

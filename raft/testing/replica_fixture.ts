@@ -1,5 +1,5 @@
-// A group of replicas in one test: messages arrive at once, writes are durable at once, and nothing
-// happens but what the test asks for. A member can stop and start again from what it wrote.
+// An in-memory group of replicas with instant delivery and instant durability, driven only by the
+// test. A member can stop and restart from its persisted records.
 
 import { encodeConfiguration } from "../core/configuration.ts";
 import { EntryKind } from "../core/entry.ts";
@@ -16,7 +16,7 @@ import type { Outcome } from "../replica.ts";
 import type { SnapshotPolicy } from "../snapshot/snapshot_builder.ts";
 import { Volume } from "../../tests/simulation/raft/volume.ts";
 
-/** A command in its envelope: the first one of client 1, unless `parts` say otherwise. */
+/** A command in its envelope: client 1's first, unless `parts` override that. */
 export function sealed(command: KeyValueCommand, parts: Partial<Envelope> = {}): Uint8Array {
   return sealEnvelope({
     kind: "command",
@@ -30,17 +30,17 @@ export function sealed(command: KeyValueCommand, parts: Partial<Envelope> = {}):
   });
 }
 
-/** The bytes that a state saves, in one piece. */
+/** The saved state as one byte array. */
 export function saved(state: Pick<StateMachine, "save">): Uint8Array {
   return Uint8Array.from([...state.save()].flatMap((piece) => [...piece]));
 }
 
 /** Members 1, 2, 3..., one for each machine. */
 export class ReplicaGroup {
-  /** Those that run. */
+  /** The running members. */
   readonly running = new Map<MemberId, Replica>();
   readonly #volumes = new Map<MemberId, Volume>();
-  /** By ticket; those of `propose` are 1, 2, 3... */
+  /** Outcomes by ticket; `propose` numbers its tickets from 1. */
   readonly outcomes = new Map<number, Outcome>();
   #nowMs = 0;
   #ticket = 0;
@@ -59,7 +59,7 @@ export class ReplicaGroup {
     }
   }
 
-  /** Starts a member from what it wrote; `machine` is empty. */
+  /** Starts a member from its persisted records; `machine` must be empty. */
   start(id: MemberId, machine: KeyValueMachine): Replica {
     const replica = new Replica({
       id,
@@ -74,12 +74,12 @@ export class ReplicaGroup {
     return replica;
   }
 
-  /** The member stops; what is sent to it is lost. */
+  /** Stops a member; messages to it are lost. */
   stop(id: MemberId): void {
     this.running.delete(id);
   }
 
-  /** The member stands for election, which it wins if it can, and sends its first heartbeat. */
+  /** Makes a member campaign and, if it wins, send its first heartbeat. */
   elect(id: MemberId): Replica {
     const replica = this.running.get(id)!;
     this.#nowMs += 2 * DEFAULT_TIMING.electionMaxMs;
@@ -89,14 +89,14 @@ export class ReplicaGroup {
     return replica;
   }
 
-  /** Time for heartbeats. */
+  /** Advances time so that heartbeats are sent. */
   wait(): void {
     this.#nowMs += DEFAULT_TIMING.heartbeatMs;
     for (const replica of this.running.values()) replica.tick(this.#nowMs);
     this.settle();
   }
 
-  /** Proposes on a member and lets the group work; what came of it, if anything did. */
+  /** Proposes on a member, runs the group until idle, and returns the outcome, if any. */
   propose(id: MemberId, command: Uint8Array, wallMs = 0): Outcome | string | undefined {
     const ticket = ++this.#ticket;
     const refusal = this.running.get(id)!.propose(ticket, command, wallMs);
@@ -104,12 +104,12 @@ export class ReplicaGroup {
     return refusal ?? this.outcomes.get(ticket);
   }
 
-  /** Lets everyone work until nothing is left to do. */
+  /** Runs all members until they are idle. */
   settle(): void {
     while (this.step());
   }
 
-  /** One turn of everyone; `false` when nothing was left to do. */
+  /** Runs one turn on every member; `false` if all were idle. */
   step(): boolean {
     let busy = false;
     for (const [id, replica] of this.running) {

@@ -1,5 +1,5 @@
-// Plays a scenario: a few members, driven by hand, one command a time; answers what happened, line
-// by line. Messages wait until they are delivered, dropped or kept; nothing happens by itself.
+// Runs a scenario on a few members, one command at a time, and reports the effects line by line.
+// Messages stay in flight until a command delivers or drops them; nothing happens on its own.
 
 import { RaftCore } from "../core/raft_core.ts";
 import { encodeConfiguration } from "../core/configuration.ts";
@@ -20,22 +20,22 @@ interface Player {
   nowMs: number;
   volume: Volume;
   core: RaftCore | null;
-  /** Is not on the device yet. */
+  /** The write in flight, not yet durable. */
   writing: Write | null;
-  /** Writes take until `write` is said. */
+  /** Writes complete only on the `write` command. */
   slow: boolean;
-  /** As it was told last. */
+  /** The last summary printed for this member. */
   seen: string;
 }
 
-/** A group that does what it is told. */
+/** A group driven by scenario commands. */
 export class Scenario {
   readonly #players = new Map<MemberId, Player>();
   #flight: Message[] = [];
   #cut = new Set<string>();
   #lines: string[] = [];
 
-  /** Carries out one command; the lines that say what came of it. */
+  /** Runs one command and returns its output lines. */
   play(line: string): string[] {
     const [command = "", ...words] = line.split(" ");
     const run = COMMANDS[command];
@@ -60,13 +60,13 @@ export class Scenario {
     }
   }
 
-  /** A member with an empty volume. */
+  /** Adds a member with an empty volume. */
   join(id: MemberId): void {
     const journal = (this.#players.get(id)?.volume.journalId ?? `${id}`) + "+";
     this.#add(id, [{ kind: "vote_withheld", withheld: true }], journal);
   }
 
-  /** The member's log holds entries of these terms after the first one. */
+  /** Gives the member's log entries of these terms after the first entry. */
   setLog(id: MemberId, terms: readonly number[]): void {
     const { volume } = this.#players.get(id)!;
     for (const term of terms) {
@@ -94,14 +94,14 @@ export class Scenario {
     player.seen = summary(player.core);
   }
 
-  /** The member's volume becomes an older copy of itself that ends with `last`. */
+  /** Rolls the member's volume back so that its log ends at `last`. */
   restore(id: MemberId, last: number): void {
     const { volume } = this.#players.get(id)!;
     volume.add({ kind: "truncate", from: last + 1, term: volume.term });
     this.start(id);
   }
 
-  /** The power goes; a write that is under way is lost. */
+  /** Simulates a power loss; a write in flight is lost. */
   crash(id: MemberId): void {
     const player = this.#players.get(id)!;
     player.core = null;
@@ -109,7 +109,7 @@ export class Scenario {
     this.say(`${id} is down`);
   }
 
-  /** Lets the member do something. */
+  /** Runs `action` on a member's core. */
   act(id: MemberId, action: (core: RaftCore, nowMs: number) => unknown): void {
     const { core, nowMs } = this.#players.get(id)!;
     if (core === null) return this.say(`${id} is down`);
@@ -118,19 +118,19 @@ export class Scenario {
     this.#look(id);
   }
 
-  /** Time passes for these members, or for everyone; then they look at the clock. */
+  /** Advances the clocks of these members, or of all, and ticks them. */
   wait(ms: number, ids: readonly MemberId[]): void {
     const waiting = ids.length > 0 ? ids : [...this.#players.keys()];
     for (const id of waiting) this.#players.get(id)!.nowMs += ms;
     for (const id of waiting) this.act(id, (core, nowMs) => core.tick(nowMs));
   }
 
-  /** Time passes, and the member has not looked at the clock yet. */
+  /** Advances a member's clock without a tick. */
   pass(ms: number, id: MemberId): void {
     this.#players.get(id)!.nowMs += ms;
   }
 
-  /** The member stands until it leads; only the outcome is told. */
+  /** Makes a member campaign until it leads, printing only the outcome. */
   elect(id: MemberId): void {
     for (let attempts = 0; this.#players.get(id)!.core?.role !== "leader"; attempts++) {
       if (attempts > 5) return this.say(`${id} cannot win`);
@@ -140,18 +140,18 @@ export class Scenario {
     this.#lines = [summary(this.#players.get(id)!.core!)];
   }
 
-  /** The member has heard of a newer term. */
+  /** Moves a member to a newer term. */
   setTerm(id: MemberId, term: number): void {
     this.#players.get(id)!.volume.add({ kind: "hard_state", term, vote: 0 });
     this.start(id);
   }
 
-  /** From now on writes of this member take until `write` is said, or no time at all. */
+  /** Sets whether a member's writes wait for the `write` command or complete instantly. */
   slowDown(id: MemberId, slow: boolean): void {
     this.#players.get(id)!.slow = slow;
   }
 
-  /** The write that is under way is on the device. */
+  /** Completes the write in flight. */
   write(id: MemberId): void {
     const player = this.#players.get(id)!;
     const { writing, core } = player;
@@ -162,7 +162,7 @@ export class Scenario {
     this.#look(id);
   }
 
-  /** Links that carry nothing, in one direction; none for all links whole. */
+  /** Cuts the given one-way links; an empty list heals all links. */
   cut(links: readonly string[]): void {
     this.#cut = new Set(links);
   }
@@ -179,7 +179,7 @@ export class Scenario {
     this.#flight.unshift(...messages);
   }
 
-  /** Hands over messages. */
+  /** Delivers messages to their recipients. */
   deliver(messages: readonly Message[]): void {
     for (const message of messages) {
       if (this.#players.get(message.to)?.core === null) continue;
@@ -187,7 +187,7 @@ export class Scenario {
     }
   }
 
-  /** Delivers until nobody has anything to say. */
+  /** Delivers messages until none is in flight. */
   settle(): void {
     for (let rounds = 0; this.#flight.length > 0; rounds++) {
       if (rounds > 200) return this.say("it does not settle");
@@ -195,7 +195,7 @@ export class Scenario {
     }
   }
 
-  /** A snapshot of everything committed; entries up to `purge` go. */
+  /** Snapshots all committed entries and compacts the log up to `purge`. */
   snapshot(id: MemberId, purge: number): void {
     this.act(id, (core) => {
       const { log, commit } = core.state;
@@ -205,7 +205,7 @@ export class Scenario {
     });
   }
 
-  /** Everyone's log and what they know. */
+  /** Prints every member's log and state. */
   describe(): void {
     for (const [id, { core }] of this.#players) {
       if (core === null) this.say(`${id} is down`);
@@ -222,7 +222,7 @@ export class Scenario {
     }
   }
 
-  /** Adds a line to the answer. */
+  /** Adds a line to the output. */
   say(line: string): void {
     this.#lines.push(line);
   }
@@ -233,7 +233,7 @@ export class Scenario {
     this.start(id);
   }
 
-  /** Tells what has changed on a member, and what it sends. */
+  /** Prints a member's state changes and outgoing messages. */
   #look(id: MemberId): void {
     const player = this.#players.get(id)!;
     const { core } = player;
@@ -255,7 +255,7 @@ export class Scenario {
   }
 }
 
-/** A member in one line. */
+/** A one-line summary of a member. */
 function summary(core: RaftCore): string {
   const { id, role, term, commit, log: { configuration } } = core.state;
   const ids = (members: readonly { id: MemberId }[]) =>
@@ -265,7 +265,7 @@ function summary(core: RaftCore): string {
   return `${id} is ${role} in term ${term}, committed ${commit}, ${members}`;
 }
 
-/** `1>2`, `append_request`, or both; everything when empty. */
+/** Matches a message against `1>2`, `append_request` or both; an empty pattern matches all. */
 function fits({ from, to, kind }: Message, pattern: string): boolean {
   return pattern.split(" ").every((word) =>
     word === "" || word === kind || word === `${from}>${to}` || word === `>${to}` ||
@@ -311,7 +311,7 @@ type Command = (scenario: Scenario, words: readonly string[]) => void;
 
 const text = (words: readonly string[]) => words.join(" ");
 
-/** What can be said in a scenario. */
+/** The scenario commands. */
 const COMMANDS: Readonly<Record<string, Command>> = {
   members: (scenario, ids) => scenario.found(ids.map(Number)),
   join: (scenario, [id]) => scenario.join(Number(id)),
@@ -321,7 +321,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   elect: (scenario, [id]) => scenario.elect(Number(id)),
   wait: (scenario, [ms, ...ids]) => scenario.wait(Number(ms), ids.map(Number)),
   pass: (scenario, [ms, id]) => scenario.pass(Number(ms), Number(id)),
-  /** Nobody was heard of for so long that this member stands. */
+  /** Triggers this member's election timeout. */
   timeout: (scenario, [id]) => scenario.wait(2000, [Number(id)]),
   deliver: (scenario, pattern) => scenario.deliver(scenario.pick(text(pattern))),
   /** Delivers only the oldest one. */

@@ -7,13 +7,13 @@ import { freePorts } from "../../../tests/support/free_ports.ts";
 import { RaftMember } from "../raft_member.ts";
 import type { MemberSettings } from "../settings.ts";
 
-/** A member with what a test needs to get at. */
+/** A member and the internals that tests inspect. */
 export interface TestMember {
   readonly id: number;
   disk: SimulatedDisk;
   machine: KeyValueMachine;
   running: RaftMember | null;
-  /** Why it ended, if it did by itself. */
+  /** The fatal error that stopped it, if any. */
   failure: unknown;
 }
 
@@ -33,14 +33,14 @@ export class TestGroup implements AsyncDisposable {
     }));
   }
 
-  /** `size` members that do not run yet. */
+  /** Creates a group of `size` members without starting them. */
   static async of(size: number, settings: Partial<MemberSettings> = {}): Promise<TestGroup> {
     const ports = await freePorts(size);
     const members = ports.map((port, at) => ({ id: at + 1, address: `127.0.0.1:${port}` }));
     return new TestGroup(members, settings);
   }
 
-  /** Starts a member; `settings` hold for it alone. */
+  /** Starts a member; `settings` apply to it only. */
   async start(id: number, settings: Partial<MemberSettings> = {}): Promise<RaftMember> {
     const member = this.all[id - 1]!;
     const port = Number(this.#members[id - 1]!.address.split(":")[1]);
@@ -72,12 +72,12 @@ export class TestGroup implements AsyncDisposable {
     return member.running;
   }
 
-  /** Starts everyone. */
+  /** Starts all members. */
   async startAll(): Promise<RaftMember[]> {
     return await Promise.all(this.all.map(({ id }) => this.start(id)));
   }
 
-  /** Ends a member in good order. */
+  /** Shuts a member down gracefully. */
   async stop(id: number): Promise<void> {
     const member = this.all[id - 1]!;
     await member.running?.close();

@@ -1,4 +1,4 @@
-// Members on loopback that only speak: a listener that notes what it hears, and links to it.
+// Transport-only members on loopback: a listener that records what it receives, and links to it.
 
 import type { Message } from "../../core/messages.ts";
 import { peerHeaders } from "../access.ts";
@@ -9,16 +9,16 @@ import { PeerListener } from "../peer_listener.ts";
 import type { PeerListenerOptions } from "../peer_listener.ts";
 import type { PeerAnswer } from "../requests.ts";
 
-/** Who member `memberId` of the test's group is. */
+/** The identity of member `memberId` in the test group. */
 export function identityOf(memberId: number): PeerIdentity {
   return { clusterId: "blue", memberId, token: "t".repeat(32), genesis: "ab" };
 }
 
-/** Member 2: what it heard, whom it refused, and how it answers. */
+/** A fake member 2 that records received messages and rejections. */
 export class Hearer {
   readonly messages: Message[] = [];
   readonly refusals: string[] = [];
-  /** May be replaced; echoes the body. */
+  /** The request handler; echoes the body unless replaced. */
   answer: (route: string, body: Uint8Array, from: number) => Promise<PeerAnswer> = (_route, body) =>
     Promise.resolve({ status: 200, body });
   /** Called with every message; may throw. */
@@ -43,11 +43,11 @@ export class Hearer {
   }
 }
 
-/** A link of member 1 to member 2, by its port or address, that counts what it lost. */
+/** A link from member 1 to member 2, by port or address, that counts delivery failures. */
 export class CountingLink extends PeerLink {
-  /** How often it said that something was lost. */
+  /** Number of reported delivery failures. */
   lost = 0;
-  /** Called each time. */
+  /** Called on each delivery failure. */
   whenLost: () => void = () => {};
 
   constructor(to: number | string, headers: Record<string, string> = {}, tls?: PeerTls) {
@@ -63,7 +63,7 @@ export class CountingLink extends PeerLink {
   }
 }
 
-/** A message from member 1 to 2 that is told apart by its term. */
+/** A message from member 1 to 2, identified by its term. */
 export function messageOf(term: number, from = 1): Message {
   return { kind: "timeout_now", from, to: 2, term };
 }

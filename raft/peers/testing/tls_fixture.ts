@@ -1,6 +1,5 @@
-// Certificates for tests of connections between members, valid for a hundred years: that of the
-// member is signed by the group's authority, that of the stranger by another one. Rule: nothing but
-// tests uses them.
+// Test-only peer certificates, valid for a hundred years. The member's is signed by the group's CA,
+// the stranger's by another CA.
 
 import type { PeerTls } from "../peer_link.ts";
 
@@ -37,7 +36,7 @@ MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgyFW89JOne0ZqU28x
 `,
 };
 
-/** Trusts the group, but has its certificate from somebody else. */
+/** Trusts the group's CA, but its own certificate is from another CA. */
 export const STRANGER_TLS: PeerTls = {
   ca: GROUP_CA,
   cert: `-----BEGIN CERTIFICATE-----
