@@ -1,4 +1,4 @@
-// What every server process of Felix needs, whatever it serves. This room's only door.
+// Entry point of the service package: infrastructure shared by all Felix server processes.
 
 export * from "./certificates/certificate_watch.ts";
 export * from "./certificates/key_pair.ts";

@@ -1,6 +1,6 @@
-// Reads what a server of keys answers. Rule: reading ends at the bound, whatever length was said.
+// Reads a key server's response up to a size limit, regardless of the declared length.
 
-/** The body as text; `null`: it has more than `maxBytes`. */
+/** The body as text; `null` if it exceeds `maxBytes`. */
 export async function boundedText(response: Response, maxBytes: number): Promise<string | null> {
   const decoder = new TextDecoder();
   let text = "";

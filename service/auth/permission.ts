@@ -1,5 +1,5 @@
-// The words of the rights that a token carries from the control plane to brokers: `action:object`
-// (spec/auth.md §8.2). Rule: the spellings are frozen. What an object contains, each side decides.
+// The `action:object` permission strings that tokens carry from the control plane to brokers
+// (spec/auth.md §8.2). The spellings are frozen; each side implements its own object matching.
 
 /** Actions that a broker knows. */
 export const BROKER_ACTIONS = [
@@ -19,7 +19,7 @@ export const BROKER_ACTIONS = [
   "group.manage",
 ] as const;
 
-/** `BROKER_ACTIONS`, whose type is public, and those that only read or only append. */
+/** `BROKER_ACTIONS`, whose type is public, plus the read-only and append-only actions. */
 export const ALL_BROKER_ACTIONS = [
   ...BROKER_ACTIONS,
   "stream.read",
@@ -27,7 +27,7 @@ export const ALL_BROKER_ACTIONS = [
   "group.read",
 ] as const;
 
-/** For an action that another one includes, that one. */
+/** Maps an action to the broader action that implies it. */
 export const IMPLIED_ACTIONS = {
   "group.consume": "stream.subscribe",
   "group.manage": "stream.manage",
@@ -36,21 +36,21 @@ export const IMPLIED_ACTIONS = {
   "stream.append": "stream.publish",
 } as const;
 
-/** Lets its bearer inspect every tenant's shards. Brokers know it in this spelling only. */
+/** Lets its bearer inspect every tenant's shards. Brokers match this exact string. */
 export const VIEW_CLUSTER = "node.view:cluster:*";
 
-/** Lets its bearer grant any permission, and so back up and restore. In this spelling only. */
+/** Lets its bearer grant any permission, and so back up and restore. Matched exactly. */
 export const MANAGE_CLUSTER = "rbac.policy.manage:cluster:*";
 
-/** Action and object of a right as text; the action is empty where there is none. */
+/** Splits a permission into action and object; the action is empty if there is no colon. */
 export function splitPermission(text: string): readonly [action: string, object: string] {
   const colon = text.indexOf(":");
   return [text.slice(0, Math.max(0, colon)), text.slice(colon + 1)];
 }
 
 /**
- * An object that names a key of one cache, or a prefix with `*` behind it, as the cache's object
- * and the rest. Any other object stays whole, and has `null` for keys.
+ * Splits a key-scoped cache object into the cache's object and the key or `prefix*`. Any other
+ * object is returned whole, with `keys` set to `null`.
  */
 export function splitKeys(object: string): readonly [object: string, keys: string | null] {
   const found = /^(cache:[^/*]+\/[^/*]+\/[^/*]+)\/([^*]+|[^*]*\*)$/.exec(object);

@@ -1,20 +1,20 @@
-// Reading a signed token before anything is known about it: its three parts, its header (RFC 7515
-// §7.1). Rules: a token has one spelling, and no message holds a part of it.
+// Parses an unverified JWT into header, payload and signature (RFC 7515 §7.1). Only the canonical
+// encoding is accepted, and error messages never include token contents.
 
-/** Largest token in characters. */
+/** Maximum token length, in characters. */
 export const MAX_TOKEN_LENGTH = 65_536;
 
 /** Makes the error for a token that cannot be read. */
 export type RefuseToken = (what: string) => Error;
 
-/** What a token consists of, unverified. */
+/** The parts of a token, not yet verified. */
 export interface TokenParts {
   readonly header: Readonly<Record<string, unknown>>;
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** Takes a token apart; throws what `refuse` makes. */
+/** Splits a token; throws the error from `refuse` if it is malformed. */
 export function splitToken(token: string, refuse: RefuseToken): TokenParts {
   const [header = "", payload = "", signature = "", ...more] = token.split(".", 4);
   if (payload === "" || more.length > 0) throw refuse("it does not have three parts");
@@ -25,7 +25,7 @@ export function splitToken(token: string, refuse: RefuseToken): TokenParts {
   };
 }
 
-/** The JSON object in a part; throws what `refuse` makes. */
+/** Parses a token part as a JSON object; throws the error from `refuse` otherwise. */
 export function readTokenPart(bytes: Uint8Array, refuse: RefuseToken): Record<string, unknown> {
   let value: unknown;
   try {

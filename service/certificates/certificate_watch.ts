@@ -1,6 +1,5 @@
-// The certificates that a process shows, over its whole life: files are looked at again every 30
-// seconds, and what they hold is shown without a restart. Rule: what cannot be used changes
-// nothing.
+// Reloads a process's certificates without a restart, checking their files every 30 seconds.
+// Invalid files leave the current certificate in use.
 
 import type { Logger } from "../log/logger.ts";
 import { labelled } from "../metrics/family.ts";
@@ -11,18 +10,18 @@ import type { KeyPair } from "./key_pair.ts";
 
 const DAY_MS = 86_400_000;
 const EVERY_MS = 30_000;
-/** From then on somebody should know. */
+/** Warn when a certificate expires within this time. */
 const SOON_MS = 14 * DAY_MS;
 
-/** A listener that shows a certificate. */
+/** A listener that presents a certificate. */
 export interface CertifiedListener<Shown extends KeyPair = KeyPair> {
-  /** What the log and the metrics call it. */
+  /** The listener's name in logs and metrics. */
   readonly name: string;
-  /** What it shows so far. */
+  /** The certificate currently in use. */
   readonly shown: Shown;
-  /** What it should show now. Throws when that cannot be used. */
+  /** Loads the current certificate files; throws if they are invalid. */
   read(): Shown | Promise<Shown>;
-  /** Has whoever connects from now on see `next`. */
+  /** Presents `next` to new connections. */
   show(next: Shown): void;
 }
 
@@ -30,17 +29,17 @@ interface Entry extends CertifiedListener {
   shown: KeyPair;
   endMs: number;
   warnedMs: number;
-  /** Why the last look failed: it is said once. */
+  /** The last reload error, so that it is logged only once. */
   fault: string | null;
 }
 
-/** Keeps the certificates of one process. */
+/** Reloads the certificates of one process and warns before they expire. */
 export class CertificateWatch {
   readonly #log: Logger;
   readonly #wallMs: () => number;
   readonly #entries: Entry[] = [];
   readonly #timer: ReturnType<typeof setInterval>;
-  /** How long each of them holds; below 0: it has ended. */
+  /** Seconds until each certificate expires; negative once it has. */
   readonly family: Family = labelled(
     "felix_certificate_expires_in_seconds",
     "Seconds until a listener's certificate expires",
@@ -62,7 +61,7 @@ export class CertificateWatch {
     return first && { listener: first.name, endMs: first.endMs };
   }
 
-  /** When the first CA expires that issued a certificate in use; `Infinity` if none is known. */
+  /** Earliest expiry of a CA that issued a certificate in use; `Infinity` if none is known. */
   get caEndMs(): number {
     return Math.min(
       ...this.#entries.map(({ shown }) =>
@@ -71,7 +70,7 @@ export class CertificateWatch {
     );
   }
 
-  /** Looks after one more listener. */
+  /** Starts watching a listener's certificate. */
   add<Shown extends KeyPair>(listener: CertifiedListener<Shown>): void {
     const { name, shown } = listener;
     const entry: Entry = {
@@ -87,7 +86,7 @@ export class CertificateWatch {
     this.#warn(entry);
   }
 
-  /** Looks now. */
+  /** Checks all certificate files now. */
   async look(): Promise<void> {
     for (const entry of this.#entries) {
       await this.#renew(entry);
@@ -95,7 +94,7 @@ export class CertificateWatch {
     }
   }
 
-  /** Looks no more. */
+  /** Stops the periodic checks. */
   close(): void {
     clearInterval(this.#timer);
   }

@@ -1,4 +1,4 @@
-// Certificate files as they come from authorities and editors, and what is made of them over time.
+// Loading certificate files as CAs and editors produce them, reloading, and expiry warnings.
 
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { createPrivateKey } from "node:crypto";
@@ -23,7 +23,7 @@ function write({ cert, key }: KeyPair): void {
   Deno.writeTextFileSync(PATHS.key, key);
 }
 
-Deno.test("a pair is read however its files were left", () => {
+Deno.test("a key pair loads despite formatting differences in its files", () => {
   const chain = first.cert + ca;
   const dos = (text: string) => `\ufeff${text.replaceAll("\n", "\r\n")}`;
   const written: [KeyPair, string][] = [
@@ -39,7 +39,7 @@ Deno.test("a pair is read however its files were left", () => {
   }
 });
 
-Deno.test("files that cannot be served are refused by name", () => {
+Deno.test("unusable certificate files are rejected with their name", () => {
   const block = (label: string) => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`;
   const encrypted = createPrivateKey(first.key).export({
     type: "pkcs8",
@@ -64,7 +64,7 @@ Deno.test("files that cannot be served are refused by name", () => {
   assertThrows(() => readKeyPair("X", gone), ConfigError, "X_KEY: there is no file");
 });
 
-Deno.test("whole new files are shown, and an end is announced once a day", async () => {
+Deno.test("valid new files are reloaded, and expiry is warned about daily", async () => {
   const lines: string[] = [];
   const note = (msg: string): void => void lines.push(msg);
   const log: Logger = { ...silentLog, info: note, warn: note, error: note };

@@ -1,14 +1,14 @@
-// A certificate and its key from two PEM files. Rule: what is answered can be served as it is,
-// however an editor or an authority's download left the files; what cannot is refused by name.
+// Loads a certificate and key from PEM files, tolerating editor and download artifacts. The result
+// is ready to serve; an unusable file is rejected with its name.
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { ConfigError } from "../settings/config_error.ts";
 import { readFileOrNull } from "../settings/text_file.ts";
 
-/** What a listener shows, as PEM, or the paths of the two files. */
+/** A certificate chain and private key, as PEM or as file paths. */
 export interface KeyPair {
-  /** The certificate for this server, then those of whoever signed it. */
+  /** The server's certificate, followed by its issuers. */
   readonly cert: string;
   readonly key: string;
 }
@@ -34,12 +34,12 @@ export function readKeyPair(prefix: string, paths: KeyPair): KeyPair {
     throw refused(`${prefix}_KEY: the key in ${paths.key} does not belong to ${paths.cert}`);
   }
   const pair = { cert: ordered.map((one) => certs[chain.indexOf(one)]).join(""), key };
-  // The runtime takes fewer kinds of keys than the parser, and a listener may not say so.
+  // The runtime supports fewer key types than the parser, and a listener may fail silently.
   attempt(certName, () => Deno.createHttpClient(pair).close());
   return pair;
 }
 
-/** Everything in a PEM file, without what is around it. @throws {ConfigError} `bad_file` */
+/** The PEM blocks of a file, without surrounding text. @throws {ConfigError} `bad_file` */
 export function readPem(variable: string, path: string): string {
   const text = attempt(`${variable}: ${path}`, () => readFileOrNull(path));
   if (text === null) throw refused(`${variable}: there is no file ${path}`);
@@ -48,7 +48,7 @@ export function readPem(variable: string, path: string): string {
   return blocks.join("");
 }
 
-/** When the first certificate in a PEM text ends, in milliseconds since the epoch. */
+/** Expiry of the first certificate in a PEM text, in milliseconds since the epoch. */
 export function certificateEndMs(cert: string): number {
   return Date.parse(new X509Certificate(cert).validTo);
 }
@@ -59,7 +59,7 @@ function blocksIn(text: string, label: RegExp): string[] {
     .map(([block]) => `${block}\n`);
 }
 
-/** First whose key this is, then each signer of the one before; `null`: it is nobody's. */
+/** Orders the chain from the leaf up through its issuers; `null` if none matches `key`. */
 function inOrder(chain: readonly X509Certificate[], key: KeyObject): X509Certificate[] | null {
   const rest = new Set(chain);
   const ordered: X509Certificate[] = [];

@@ -1,6 +1,6 @@
-// A listener for HTTP, plain or over TLS (spec/controlplane.md §15). Rules: it stops without
-// cutting off who is being answered; a connection that asks nothing is closed in time. Node's
-// server, since `Deno.serve` closes no idle connection, changes no certificate and asks for none.
+// An HTTP or HTTPS listener (spec/controlplane.md §15) that drains requests on shutdown and closes
+// idle connections. Uses Node's server, because `Deno.serve` cannot close idle connections, reload
+// certificates or require client certificates.
 
 import { Buffer } from "node:buffer";
 import http from "node:http";
@@ -12,22 +12,22 @@ import type { KeyPair } from "../certificates/key_pair.ts";
 import { formatAddress } from "../settings/kinds.ts";
 import { VerifiedClients } from "./verified_clients.ts";
 
-/** Answers a request from somewhere. */
+/** A request handler. */
 export type Answer = (
   request: Request,
   remote: { readonly remoteAddr: { readonly hostname: string } },
 ) => Response | Promise<Response>;
 
-/** What a listener shows and asks for, as PEM. */
+/** A listener's certificate, key and optional client CA, as PEM. */
 export interface Credentials extends KeyPair {
-  /** Authority of whoever may connect; absent: everybody may. */
+  /** CA of the client certificates; if absent, none is required. */
   readonly ca?: string;
 }
 
-/** How long a connection may take to agree on a secret, and stay without a request. */
+/** The TLS handshake timeout and the idle timeout of a connection. */
 export type ListenerTimeouts = Readonly<Record<"handshakeMs" | "idleMs", number>>;
 
-/** Load balancers use an idle connection again for up to a minute. */
+/** Default timeouts. Load balancers reuse an idle connection for up to a minute. */
 const PATIENCE: ListenerTimeouts = { handshakeMs: 10_000, idleMs: 75_000 };
 
 /** Fits the largest token that a control plane issues (22 KiB) beside the headers of proxies. */
@@ -37,18 +37,18 @@ const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** Pipelined requests of one connection that may await their responses. */
 const MAX_PIPELINED = 32;
 
-/** A connection, the requests that it waits for, and what ends it when there is none. */
+/** A connection, its number of pending requests, and its idle timer. */
 interface Caller {
   readonly socket: Socket;
   requests: number;
   timer: ReturnType<typeof setTimeout>;
 }
 
-/** Where requests arrive. */
+/** An HTTP or HTTPS server. */
 export class Listener {
   readonly #server: http.Server;
   readonly #authority: Pick<Credentials, "ca">;
-  /** By their other end. */
+  /** Open connections by remote address and port. */
   readonly #callers = new Map<string, Caller>();
   #bound = { hostname: "", port: 0 };
   #answering = 0;
@@ -88,7 +88,7 @@ export class Listener {
 
   /**
    * Listens at `address`; without `credentials`, for plain HTTP.
-   * @throws {Deno.errors.AddrInUse} somebody else listens there
+   * @throws {Deno.errors.AddrInUse} if the address is taken
    */
   static async open(
     address: { readonly hostname: string; readonly port: number },
@@ -98,7 +98,7 @@ export class Listener {
   ): Promise<Listener> {
     const listener = new Listener(answer, credentials, { ...PATIENCE, ...timeouts });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // Stays: a later error, as of a process without free descriptors, must not end the process.
+    // Never removed: a later error, such as descriptor exhaustion, must not crash the process.
     listener.#server.on("error", reject);
     listener.#server.listen(address.port, address.hostname, resolve);
     await promise.catch((error) => {
@@ -108,23 +108,23 @@ export class Listener {
     return listener;
   }
 
-  /** Where it is reached; the port that was found when any would do. */
+  /** The bound port, useful when port 0 was requested. */
   get port(): number {
     return this.#bound.port;
   }
 
-  /** The same as `host:port`. */
+  /** The bound address as `host:port`. */
   get address(): string {
     return formatAddress(this.#bound);
   }
 
-  /** Shows `next` to whoever connects from now on. The authority of clients stays. */
+  /** Presents a new certificate to new connections. The client CA is unchanged. */
   show({ cert, key }: KeyPair): void {
     if (!(this.#server instanceof https.Server)) return;
     this.#server.setSecureContext({ ...this.#authority, cert, key });
   }
 
-  /** Takes no more requests; resolves to how many had no answer when `deadline` came. */
+  /** Stops accepting and drains; resolves to the number of requests cut off at `deadline`. */
   async stop(deadline: AbortSignal): Promise<number> {
     let lost = 0;
     const cut = (): void => {
@@ -148,7 +148,7 @@ export class Listener {
       ("encrypted" in socket && pending > 0 && socket.isPaused());
   }
 
-  /** Ends a connection that has not asked for anything within `ms`. */
+  /** Closes a connection that sends no request within `ms`. */
   #watch(socket: Socket, ms: number): void {
     const end = otherEnd(socket);
     clearTimeout(this.#callers.get(end)?.timer);
@@ -160,7 +160,7 @@ export class Listener {
     });
   }
 
-  /** A connection is not idle until an answer has left, however long that takes. */
+  /** Suspends the idle timer until the response has been sent. */
   #hold(socket: Socket, outgoing: ServerResponse, idleMs: number): void {
     const caller = this.#callers.get(otherEnd(socket));
     if (caller === undefined) return;
@@ -174,14 +174,14 @@ export class Listener {
   }
 }
 
-/** What is thrown where another process listens already. */
+/** The error for an address that another process is listening on. */
 export function addressTaken(
   address: { readonly hostname: string; readonly port: number },
 ): Deno.errors.AddrInUse {
   return new Deno.errors.AddrInUse(`${formatAddress(address)} is in use by another process`);
 }
 
-/** Tells connections of a listener apart, with a secret or without. */
+/** Identifies a connection, the same before and after the TLS handshake. */
 function otherEnd({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress} ${remotePort}`;
 }

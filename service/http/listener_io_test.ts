@@ -1,4 +1,4 @@
-// Who is cut off a listener for taking too long to agree on a secret, and who is not.
+// Which connections the handshake and idle timeouts close, and which they keep.
 
 import { assertEquals } from "@std/assert";
 import net from "node:net";
@@ -9,7 +9,7 @@ import { Listener } from "./listener.ts";
 
 const HANDSHAKE_MS = 1000;
 
-/** Connects from one of this machine's addresses; `localPort` 0: any port. */
+/** Connects from a given local address; `localPort` 0 picks any port. */
 function dialFrom(localAddress: string, localPort: number, port: number): Promise<net.Socket> {
   return new Promise((resolve, reject) => {
     const socket = net.connect({ host: "127.0.0.1", port, localAddress, localPort });
@@ -35,7 +35,7 @@ Deno.test("connections from the same port of two machines are told apart", async
   await new Promise((resolve) => secure.on("secureConnect", resolve));
   let isCut = false;
   secure.on("close", () => isCut = true);
-  // Who came later and says nothing is cut; who has agreed on a secret may be silent for longer.
+  // The later, silent connection times out; the one that finished its handshake may idle longer.
   const silent = await dialFrom("127.0.0.1", 0, listener.port);
   await endOf(silent.resume());
   assertEquals(isCut, false);
@@ -45,7 +45,7 @@ Deno.test("connections from the same port of two machines are told apart", async
   await listener.stop(AbortSignal.timeout(10_000));
 });
 
-Deno.test("an idle connection stays for whoever uses it again, and keeps nobody", async () => {
+Deno.test("an idle connection stays reusable and does not delay shutdown", async () => {
   const { ca, cert, key } = await testCertificates();
   const address = { hostname: "127.0.0.1", port: 0 };
   const answer = () => Promise.resolve(new Response("here"));

@@ -1,14 +1,14 @@
-// Metrics and probes (spec/operations.md §12): plain HTTP that changes nothing. Each server says
-// what `/live`, `/ready` and `/metrics` answer; there is nothing else.
+// Read-only HTTP endpoints for metrics and health probes (spec/operations.md §12). Each server
+// supplies handlers for `/live`, `/ready` and `/metrics`.
 
 import { metricsAnswer } from "../metrics/metrics_page.ts";
 import { Listener } from "./listener.ts";
 
-/** What a server answers, by path. */
+/** A server's probe handlers, by path. */
 export interface ProbeRoutes<Ready = Response> {
   readonly "/live": () => Response;
   readonly "/ready": () => Ready;
-  /** An older name of one of them. */
+  /** A legacy alias of `/live` or `/ready`. */
   readonly "/healthz": () => Response;
   /** The metrics as text. */
   readonly "/metrics": () => Promise<string>;

@@ -1,4 +1,4 @@
-// The listener of probes: what it answers, and that there is nothing else.
+// The probe listener's responses, and that it serves no other paths.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { answerProbe, listenToProbes } from "./probes.ts";
@@ -16,7 +16,7 @@ async function ask(path: string, method = "GET", routes = ROUTES): Promise<[numb
   return [response.status, await response.text()];
 }
 
-Deno.test("there is nothing but the probes", async () => {
+Deno.test("only the probe paths are served", async () => {
   assertEquals(await ask("/live?x=1"), [200, "ok"]);
   assertEquals(await ask("/"), [404, "not found"]);
   assertEquals(await ask("/metrics/x"), [404, "not found"]);

@@ -1,5 +1,5 @@
-// A server's log on LogTape: one sink, one filter, our line formats. LogTape keeps its
-// configuration per event loop, so each configures it once, at start.
+// Server logging on LogTape, with one sink, one filter and Felix's line formats. LogTape's
+// configuration is per event loop, so each one configures it once, at startup.
 
 import { configureSync, getLogger } from "@logtape/logtape";
 import type { Logger as TapeLogger, LogLevel as TapeLevel, LogRecord } from "@logtape/logtape";
@@ -17,27 +17,27 @@ const TO_TAPE: Readonly<Record<LogLevel, TapeLevel>> = {
   error: "error",
 };
 
-/** Form of a log line. */
+/** Output format of the log. */
 export type LogFormat = "json" | "text";
 
-/** What an operator says of the log. */
+/** The operator's logging settings. */
 export interface LogSettings {
   /** Level filter, as `info` or `info,broker.publish=debug`. */
   readonly log: string;
-  /** Form of a line; `null`: text on a terminal, JSON elsewhere. */
+  /** Output format; `null` means text on a terminal, JSON elsewhere. */
   readonly logFormat: LogFormat | null;
 }
 
-/** How a process logs. */
+/** Options for `createLog`. */
 export interface LogOptions {
-  /** What the process is, as `broker`. */
+  /** The process's component name, such as `broker`. */
   readonly component: string;
-  /** `FELIX_LOG`; what cannot be parsed counts as `info`. */
+  /** The value of `FELIX_LOG`; an invalid filter counts as `info`. */
   readonly filter: string;
   readonly format: LogFormat;
-  /** Takes one line with its line break. Must not throw. */
+  /** Writes one line, including its newline. Must not throw. */
   write(line: string): void;
-  /** Fields of every line. */
+  /** Fields added to every line. */
   readonly fields?: LogFields;
 }
 
@@ -66,7 +66,7 @@ export function createLog(options: LogOptions): Logger {
   return new TapeLog(options.component, getLogger([ROOT, options.component]), filter);
 }
 
-/** The log that settings ask for, on standard output: text on a terminal, JSON elsewhere. */
+/** Creates a log on standard output; the default format is text on a terminal, else JSON. */
 export function createProcessLog(
   component: string,
   { log: filter, logFormat }: LogSettings,
@@ -151,7 +151,7 @@ export function lineWriter(
     try {
       while (rest.length > 0) rest = rest.subarray(target.writeSync(rest));
     } catch {
-      // Nobody reads the log any more; serving goes on.
+      // The log's reader has gone; keep serving.
     }
   };
 }

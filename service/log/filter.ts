@@ -8,9 +8,9 @@ export type FilterLevel = LogLevel | "off";
 
 /** A parsed filter. */
 export interface LogFilter {
-  /** Level of components that no entry names. */
+  /** Level of components without an entry of their own. */
   readonly root: FilterLevel;
-  /** Levels per component; a component covers its parts. */
+  /** Levels per component; an entry also covers subcomponents. */
   readonly components: ReadonlyMap<string, FilterLevel>;
 }
 
@@ -23,7 +23,7 @@ const RANK: Readonly<Record<FilterLevel, number>> = {
   off: 5,
 };
 
-/** Other names of levels: control planes of the first release took them. */
+/** Level aliases that control planes of the first release accepted. */
 const ALIASES: Readonly<Record<string, FilterLevel>> = { warning: "warn", fatal: "error" };
 
 const CRATES: Readonly<Record<string, string>> = {
@@ -65,7 +65,7 @@ export function passes(filter: LogFilter, component: string, level: LogLevel): b
   return RANK[level] >= RANK[levelOf(filter, component)];
 }
 
-/** Least level that `component` writes. */
+/** The lowest level that is logged for `component`. */
 export function levelOf(filter: LogFilter, component: string): FilterLevel {
   for (
     let name = component;
@@ -79,8 +79,8 @@ export function levelOf(filter: LogFilter, component: string): FilterLevel {
 }
 
 /**
- * Translates a `RUST_LOG` filter: crate names become components, entries that mean nothing here are
- * left out. Returns `null` when nothing is left.
+ * Translates a `RUST_LOG` filter: crate names become components, and unrelated entries are dropped.
+ * Returns `null` if none remains.
  */
 export function filterFromRustLog(text: string): string | null {
   const entries: string[] = [];

@@ -1,5 +1,5 @@
-// One log event as one line, in JSON or as text (spec/operations.md §10). Whatever reaches a line
-// passes through `cleanFields`: secrets are cut out, errors and large integers become text.
+// Formats a log event as one JSON or text line (spec/operations.md §10). All fields pass through
+// `cleanFields`, which redacts secrets and converts errors and bigints to text.
 
 import type { LogFields, LogLevel } from "./logger.ts";
 import { reasonOf } from "./reason.ts";
@@ -15,13 +15,13 @@ export interface LogEvent {
 
 const REDACTED = "<redacted>";
 const SECRET_NAME = /token|secret|password|authorization|credential|private/i;
-/** Names that look secret and are paths, counts or reasons. */
+/** Field names that look secret but hold paths, counts, ids or reasons. */
 const PLAIN_NAME = /(_file|_path|_count|_id|_reason)$|File$|Path$/;
 /** Three base64url parts, the first a JSON object: a JWT anywhere in a text. */
 const TOKEN_TEXT = /eyJ[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]*/g;
 const URL_USER = /(https?:\/\/)[^/\s@]*@/gi;
 const MAX_TEXT = 4096;
-/** What a terminal would act on, or not show: joiners within words and pictures do no harm. */
+/** Control and invisible characters, except the harmless joiners used in words and emoji. */
 const HIDDEN = /[[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{DI}\ufff9-\ufffb]--[\u200c\u200d\ufe0f]]/gv;
 
 /** The event as a JSON line, with its line break. */
@@ -32,8 +32,8 @@ export function jsonLine(event: LogEvent): string {
 }
 
 /**
- * The event as a line for people, with its line break. Peers and users have a say in messages and
- * values, so what a terminal would act on is spelt out.
+ * The event as a human-readable line, with its newline. Control characters are escaped, because
+ * peers and users influence messages and values.
  */
 export function textLine(event: LogEvent): string {
   const parts = [timestamp(event), event.level.padEnd(5), event.component.padEnd(8), event.msg];
@@ -55,7 +55,7 @@ function visible(text: string): string {
   });
 }
 
-/** Fields as a line may hold them. */
+/** Redacts and normalizes fields for output. */
 function cleanFields(fields: LogFields): Record<string, unknown> {
   const clean: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {
@@ -93,7 +93,7 @@ function cleanValue(value: unknown, depth: number): unknown {
   return Object.fromEntries(entries);
 }
 
-/** `text` without tokens and URL users, cut to a length that a line bears. */
+/** Redacts tokens and URL credentials in `text`, and truncates it to `MAX_TEXT`. */
 export function cleanText(text: string): string {
   const clean = text.replace(TOKEN_TEXT, REDACTED).replace(URL_USER, `$1${REDACTED}@`);
   return clean.length > MAX_TEXT ? `${clean.slice(0, MAX_TEXT)}...` : clean;

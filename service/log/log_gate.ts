@@ -1,17 +1,17 @@
-// Lets one line of a kind through per interval and counts those it held back, for events that may
-// come in thousands: a subscriber that falls behind logs at most once in ten seconds.
+// Rate-limits a log line to one per interval and counts the suppressed ones. For example, a lagging
+// subscriber logs at most once in ten seconds.
 
 const DEFAULT_EVERY_MS = 10_000;
 
-/** A gate for one kind of line of one thing; costs two numbers. */
+/** The rate limiter for one kind of line from one source; stores just two numbers. */
 export class LogGate {
-  /** Lines held back since the last one that passed. */
+  /** Lines suppressed since the last one that was logged. */
   suppressed = 0;
   #openedMs = -Infinity;
 
   constructor(readonly everyMs: number = DEFAULT_EVERY_MS) {}
 
-  /** Whether a line may be written now; say in it what `takeSuppressed` answers. */
+  /** Whether a line may be logged now; include the result of `takeSuppressed` in it. */
   open(nowMs: number): boolean {
     if (nowMs - this.#openedMs < this.everyMs) {
       this.suppressed++;
@@ -21,7 +21,7 @@ export class LogGate {
     return true;
   }
 
-  /** Lines held back; starts to count anew. */
+  /** Returns and resets the number of suppressed lines. */
   takeSuppressed(): number {
     const count = this.suppressed;
     this.suppressed = 0;

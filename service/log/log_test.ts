@@ -1,4 +1,4 @@
-// Log lines: their form, their filter, and that secrets never reach one.
+// Log formats, level filters and redaction of secrets.
 
 import { assertEquals } from "@std/assert";
 import { createLog, lineWriter } from "./create_log.ts";
@@ -14,7 +14,7 @@ function capture(filter: string, format: "json" | "text" = "json"): [Logger, str
   return [log, lines];
 }
 
-Deno.test("levels go by their other names as well", () => {
+Deno.test("level aliases are accepted", () => {
   const filter = parseLogFilter("warning,controlplane=fatal") as LogFilter;
   assertEquals([filter.root, levelOf(filter, "controlplane")], ["warn", "error"]);
 });
@@ -40,13 +40,13 @@ Deno.test("a JSON line has its fields in order and exactly one line break", () =
   assertEquals(lines[0]!.split("\n").length, 2);
 });
 
-Deno.test("text that looks like a template stays what it is", () => {
+Deno.test("template-like text is logged literally", () => {
   const [log, lines] = capture("info");
   log.warn("a {b} c", { b: "x" });
   assertEquals(JSON.parse(lines[0]!).msg, "a {b} c");
 });
 
-Deno.test("levels per component; the longest name wins", () => {
+Deno.test("levels are per component; the longest prefix wins", () => {
   const [log, lines] = capture("warn,broker.publish=debug,broker.publish.lane=off");
   const publish = log.child("publish");
   log.info("no");
@@ -68,7 +68,7 @@ Deno.test("filters are parsed strictly", () => {
   assertEquals([levelOf(filter, "wire.frames"), levelOf(filter, "wired")], ["warn", "debug"]);
 });
 
-Deno.test("RUST_LOG is mapped as far as it means something here", () => {
+Deno.test("RUST_LOG is translated, dropping unrelated entries", () => {
   assertEquals(filterFromRustLog("info"), "info");
   assertEquals(filterFromRustLog("felix_storage=debug,hyper=warn"), "storage=debug");
   assertEquals(filterFromRustLog("felix_broker"), "broker=trace");
@@ -78,7 +78,7 @@ Deno.test("RUST_LOG is mapped as far as it means something here", () => {
 
 const TOKEN = `${btoa('{"alg":"EdDSA"}').replaceAll("=", "")}.eyJ4IjoxfQ.c2ln`;
 
-Deno.test("secrets never reach a line", () => {
+Deno.test("secrets are redacted", () => {
   const event = {
     wallMs: 0,
     level: "warn",
@@ -121,7 +121,7 @@ Deno.test("a text line is one line, its values quoted where needed", () => {
   );
 });
 
-Deno.test("a peer's words forge no text line; JSON has them exactly", () => {
+Deno.test("peer input cannot forge a text line, and is preserved in JSON", () => {
   const reason = "bye\x1b[2J\u202e\u200b\u{e0041}\x9b";
   const event = {
     wallMs: 0,
@@ -139,7 +139,7 @@ Deno.test("a peer's words forge no text line; JSON has them exactly", () => {
   assertEquals(JSON.parse(jsonLine(event)).reason, reason);
 });
 
-Deno.test("a gate opens once per interval and counts what it held back", () => {
+Deno.test("LogGate passes one line per interval and counts the rest", () => {
   const gate = new LogGate();
   assertEquals(gate.open(0), true);
   assertEquals([gate.open(1), gate.open(9_999)], [false, false]);
@@ -147,7 +147,7 @@ Deno.test("a gate opens once per interval and counts what it held back", () => {
   assertEquals([gate.takeSuppressed(), gate.takeSuppressed()], [2, 0]);
 });
 
-Deno.test("a writer takes short writes and outlives its reader", () => {
+Deno.test("the line writer handles short writes and a closed reader", () => {
   const written: number[] = [];
   let broken = false;
   const write = lineWriter({

@@ -7,19 +7,19 @@ export type LogFields = Readonly<Record<string, unknown>>;
 
 /** A component's log. */
 export interface Logger {
-  /** Finest level that is on only when asked for. */
+  /** The most verbose level, off by default. */
   trace(msg: string, fields?: LogFields): void;
-  /** Detail for somebody who looks into one component. */
+  /** Detail for debugging a component. */
   debug(msg: string, fields?: LogFields): void;
-  /** Something an operator wants to have seen happen. */
+  /** A normal event that is of interest to operators. */
   info(msg: string, fields?: LogFields): void;
-  /** Something an operator should look at. */
+  /** A problem that an operator should look at. */
   warn(msg: string, fields?: LogFields): void;
-  /** Something that failed. */
+  /** A failure. */
   error(msg: string, fields?: LogFields): void;
-  /** The log of a part, as `broker` -> `broker.publish`. */
+  /** The logger of a subcomponent, such as `broker` -> `broker.publish`. */
   child(component: string): Logger;
-  /** Whether a line of this level would be written; for lines whose fields cost something. */
+  /** Whether `level` is enabled; use it to skip computing expensive fields. */
   enabled(level: LogLevel): boolean;
 }
 

@@ -1,7 +1,7 @@
-// Why something failed, in words that name the cause. The runtime's `fetch` says only that it
-// failed, and what lies below it speaks of bytes where the address is wrong.
+// Turns errors into messages that name the root cause. The runtime's `fetch` reports only "fetch
+// failed", and its causes describe protocol bytes when the real problem is a wrong URL.
 
-/** What lower layers say, and what is the matter. */
+/** Low-level error patterns and their plain explanations. */
 const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/InvalidContentType/, "https was requested, but the server speaks http"],
   [/invalid HTTP version parsed/, "http was requested, but the server speaks https"],
@@ -10,7 +10,7 @@ const MEANINGS: readonly (readonly [RegExp, string])[] = [
   [/dns error: .*/, "there is no such host"],
 ];
 
-/** Why `error` came about: its own message, and what began it where that says more. */
+/** The message of `error`, followed by its cause if that adds information. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { message, cause } = error;
@@ -23,6 +23,6 @@ export function reasonOf(error: unknown): string {
 function meaningOf(message: string): string {
   const known = MEANINGS.find(([pattern]) => pattern.test(message));
   if (known !== undefined) return known[1];
-  // The address is in the line already, and so is that it was a request.
+  // Drop the prefix: the log line already names the request and its address.
   return message.replace(/^error sending request .*?: (?:client error \(\w+\): )?/, "");
 }

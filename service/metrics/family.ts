@@ -1,5 +1,5 @@
-// One metric family as Prometheus wants it at scrape time, built from plain numbers. It has the
-// shape of what prom-client keeps, which writes the text.
+// Prometheus metric families, built from plain numbers at scrape time. They match prom-client's
+// data shape, so that it can render the text.
 
 import type { Histogram } from "./histogram.ts";
 
@@ -7,11 +7,11 @@ import type { Histogram } from "./histogram.ts";
 export interface Sample {
   readonly value: number;
   readonly labels: Readonly<Record<string, string | number>>;
-  /** Name where it differs from the family's, as `_bucket`. */
+  /** Sample name if it differs from the family's, such as with a `_bucket` suffix. */
   readonly metricName?: string;
 }
 
-/** What a family answers to a scrape. */
+/** A family's values at scrape time. */
 export interface FamilySnapshot {
   readonly name: string;
   readonly help: string;
@@ -20,7 +20,7 @@ export interface FamilySnapshot {
   readonly aggregator: Aggregator;
 }
 
-/** How the values of several workers become one: their sum, or that of the first worker. */
+/** How the workers' values are combined: summed, or taken from the first worker. */
 export type Aggregator = "sum" | "first";
 
 /** A metric family. */
@@ -68,11 +68,11 @@ export function samples(
   return family(name, help, type, read);
 }
 
-/** Counts of events by their labels, which are always named in the same order. */
+/** Event counts by label set; callers must always list the labels in the same order. */
 export class Counts<Label extends string> {
   readonly #samples = new Map<string, { value: number; readonly labels: Sample["labels"] }>();
 
-  /** Counts so many more. */
+  /** Adds `times` to the count for `labels`. */
   add(labels: Readonly<Record<Label, string | number>>, times = 1): void {
     const key = JSON.stringify(Object.values(labels));
     const sample = this.#samples.get(key);
@@ -80,18 +80,18 @@ export class Counts<Label extends string> {
     else sample.value += times;
   }
 
-  /** What was counted. */
+  /** One sample per label set. */
   get samples(): readonly Sample[] {
     return [...this.#samples.values()];
   }
 }
 
-/** A gauge of the process as a whole, whatever its workers say. */
+/** A process-wide gauge, not summed across workers. */
 export function processGauge(name: string, help: string, read: () => number): Family {
   return family(name, help, "gauge", () => [{ value: read(), labels: {} }], "first");
 }
 
-/** A gauge whose value is always 1 and whose labels say something. */
+/** An info gauge: the value is always 1 and the labels carry the data. */
 export function info(name: string, help: string, labels: Record<string, string>): Family {
   return family(name, help, "gauge", () => [{ value: 1, labels }], "first");
 }

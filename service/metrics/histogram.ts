@@ -1,5 +1,5 @@
-// A histogram as plain arrays: one bump is an index and an addition, whatever the value.
-// It counts per bucket; the exporter turns that into Prometheus' cumulative form at scrape.
+// A histogram on plain arrays, so that an observation costs one lookup and an addition. Counts are
+// per bucket; the exporter makes them cumulative at scrape time.
 
 /** Bucket edges of the millisecond families: 0.1 ms to 10 s in 1-2-5 steps. */
 export const MILLISECOND_BOUNDS: readonly number[] = oneTwoFive(0.1, 10_000);
@@ -7,7 +7,7 @@ export const MILLISECOND_BOUNDS: readonly number[] = oneTwoFive(0.1, 10_000);
 export const SECOND_BOUNDS: readonly number[] = oneTwoFive(0.1, 10_000).map((ms) => ms / 1000);
 /** Bucket edges for sizes in bytes: powers of 4 from 64 B to 16 MiB. */
 export const SIZE_BOUNDS: readonly number[] = Array.from({ length: 10 }, (_, i) => 64 * 4 ** i);
-/** Bucket edges of the families that count a few things at once: powers of 2 from 1 to 4096. */
+/** Bucket edges for small counts, such as batch sizes: powers of 2 from 1 to 4096. */
 export const COUNT_BOUNDS: readonly number[] = Array.from({ length: 13 }, (_, i) => 2 ** i);
 
 /** A histogram with fixed buckets. */
@@ -18,7 +18,9 @@ export class Histogram {
   readonly counts: Float64Array;
   /** Sum of all values. */
   sum = 0;
-  /** For each power of two of the smallest edge: the first bucket that can hold such a value. */
+  /**
+   * Lookup table: the first candidate bucket for each power-of-two multiple of the smallest edge.
+   */
   readonly #firstBucket: Uint8Array;
 
   /** `bounds`: upper edges, ascending, above 0, at most 255. */

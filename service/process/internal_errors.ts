@@ -1,9 +1,9 @@
-// A failure that nobody handled: one line with its code, then the process ends with status 70.
-// Going on would serve from a state that nobody has thought about.
+// Logs an unhandled error with its code and exits with status 70, because continuing would serve
+// from an undefined state.
 
 import type { Logger } from "../log/logger.ts";
 
-/** Watches `target` (the global scope) for failures that nobody handled. */
+/** Installs handlers on `target` (the global scope) for uncaught errors and rejections. */
 export function exitOnInternalErrors(
   target: Pick<EventTarget, "addEventListener">,
   log: Logger,

@@ -1,11 +1,11 @@
-// Failures that nobody handled end the process with a line.
+// An unhandled error is logged and ends the process.
 
 import { assertEquals } from "@std/assert";
 import { silentLog } from "../log/create_log.ts";
 import type { LogFields } from "../log/logger.ts";
 import { exitOnInternalErrors } from "./internal_errors.ts";
 
-Deno.test("a failure that nobody handled is logged with its code, then the process ends", () => {
+Deno.test("an unhandled error is logged with its code, then the process exits", () => {
   const target = new EventTarget();
   const lines: [string, LogFields | undefined][] = [];
   let exits = 0;

@@ -1,19 +1,21 @@
-// What tells a running server to stop or to look at its files again: signals, and the end of
-// standard input where a launcher asked for it.
+// Stop and reload requests to a running server: signals and, if the launcher opted in, the end of
+// standard input.
 
-/** What a request does. */
+/** Handlers for stop and reload requests. */
 export interface RequestActions {
-  /** SIGTERM, SIGINT; a second one means to hurry. */
+  /** Called on SIGTERM or SIGINT; a second call asks for an immediate stop. */
   stop(cause: string): void;
   /** SIGHUP. */
   reload(): void;
 }
 
-/** A repeat that comes sooner is the same request: whoever starts a process may hand on to it a
- * signal that its whole group got, as task runners do with Ctrl-C. */
+/**
+ * A repeat within this time counts as the same request: a launcher may forward a signal that the
+ * whole process group already received, as task runners do with Ctrl-C.
+ */
 const SAME_REQUEST_MS = 1000;
 
-/** Calls `told` for each request, but not for repeats of one. `nowMs`: monotonic milliseconds. */
+/** Wraps `told` to ignore quick repeats of a request. `nowMs` returns monotonic milliseconds. */
 export function oncePerRequest(
   told: (cause: string) => void,
   nowMs: () => number = () => performance.now(),
@@ -42,7 +44,7 @@ export function onSignals(handlers: Partial<Record<Deno.Signal, () => void>>): (
   return () => installed.forEach(([signal, handler]) => Deno.removeSignalListener(signal, handler));
 }
 
-/** Requests to this process from its start on: what comes before it can be done is done then. */
+/** Captures stop and reload requests from startup on; an early stop is deferred to `handle`. */
 export class ProcessRequests {
   readonly #told = new AbortController();
   /** Stops listening. */
@@ -50,7 +52,7 @@ export class ProcessRequests {
   #cause: string | null = null;
   #actions: RequestActions | null = null;
 
-  /** Listens at once. */
+  /** Starts listening immediately. */
   constructor(stopWithStdin: boolean) {
     const stop = oncePerRequest((cause) => this.#stop(cause));
     this.close = onSignals({
@@ -61,12 +63,12 @@ export class ProcessRequests {
     if (stopWithStdin) void stdinEnded().then(() => stop("standard input ended"));
   }
 
-  /** Aborted by the first request to stop: whatever waits should not wait on. */
+  /** Aborted by the first stop request, to cancel pending waits. */
   get toldToStop(): AbortSignal {
     return this.#told.signal;
   }
 
-  /** Hands requests on, an early one included. */
+  /** Sets the handlers, and replays a stop request that arrived earlier. */
   handle(actions: RequestActions): void {
     this.#actions = actions;
     if (this.#cause !== null) actions.stop(this.#cause);
@@ -84,9 +86,9 @@ async function stdinEnded(): Promise<void> {
   const bytes = new Uint8Array(256);
   try {
     while (await Deno.stdin.read(bytes) !== null) {
-      // What a launcher writes means nothing.
+      // Input is discarded.
     }
   } catch {
-    // As good as its end.
+    // Treat a read error as the end of input.
   }
 }

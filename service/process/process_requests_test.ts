@@ -1,9 +1,9 @@
-// When a server takes a signal for a new request to stop, and when for an echo of the last one.
+// When a signal counts as a new stop request, and when as a duplicate.
 
 import { assertEquals } from "@std/assert";
 import { oncePerRequest } from "./process_requests.ts";
 
-Deno.test("a signal that a launcher hands on is the same request, a later one is another", () => {
+Deno.test("a forwarded signal is a duplicate; a later one is a new request", () => {
   let nowMs = 0;
   const counted: number[] = [];
   const told = oncePerRequest(() => counted.push(nowMs), () => nowMs);

@@ -51,7 +51,7 @@ export class Child {
   }
 }
 
-/** A child was to be started during shutdown. */
+/** Thrown when a child is started during shutdown. */
 class ShuttingDown extends Error {
   override readonly name = "ShuttingDown";
   readonly code = "shutting_down";

@@ -1,4 +1,4 @@
-// Command lines of servers: flags with and without a value, and nothing beside them.
+// Parses a server's command line, which takes flags but no positional arguments.
 
 import { parseArgs } from "node:util";
 import type { ParseArgsOptionsConfig } from "node:util";
@@ -15,7 +15,7 @@ export function readArguments<const Options extends ParseArgsOptionsConfig>(
     if (empty !== undefined) throw new TypeError(`Option '--${empty[0]}' is empty`);
     return values;
   } catch (cause) {
-    // The rest is advice for words that begin with a dash.
+    // Keep the first sentence; the rest is advice about arguments that begin with a dash.
     const [why] = (cause as Error).message.split(/\.\s|\n/);
     throw new ConfigError("bad_argument", `${why}; see --help`, { cause });
   }

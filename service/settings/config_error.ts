@@ -1,5 +1,5 @@
-// Why a configuration was refused. Every message is one line that names the setting as the operator
-// wrote it, what is wrong and, where it helps, what to do; a secret's value is never part of it.
+// Configuration errors. Each message is one line that names the setting as the operator wrote it,
+// the problem and, if useful, the fix. It never includes a secret's value.
 
 /** Stable codes of `ConfigError`. */
 export type ConfigErrorCode =
@@ -11,11 +11,11 @@ export type ConfigErrorCode =
   | "not_available"
   | "unknown_key";
 
-/** A configuration that cannot be run; the process exits with status 2. */
+/** An invalid configuration; the process exits with status 2. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
 
-  /** `message`: one line. */
+  /** `message` must be a single line. */
   constructor(readonly code: ConfigErrorCode, message: string, options?: ErrorOptions) {
     super(message, options);
   }

@@ -1,12 +1,12 @@
-// The environment as settings see it. Where the process may read only some variables
-// (`--allow-env=FELIX_*`), it is read name by name: unknown names then stay unseen.
+// Reads the environment for settings. With restricted access (`--allow-env=FELIX_*`) it reads the
+// known names one by one, so unknown variables go undetected.
 
 import { KNOWN_NAMES } from "./known_names.ts";
 
-/** Variables beside `FELIX_*` that settings look at. */
+/** Variables other than `FELIX_*` that settings use. */
 const OTHER_NAMES = ["RUST_LOG"];
 
-/** Every variable that this process may read and that settings may look at. */
+/** The environment, or only the known variables if access is restricted. */
 export function readEnvironment(): Record<string, string> {
   try {
     return Deno.env.toObject();

@@ -1,16 +1,16 @@
-// The kinds of value that settings have. A value is checked where it is parsed: the kind says what
-// is wrong with a text, its caller says where the text stood.
+// The value types of settings. Each kind parses and validates a text and describes the problem; its
+// caller adds where the text came from.
 
 import { parseLogFilter } from "../log/filter.ts";
 
-/** A parsed value or, as `problem`, why the text is none: a phrase that follows where it stood. */
+/** A parsed value, or a `problem` phrase to append to the setting's name. */
 export type Parsed<Value> = { readonly value: Value } | { readonly problem: string };
 
-/** What a setting holds. */
+/** The type of a setting's value, with its parser. */
 export interface Kind<Value> {
-  /** What it takes, for the documentation. */
+  /** The accepted values, for the documentation. */
   readonly takes: string;
-  /** Parses a text, of a file if `inFile`; the value `null` is as good as none. */
+  /** Parses `text`, which is from the config file if `inFile`. A `null` value means unset. */
   parse(text: string, inFile: boolean): Parsed<Value | null>;
 }
 
@@ -26,8 +26,8 @@ const UNITS: Readonly<Record<string, number>> = { KiB: 1024, MiB: 1024 ** 2, GiB
 const MAX_COUNT = 2 ** 31 - 1;
 
 /**
- * A whole number. A zero in a file leaves one that cannot be zero as it was
- * (spec/operations.md §6.1). `zeroIsDefault`: elsewhere too.
+ * An integer. In a file, 0 means unset if `min` is above 0 (spec/operations.md §6.1); with
+ * `zeroIsDefault`, 0 means unset in every source.
  */
 export function integer(min: number, max = MAX_COUNT, zeroIsDefault = false): Kind<number> {
   return {
@@ -69,7 +69,7 @@ export function choice<const Word extends string>(...words: readonly Word[]): Ki
   };
 }
 
-/** A text that `problem` has nothing to say against. */
+/** A string validated by `problem`, which returns `null` if it is valid. */
 function textual(takes: string, problem: (text: string) => string | null): Kind<string> {
   return {
     takes,
@@ -89,17 +89,17 @@ export const BOOLEAN: Kind<boolean> = {
     return { problem: `must be true or false (1, yes, 0, no), not ${quote(text)}` };
   },
 };
-/** A number of things, 1 or more. */
+/** A count of 1 or more. */
 export const COUNT: Kind<number> = integer(1);
-/** A number of things, or none. */
+/** A count of 0 or more. */
 export const COUNT_OR_ZERO: Kind<number> = integer(0);
-/** A time in milliseconds; the upper end is what a timer can hold. */
+/** A duration in milliseconds, at most the longest delay that a timer supports. */
 export const MILLISECONDS: Kind<number> = integer(1);
-/** A time in milliseconds, or none. */
+/** A duration in milliseconds that may be 0. */
 export const MILLISECONDS_OR_ZERO: Kind<number> = integer(0);
 /** A size in bytes, up to 1 TiB. */
 export const BYTES: Kind<number> = bytes(1);
-/** A size in bytes, or no limit. */
+/** A size in bytes that may be 0, for no limit. */
 export const BYTES_OR_ZERO: Kind<number> = bytes(0);
 
 const withoutZeroByte = (text: string) => text.includes("\0") ? "contains a zero byte" : null;
@@ -107,7 +107,7 @@ const withoutZeroByte = (text: string) => text.includes("\0") ? "contains a zero
 export const PATH: Kind<string> = textual("path", withoutZeroByte);
 /** Any text. */
 export const TEXT: Kind<string> = textual("text", withoutZeroByte);
-/** Where to listen. */
+/** A bind address. */
 export const ADDRESS: Kind<BindAddress> = {
   takes: "IP literal and port",
   parse(text) {
@@ -119,7 +119,7 @@ export const ADDRESS: Kind<BindAddress> = {
     return { problem: `must be an IP literal and a port as 0.0.0.0:5000, not ${quote(text)}` };
   },
 };
-/** Where others reach something. */
+/** An advertised `host:port`. */
 export const HOST_PORT: Kind<string> = textual("host and port", (text) => {
   const port = Number(/^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+):([0-9]{1,5})$/.exec(text)?.[1]);
   if (port >= 1 && port <= 65535) return null;
@@ -127,12 +127,12 @@ export const HOST_PORT: Kind<string> = textual("host and port", (text) => {
 });
 /** One http or https URL. */
 export const URL_TEXT: Kind<string> = textual("URL", urlProblem);
-/** One or more, separated by commas. */
+/** A comma-separated list of http or https URLs. */
 export const URLS: Kind<string> = textual(
   "URL, ...",
   (text) => text.split(",").map(urlProblem).find((problem) => problem !== null) ?? null,
 );
-/** What is logged. */
+/** A log level filter. */
 export const LOG_FILTER: Kind<string> = textual("levels", (text) => {
   const filter = parseLogFilter(text);
   return "problem" in filter ? filter.problem : null;
@@ -157,7 +157,7 @@ function quote(text: string): string {
   return JSON.stringify(text.length > 80 ? `${text.slice(0, 77)}...` : text);
 }
 
-/** An address as it is written: `0.0.0.0:5000`, `[::]:5000`. */
+/** Formats an address as `0.0.0.0:5000` or `[::]:5000`. */
 export function formatAddress(address: BindAddress): string {
   const host = address.hostname.includes(":") ? `[${address.hostname}]` : address.hostname;
   return `${host}:${address.port}`;

@@ -1,4 +1,4 @@
-// Parsers of single values: what they take, what they refuse, and that no text breaks them.
+// Setting value parsers: accepted and rejected input, and robustness against arbitrary text.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -30,7 +30,7 @@ Deno.test("numbers and sizes", () => {
   assertEquals(value("-1", true), "refused");
 });
 
-Deno.test("an address is printed as it is parsed", () => {
+Deno.test("addresses round-trip through parsing and formatting", () => {
   for (const text of ["0.0.0.0:5000", "127.0.0.1:0", "[::]:65535", "[2001:db8::1]:1"]) {
     const parsed = ADDRESS.parse(text, false);
     assertEquals("value" in parsed && formatAddress(parsed.value!), text);

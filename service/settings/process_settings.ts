@@ -4,7 +4,7 @@ import { filterFromRustLog } from "../log/filter.ts";
 import { BOOLEAN, choice, LOG_FILTER } from "./kinds.ts";
 import { setting } from "./setting.ts";
 
-/** Logs, and the end of the process. */
+/** Settings for logging and shutdown. */
 export const PROCESS_SETTINGS = {
   log: setting("FELIX_LOG", LOG_FILTER, "info", {
     key: "log.level",

@@ -1,6 +1,6 @@
-// Decides the value of every setting and where it came from: command line, environment, file,
-// default, in this order (spec/operations.md §2.1). Every value that is set is parsed, also those
-// that a stronger source overrides, so a bad one is not hidden until the stronger source goes.
+// Resolves each setting's value and source, by precedence: command line, environment, file, default
+// (spec/operations.md §2.1). Overridden values are parsed too, so that an invalid one is not hidden
+// until the override is removed.
 
 import { ConfigError } from "./config_error.ts";
 import type { BindAddress } from "./kinds.ts";
@@ -17,13 +17,13 @@ export interface ResolvedSetting {
   /** `null`: unset. */
   readonly value: unknown;
   readonly source: Source;
-  /** The variable or the place in the file that it came from; empty for a default. */
+  /** The variable or file location that supplied the value; empty for a default. */
   readonly from: string;
 }
 
 /** Inputs of `resolveSettings`. */
 export interface SettingSources {
-  /** Texts of the command line, by setting name. */
+  /** Raw values from the command line, by setting name. */
   readonly flags?: ReadonlyMap<string, string>;
   /** Reads a variable of the environment. */
   readonly read: (variable: string) => string | undefined;
@@ -46,32 +46,32 @@ export class ResolvedSettings implements KnownSettings {
     return found;
   }
 
-  /** Whether something other than its default decided it. */
+  /** Whether the setting was set explicitly. */
   isSet(name: string): boolean {
     return this.get(name).source !== "default";
   }
 
-  /** Its value, a number. */
+  /** The value of a numeric setting. */
   number(name: string): number {
     return this.get(name).value as number;
   }
 
-  /** Its value, a boolean. */
+  /** The value of a boolean setting. */
   boolean(name: string): boolean {
     return this.get(name).value as boolean;
   }
 
-  /** Its value, a text, or `null` when it is unset. */
+  /** The value of a text setting, or `null` if unset. */
   textOrNull(name: string): string | null {
     return this.get(name).value as string | null;
   }
 
-  /** Its value, an address. */
+  /** The value of an address setting. */
   address(name: string): BindAddress {
     return this.get(name).value as BindAddress;
   }
 
-  /** Its value, an address, or `null` when it is unset. */
+  /** The value of an address setting, or `null` if unset. */
   addressOrNull(name: string): BindAddress | null {
     return this.get(name).value as BindAddress | null;
   }
@@ -116,7 +116,7 @@ function resolveOne(setting: Setting, { flags, read, file }: SettingSources): Re
     { setting, value: null, source: "default", from: "" };
 }
 
-/** What a source says; `null`: nothing. */
+/** Parses one source's value; `null` if the source does not set it. */
 function parse(
   setting: Setting,
   text: string | undefined,

@@ -1,40 +1,40 @@
-// The shape of a setting, and the settings object that follows from a table of them. Rule: a
-// setting stands in one place, its row: name, key, kind, default and meaning; its type is inferred.
+// Setting definitions. Each setting is declared once, with its name, key, kind, default and
+// description; the type of the settings object is inferred from the declarations.
 
 import type { Kind } from "./kinds.ts";
 
 /** Settings whose value is known, by name. */
 export interface KnownSettings {
-  /** Whether something other than its default decided it. */
+  /** Whether the setting was set explicitly. */
   isSet(name: string): boolean;
-  /** Its value, a number. */
+  /** The value of a numeric setting. */
   number(name: string): number;
 }
 
-/** The meaning of a setting, and what few of them have. */
+/** A setting's description and optional properties. */
 export interface SettingDetails {
-  /** Path in the YAML file, as `tls.cert`; without one it is not in the file. */
+  /** Path in the YAML file, such as `tls.cert`; without one it cannot be set in the file. */
   readonly key?: string | null;
   /** One sentence for the documentation. */
   readonly summary: string;
-  /** Further names, looked up before its own. */
+  /** Aliases that take precedence over the setting's own name. */
   readonly preferredAliases?: readonly string[];
-  /** Further names, looked up after its own. */
+  /** Aliases looked up after the setting's own name. */
   readonly aliases?: readonly string[];
-  /** A variable of other programs that counts while it is unset, and how it is understood. */
+  /** Another program's variable to fall back on, and how to translate its value. */
   readonly foreign?: readonly [name: string, translate: (text: string) => string | null];
   /** Default computed from other settings; `default` then only documents it. */
   readonly derive?: (settings: KnownSettings) => unknown;
-  /** Name of a setting whose value it never passes. */
+  /** Name of a setting whose value caps this one. */
   readonly atMost?: string;
   /** Its value is never printed. */
   readonly secret?: boolean;
   /**
-   * Why it does nothing: `accepted`, this runtime has no such lever; `absent`, its feature is not
-   * in this build; `refused`, as `summary` says, and the start is refused when it is set.
+   * Why the setting has no effect. `accepted`: the runtime has no such option. `absent`: the
+   * feature is not in this build. `refused`: setting it fails startup, for the reason in `summary`.
    */
   readonly effect?: "accepted" | "absent" | "refused";
-  /** Value of a refused one that is as good as unset. */
+  /** A value of a `refused` setting that is treated as unset. */
   readonly harmless?: unknown;
 }
 
@@ -48,7 +48,7 @@ export interface Setting<Value = unknown> extends SettingDetails {
   readonly default: string | null;
 }
 
-/** Settings by the member that holds their value; members of a member are settings too. */
+/** Settings by property name in the settings object; groups may be nested. */
 export interface SettingGroup {
   readonly [member: string]: Setting | SettingGroup;
 }
@@ -76,7 +76,7 @@ export function namesOf({ name, preferredAliases = [], aliases = [] }: Setting):
   return [...preferredAliases, name, ...aliases];
 }
 
-/** The settings of a group and of its groups, in their order. */
+/** Flattens a group and its subgroups, in declaration order. */
 export function settingsIn(group: SettingGroup): Setting[] {
   return Object.values(group).flatMap((entry) => isSetting(entry) ? [entry] : settingsIn(entry));
 }

@@ -1,4 +1,4 @@
-// All settings of one server, and how to find one by what an operator wrote.
+// All settings of one server, indexed by file key and variable name.
 
 import { suggest } from "./suggestions.ts";
 import { namesOf } from "./setting.ts";
@@ -19,7 +19,7 @@ export class SettingsTable {
     this.byName = new Map(all.flatMap((row) => namesOf(row).map((name) => [name, row] as const)));
   }
 
-  /** What to say of a key that is none, with those that may have been meant. */
+  /** The error message for an unknown key, with suggestions. */
   unknownKey(key: string, known: Iterable<string> = this.byKey.keys()): string {
     const close = suggest(key, known);
     const hint = close.length === 0 ? "" : `; did you mean ${close.join(" or ")}?`;

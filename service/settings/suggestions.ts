@@ -12,14 +12,14 @@ const MAX_DISTANCE = 2;
 export interface UnknownVariable {
   /** The name as it is set. */
   readonly name: string;
-  /** Known names that are close, best first; may be empty. */
+  /** Similar known names, best first; may be empty. */
   readonly didYouMean: readonly string[];
 }
 
 /** The `FELIX_*` variables of `env` that are set and that no Felix process reads, sorted. */
 export function unknownVariables(env: Readonly<Record<string, string>>): UnknownVariable[] {
   const names = Object.keys(env).filter((name) => name.startsWith("FELIX_"));
-  // Kubernetes tells every process where the services of its namespace are.
+  // Ignore the variables that Kubernetes injects for the services of the namespace.
   const services = names.filter((name) => name.endsWith("_SERVICE_HOST"))
     .map((name) => name.slice(0, -"SERVICE_HOST".length));
   const isOfService = (name: string) =>
@@ -32,7 +32,7 @@ export function unknownVariables(env: Readonly<Record<string, string>>): Unknown
   return unknown.sort().map((name) => ({ name, didYouMean: suggest(name, KNOWN_NAMES) }));
 }
 
-/** Says so in the log, each in a line. */
+/** Logs one warning per unknown variable. */
 export function logUnknownVariables(unknown: readonly UnknownVariable[], log: Logger): void {
   for (const { name, didYouMean } of unknown) {
     log.warn("environment variable is set and nothing reads it", {
@@ -42,7 +42,7 @@ export function logUnknownVariables(unknown: readonly UnknownVariable[], log: Lo
   }
 }
 
-/** Up to three of `known` that `name` may have meant, best first. */
+/** Up to three names from `known` that are similar to `name`, best first. */
 export function suggest(name: string, known: Iterable<string>): string[] {
   const segments = name.split("_");
   const bySegments: string[] = [];

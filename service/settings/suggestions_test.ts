@@ -1,10 +1,10 @@
-// What an unknown name was probably meant to be.
+// Suggestions for unknown variable names.
 
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { editDistance, suggest, unknownVariables } from "./suggestions.ts";
 
-Deno.test("missing segments come first, then small mistakes", () => {
+Deno.test("missing segments are suggested before typos", () => {
   const known = ["FELIX_A_B_C", "FELIX_A_C", "FELIX_A_D"];
   assertEquals(suggest("FELIX_A_C", ["FELIX_A_B_C", "FELIX_A_D"]), ["FELIX_A_B_C", "FELIX_A_D"]);
   assertEquals(suggest("FELIX_C_A", known), ["FELIX_A_C", "FELIX_A_D"], "two letters");
@@ -12,7 +12,7 @@ Deno.test("missing segments come first, then small mistakes", () => {
   assertEquals(suggest("FELIX", known), []);
 });
 
-Deno.test("what Kubernetes says of its services is nobody's mistake", () => {
+Deno.test("Kubernetes service variables are not reported as unknown", () => {
   const names = ["SERVICE_HOST", "SERVICE_PORT_QUIC", "PORT", "PORT_5000_UDP_ADDR", "POTR"];
   const env = Object.fromEntries(names.map((name) => [`FELIX_BROKER_${name}`, "10.0.0.1"]));
   assertEquals(unknownVariables(env).map(({ name }) => name), ["FELIX_BROKER_POTR"]);

@@ -1,5 +1,5 @@
-// Text files as operators save them. Rule: what marks its encoding is read in it, and what is no
-// text in UTF-8 is refused: a guess would turn names into other names.
+// Reads text files as editors save them. A byte order mark selects the encoding; other files must
+// be valid UTF-8, because a wrong guess would silently change names.
 
 import { ConfigError } from "./config_error.ts";
 
@@ -14,7 +14,7 @@ export function readText(path: string): string {
   }
 }
 
-/** The same, or `null` if there is no such file. */
+/** Like `readText`, but returns `null` if the file does not exist. */
 export function readFileOrNull(path: string): string | null {
   try {
     return readText(path);
@@ -24,7 +24,7 @@ export function readFileOrNull(path: string): string | null {
   }
 }
 
-/** By the mark in front, which Windows writes; decoding takes it away. */
+/** Detects the encoding from the byte order mark that Windows writes; decoding strips it. */
 function encodingOf([first, second]: Uint8Array): string {
   if (first === 0xFF && second === 0xFE) return "utf-16le";
   return first === 0xFE && second === 0xFF ? "utf-16be" : "utf-8";

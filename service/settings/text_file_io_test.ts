@@ -9,7 +9,7 @@ const TEXT = "region: Zürich\n";
 const utf8 = [...new TextEncoder().encode(TEXT)];
 const codes = [...TEXT].map((character) => character.charCodeAt(0));
 
-Deno.test("a file is read in the encoding that it marks, or refused", async () => {
+Deno.test("a file is decoded by its byte order mark, as UTF-8, or rejected", async () => {
   await using folder = await temporaryFolder();
   const path = `${folder.path}/config.yml`;
   const read = (bytes: number[]) => {
@@ -20,7 +20,7 @@ Deno.test("a file is read in the encoding that it marks, or refused", async () =
   assertEquals(read([0xEF, 0xBB, 0xBF, ...utf8]), TEXT);
   assertEquals(read([0xFF, 0xFE, ...codes.flatMap((code) => [code & 255, code >> 8])]), TEXT);
   assertEquals(read([0xFE, 0xFF, ...codes.flatMap((code) => [code >> 8, code & 255])]), TEXT);
-  // Latin-1, which marks nothing.
+  // Latin-1, which has no byte order mark.
   const error = assertThrows(() => read(codes), ConfigError, "save it in that encoding");
   assertEquals(error.code, "bad_file");
   assertEquals(readFileOrNull(`${path}.missing`), null);

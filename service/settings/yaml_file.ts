@@ -1,6 +1,5 @@
-// Reads a server's YAML file into settings by their path. The file says what it means or the
-// start is refused: an unknown key, a map where a value belongs or a duplicate key is an error
-// that names its path and line.
+// Strictly parses a server's YAML file into settings. An unknown key, a map in place of a value or
+// a duplicate key fails startup, with an error that names the path and line.
 
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import type { Document, Scalar, YAMLMap } from "yaml";
@@ -13,21 +12,21 @@ export interface FileValue {
   readonly setting: Setting;
   /** The value as it is written. */
   readonly text: string;
-  /** `tls.cert (config.yml line 3)`. */
+  /** Location for error messages, such as `tls.cert (config.yml line 3)`. */
   readonly where: string;
 }
 
-/** What the file says. */
+/** The settings found in the file. */
 export interface FileSettings {
-  /** Which one it is; `null`: there is none. */
+  /** The file's path; `null` if there is no file. */
   readonly path: string | null;
-  /** Values by setting name; keys without a value are not in it. */
+  /** Values by setting name; keys without a value are omitted. */
   readonly values: ReadonlyMap<string, FileValue>;
 }
 
 /**
- * Reads the file at `path`. `saidBy`: what named it; `null`: nothing did, and it may be missing.
- * `readFile` answers `null` for a file that is not there.
+ * Reads the file at `path`. `saidBy` is the flag or variable that named it; if `null`, the file is
+ * optional. `readFile` returns `null` for a missing file.
  * @throws {ConfigError} `bad_file`, `unknown_key`
  */
 export function readSettingsFile(
