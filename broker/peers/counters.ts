@@ -1,30 +1,30 @@
-// What happened between brokers, as plain numbers (spec/replication.md §18).
+// Counters of inter-broker traffic (spec/replication.md §18).
 
-/** What became of a request to another broker. */
+/** The outcome of a request to another broker. */
 export type RequestOutcome = "answered" | PeerFailure;
 
-/** Why a request has no answer. */
+/** Why a request got no response. */
 export type PeerFailure =
-  /** Too much is under way; nothing was sent. */
+  /** Too many requests are in flight; nothing was sent. */
   | "shed"
   /** There is no connection, and nothing was sent. */
   | "unreachable"
-  /** No peer would read it; nothing was sent. */
+  /** The message violates a protocol limit; nothing was sent. */
   | "not_sendable"
-  /** The connection was lost; nobody can say whether it was heard. */
+  /** The connection was lost; the request may have been received. */
   | "disconnected"
-  /** No answer in time; nobody can say whether it was heard. */
+  /** No response in time; the request may have been received. */
   | "timed_out";
 
-/** Counted since the broker started, but for those that say how many there are. */
+/** Totals since the broker started, except for the gauges of open connections. */
 export class PeerCounters {
-  /** Connections to others that are open. */
+  /** Open outbound connections. */
   dialled = 0;
-  /** Connections of others that are open. */
+  /** Open inbound connections. */
   inbound = 0;
   /** Open connections over TCP, in either direction. */
   overTcp = 0;
-  /** Attempts to connect. */
+  /** Connection attempts, by outcome. */
   readonly attempts = { connected: 0, unreachable: 0, handshake: 0 };
   readonly requests: Record<RequestOutcome, number> = {
     answered: 0,
@@ -34,12 +34,12 @@ export class PeerCounters {
     disconnected: 0,
     timed_out: 0,
   };
-  /** Requests of clients that were handed on, by how they ended. */
+  /** Forwarded client requests, by outcome. */
   readonly forwards = { ok: 0, refused: 0, exhausted: 0, indeterminate: 0 };
-  /** Further attempts at them. */
+  /** Retries of forwarded requests. */
   forwardRetries = 0;
-  /** Requests of others. */
+  /** Requests served for other brokers, by outcome. */
   readonly served = { ok: 0, refused: 0, error: 0, unsupported_kind: 0 };
-  /** Connections of others that were turned away. */
+  /** Rejected inbound connections, by reason. */
   readonly rejected = { handshake: 0, total: 0, per_source: 0, unproven: 0 };
 }

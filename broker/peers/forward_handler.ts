@@ -1,5 +1,5 @@
-// Requests of clients on their way between brokers (spec/replication.md §11): which messages they
-// are, and the shape that a refusal of each has. Pure.
+// Client requests forwarded between brokers (spec/replication.md §11): their message kinds and the
+// error response for each. No I/O.
 
 import { Kind } from "./protocol/mod.ts";
 import type {
@@ -10,19 +10,19 @@ import type {
   PeerMessage,
 } from "./protocol/mod.ts";
 
-/** What a client asked another broker for. */
+/** A client request forwarded by another broker. */
 export type ForwardMessage = ForwardPublish | ForwardCacheOp;
 
 /**
- * Answers what another broker hands on. `incarnation`: of the stream or cache that is meant;
- * `null`: it does not say. May reject: then it is told so.
+ * Handles a forwarded request. `incarnation` is that of the target stream or cache, or `null` if
+ * unspecified. A rejection is sent back as an error response.
  */
 export type AnswerForward = (
   message: ForwardMessage,
   incarnation: number | null,
 ) => Promise<PeerMessage>;
 
-/** Whether a message is such a request. */
+/** Whether `message` is a forwarded client request. */
 export function isForward(message: PeerMessage): message is ForwardMessage {
   switch (message.kind) {
     case Kind.forwardPublish:
@@ -37,7 +37,7 @@ export function isForward(message: PeerMessage): message is ForwardMessage {
   }
 }
 
-/** The refusal of such a request. */
+/** Builds the error response for a forwarded request. */
 export function forwardError(to: ForwardMessage, code: ErrorName, detail: string): ForwardError {
   const kind = "payloads" in to ? Kind.forwardPublishError : Kind.forwardCacheError;
   return { kind, code, detail };

@@ -1,5 +1,5 @@
-// Frames over one stream, both ways. Rules: what is sent while a write is under way leaves with the
-// next one; what waits to be written is bounded; an end of the stream, however it came, is an end.
+// Sends and receives frames on one stream. Frames sent during a write are batched into the next
+// one, the send buffer is bounded, and any transport error counts as the end of the stream.
 
 import { TransportError } from "@felix/transport";
 import type { ByteStream } from "@felix/transport";
@@ -7,27 +7,27 @@ import { ByteWriter } from "@felix/wire";
 import { encodeFrame, PeerFrameReader } from "./protocol/mod.ts";
 import type { PeerMessage, RawFrame } from "./protocol/mod.ts";
 
-/** Bytes that may wait before a frame is refused; the last one may go beyond. */
+/** Buffered bytes at which frames are refused; the last accepted frame may exceed it. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
-/** Bytes that are written together. */
+/** Target size of one write. */
 const WRITE_BYTES = 64 * 1024;
 
-/** A stream that frames go over. */
+/** A bidirectional stream of frames. */
 export class FrameStream {
   readonly reader: PeerFrameReader;
   readonly #stream: Promise<ByteStream>;
-  /** What is being filled. */
+  /** The buffer being filled. */
   #out: ByteWriter | null = null;
-  /** What comes before `#out`. */
+  /** Filled buffers that precede `#out`, waiting to be written. */
   #ready: ByteWriter[] = [];
-  /** One that has been written. A busy stream reuses it; the collector frees an idle stream's. */
+  /** A written buffer. A busy stream reuses it; an idle stream's is garbage-collected. */
   #spare: WeakRef<ByteWriter> | null = null;
   #waitingBytes = 0;
   #isWriting = false;
   #hasEnded = false;
   #drained: (() => void) | null = null;
 
-  /** `stream` may still be opening; when it fails, this has ended. */
+  /** `stream` may still be opening; if that fails, the frame stream counts as ended. */
   constructor(stream: Promise<ByteStream>, isTcp = false, maxBodyBytes?: number) {
     this.#stream = stream;
     this.reader = new PeerFrameReader(maxBodyBytes, isTcp);
@@ -35,7 +35,7 @@ export class FrameStream {
   }
 
   /**
-   * Sends a frame; `false` when too much waits already.
+   * Sends a frame; returns `false` if the send buffer is full.
    * @throws {ProtocolError} `not_sendable`
    */
   send(correlation: number, message: PeerMessage, incarnation: number | null = null): boolean {
@@ -47,7 +47,7 @@ export class FrameStream {
     return true;
   }
 
-  /** Resolves when half of what may wait has been written, or the stream has ended. */
+  /** Resolves when the send buffer is at most half full, or the stream has ended. */
   async room(): Promise<void> {
     while (!this.#hasEnded && this.#waitingBytes > MAX_WAITING_BYTES / 2) {
       await new Promise<void>((resolve) => this.#drained = resolve);
@@ -74,7 +74,7 @@ export class FrameStream {
     }
   }
 
-  /** Writes what waits, and ends both halves. */
+  /** Flushes buffered frames and closes both directions. */
   async end(): Promise<void> {
     try {
       const stream = await this.#stream;
@@ -102,7 +102,7 @@ export class FrameStream {
   async #write(): Promise<void> {
     this.#isWriting = true;
     try {
-      // What is sent in this turn leaves together.
+      // The await lets frames sent in the same turn share a write.
       const stream = await this.#stream;
       for (;;) {
         this.#cut();

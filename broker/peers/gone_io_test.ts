@@ -1,5 +1,5 @@
-// Over TCP, a broker whose process has ended is told apart from one that is busy or was only
-// disconnected (spec/replication.md §20).
+// Over TCP, a dead broker is distinguished from one that is busy or merely disconnected
+// (spec/replication.md §20).
 
 import { assertEquals } from "@std/assert";
 import { once } from "node:events";

@@ -1,6 +1,6 @@
-// One connection that another broker dialled (spec/replication.md §4.2, §4.3). Rules: until it has
-// proven who it is, it is read in small frames and is told nothing; requests begin in the order in
-// which they came, and none waits for the answer to the one before.
+// An inbound connection from another broker (spec/replication.md §4.2, §4.3). Until the peer has
+// authenticated, only small frames are read and no request is served. Requests start in arrival
+// order and run concurrently.
 
 import { X509Certificate } from "node:crypto";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
@@ -21,7 +21,7 @@ import type { PeerSetup } from "./setup.ts";
 import { isProof, newChallenge, proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
 
-/** Answers another broker that leads, or is to lead, a shard. May reject: then it is told so. */
+/** Handles a request from a shard's leader or candidate. A rejection is sent back as an error. */
 export type AnswerReplica = (
   from: Leadership,
   shard: ShardKey,
@@ -29,28 +29,28 @@ export type AnswerReplica = (
   request: LogRequest,
 ) => Promise<LogAnswer>;
 
-/** What connections of others need beside what all connections share. */
+/** Dependencies of inbound connections, in addition to `PeerSetup`. */
 export interface InboundSetup extends PeerSetup {
   readonly tickets: Tickets;
-  /** The way to a broker, by its id. */
+  /** Looks up a peer by broker id. */
   readonly peerOf: (node: string) => Peer;
   readonly answer: AnswerReplica;
   readonly answerForward: AnswerForward;
 }
 
-/** Largest body of those who have not proven who they are. */
+/** Maximum frame body before authentication. */
 const UNPROVEN_BYTES = 1024;
-/** Bytes of requests of one stream that may be worked on before it is read on. */
+/** Bytes of in-progress requests on one stream at which reading pauses. */
 const MAX_WORK_BYTES = 64 * 1024 * 1024;
 
-/** A connection of another broker. */
+/** A connection that another broker opened. */
 export class Inbound {
   readonly #setup: InboundSetup;
   readonly #connection: Connection;
   readonly #streams = new Set<FrameStream>();
-  /** Who it is, once that is proven. */
+  /** The peer's id, once authenticated. */
   #node: string | null = null;
-  /** Who it says it is, and what will prove it. */
+  /** The peer's claimed id and the proof expected from it. */
   #introduced: { readonly node: string; readonly proof: Uint8Array } | null = null;
 
   /** Reads nothing before `serve`. */
@@ -99,7 +99,7 @@ export class Inbound {
     }
   }
 
-  /** Begins what a frame asks for; whether the stream can be read on. */
+  /** Starts handling a frame; returns whether to keep reading the stream. */
   #take(stream: FrameStream, raw: RawFrame, work: Work): boolean {
     const correlation = correlationOf(raw);
     if (correlation === null) {
@@ -156,7 +156,7 @@ export class Inbound {
     for (const { reader } of this.#streams) reader.allowAll();
   }
 
-  /** Goes by what somebody says who has not proven anything. */
+  /** Handles a message from a peer that has not authenticated yet. */
   #meet(stream: FrameStream, correlation: number, message: PeerMessage): void {
     switch (message.kind) {
       case Kind.introduce:
@@ -191,7 +191,7 @@ export class Inbound {
     ticket: Uint8Array,
     challenge: Uint8Array,
   ): void {
-    // A copy: the challenge outlives the frame's memory, which may be large.
+    // Copy the challenge, so that it does not pin the frame's possibly large buffer.
     const isKnown = this.#setup.tickets.redeem(ticket, challenge.slice());
     const detail = "unknown or expired ticket";
     stream.send(
@@ -270,7 +270,7 @@ function isFor(certificate: Uint8Array | null, node: string): boolean {
   return checkServerIdentity(node, names as PeerCertificate) === undefined;
 }
 
-/** What is being worked on. */
+/** Tracks the bytes of requests in progress. */
 class Work {
   #bytes = 0;
   #wake: (() => void) | null = null;
@@ -283,7 +283,7 @@ class Work {
     });
   }
 
-  /** Resolves when less than `bytes` are worked on. */
+  /** Resolves when fewer than `bytes` are in progress. */
   async below(bytes: number): Promise<void> {
     while (this.#bytes >= bytes) {
       await new Promise<void>((resolve) => this.#wake = resolve);

@@ -1,4 +1,4 @@
-// What a broker answers to frames that its own release would not send, and whom it does not hear.
+// How a broker responds to frames that its own release would not send, and which peers it rejects.
 
 import { assert, assertEquals, assertRejects } from "@std/assert";
 import { RecordRun } from "@felix/storage";

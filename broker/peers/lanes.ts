@@ -1,13 +1,13 @@
-// Which stream of a connection a request takes (spec/replication.md §4.3). Pure. Rules: what makes
-// or keeps a leader never stands behind records; requests for one shard keep their order.
+// Assigns requests to the streams of a connection (spec/replication.md §4.3). Election and liveness
+// traffic never queues behind records, and requests for one shard stay in order.
 
 import { Kind } from "./protocol/mod.ts";
 import type { PeerMessage } from "./protocol/mod.ts";
 
-/** The stream for control. */
+/** Index of the control stream. */
 export const CONTROL = 0;
 
-/** 0 for control, else 1 to `streams`. */
+/** The stream for `message`: 0 for control, otherwise 1 to `streams`. */
 export function laneOf(message: PeerMessage, streams: number): number {
   switch (message.kind) {
     case Kind.forwardPublish:

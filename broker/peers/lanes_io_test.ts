@@ -1,4 +1,5 @@
-// Control stands behind nothing, records have a stream of their own, and a shard keeps its order.
+// Control traffic never queues behind data, records have their own stream, and a shard's requests
+// stay in order.
 
 import { assert, assertEquals } from "@std/assert";
 import { laneOf } from "./lanes.ts";
@@ -9,7 +10,7 @@ const FORWARDS = [1, 11, 22, 23, 34];
 const CONTROL = [5, 27, 29, 31, 33, 37, 38, 1000, 1001, 1002];
 const REPLICATION = [7, 10, 14, 15, 16, 17, 18, 19, 20, 21, 24, 25, 26, 32, 36];
 
-Deno.test("every request has the stream that its kind is for", () => {
+Deno.test("every request kind is assigned its stream", () => {
   for (const { kind, frame } of VECTORS) {
     const { message } = decodeFrame({ kind, body: frame.subarray(12) });
     const lane = laneOf(message, 4);

@@ -1,9 +1,9 @@
-// Whom a broker names to the control plane, and whom not.
+// Which leaders a broker reports to the control plane as unreachable.
 
 import { assertEquals } from "@std/assert";
 import { LeaderWatch } from "./leader_watch.ts";
 
-Deno.test("leader watch: who is silent for a whole window is named", () => {
+Deno.test("leader watch: a leader silent for a full window is suspected", () => {
   const watch = new LeaderWatch(2000);
   for (let now = 0; now < 4000; now += 500) {
     watch.watch(["b", "a"], now);
@@ -17,14 +17,14 @@ Deno.test("leader watch: who is silent for a whole window is named", () => {
   assertEquals(watch.suspects(6000), ["a"], "who leads anew has a window of its own");
 });
 
-Deno.test("leader watch: who was asleep itself blames nobody", () => {
+Deno.test("leader watch: a broker that was itself paused suspects no leader", () => {
   const watch = new LeaderWatch(2000);
   watch.watch(["a"], 0);
   watch.watch(["a"], 60_000);
   assertEquals(watch.suspects(60_000), []);
 });
 
-Deno.test("leader watch: who is gone is named at once, until it is heard again", () => {
+Deno.test("leader watch: a dead leader is suspected at once, until heard again", () => {
   const watch = new LeaderWatch(2000);
   watch.watch(["a", "b"], 0);
   watch.gone("a");

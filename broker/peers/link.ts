@@ -1,6 +1,5 @@
-// One connection to another broker, from the first packet to the last (spec/replication.md §4.1 to
-// §4.3). Rules: nothing is asked before both ends have proven who they are; when the connection
-// ends, everybody who waits for an answer is told at once.
+// One outbound connection to another broker (spec/replication.md §4.1 to §4.3). No request is sent
+// before both ends have authenticated; pending requests fail as soon as the connection ends.
 
 import type { Connection } from "@felix/transport";
 import type { PeerFailure } from "./counters.ts";
@@ -13,13 +12,13 @@ import type { PeerSetup } from "./setup.ts";
 import { proofOf } from "./tickets.ts";
 import type { Tickets } from "./tickets.ts";
 
-/** What this release can do (spec/replication.md §4.1). */
+/** The capability bits of this release (spec/replication.md §4.1). */
 export const CAPABILITIES = 0x20ffn;
 
-/** An answer, or why there is none. */
+/** A response, or the reason for its absence. */
 export type PeerOutcome = PeerMessage | PeerFailure;
 
-/** How often those who wait too long are looked for. */
+/** Interval between checks for timed-out requests. */
 const SWEEP_MS = 100;
 
 interface Waiter {
@@ -29,14 +28,14 @@ interface Waiter {
 
 /** A connection that this broker dialled. */
 export class Link {
-  /** Whether the other end is who was meant; then it can be sent challenges. */
+  /** Resolves to whether the peer's certificate was verified, so that challenges may be sent. */
   readonly reached: Promise<boolean>;
-  /** Whether both ends have proven themselves; then it can be asked anything. */
+  /** Resolves to whether both ends authenticated, so that any request may be sent. */
   readonly ready: Promise<boolean>;
   isReady = false;
   /** Resolves once it has ended: whether it was a TCP connection that ended without a close. */
   wasReset: Promise<boolean> = Promise.resolve(false);
-  /** When something was asked last. */
+  /** Time of the last request. */
   usedMs: number;
   readonly #setup: PeerSetup;
   readonly #node: string;
@@ -51,7 +50,7 @@ export class Link {
   #hasEnded = false;
   readonly #onEnd: (wasReady: boolean) => void;
 
-  /** Begins to dial; `onEnd` is called once, when nothing can be asked any more. */
+  /** Starts dialling; `onEnd` is called once, when the link closes. */
   constructor(
     setup: PeerSetup,
     tickets: Tickets,
@@ -67,12 +66,12 @@ export class Link {
     this.ready = this.#open(tickets, address);
   }
 
-  /** Requests without an answer. */
+  /** Number of pending requests. */
   get inFlight(): number {
     return this.#waiting.size;
   }
 
-  /** Asks; never rejects. */
+  /** Sends a request; never rejects. */
   ask(message: PeerMessage, incarnation: number | null, timeoutMs: number): Promise<PeerOutcome> {
     const { nowMs, settings } = this.#setup;
     if (this.#hasEnded) return Promise.resolve("unreachable");
@@ -146,7 +145,7 @@ export class Link {
     return this.#connection;
   }
 
-  /** Proves who this broker is by a challenge, where TLS has no client certificate. */
+  /** Authenticates this broker by challenge, for transports without client certificates. */
   async #introduce(ticket: Uint8Array): Promise<boolean> {
     const { node } = this.#setup;
     this.#lane(CONTROL).send(++this.#correlation, { kind: Kind.introduce, node, ticket });
@@ -178,7 +177,7 @@ export class Link {
     return lane;
   }
 
-  /** Hands out answers. A stream that ends takes the connection with it. */
+  /** Dispatches responses. The end of any stream closes the whole connection. */
   async #read(lane: FrameStream): Promise<void> {
     try {
       for (let frame = await lane.next(); frame !== null; frame = await lane.next()) {

@@ -1,4 +1,4 @@
-// The door to the connections between brokers.
+// Entry point of the inter-broker transport.
 
 export { PeerCounters } from "./counters.ts";
 export type { PeerFailure, RequestOutcome } from "./counters.ts";

@@ -1,7 +1,7 @@
-// The file by which a test cuts brokers off from each other (spec/replication.md §4.3): ids of
-// others, one a line, read at every use so that it needs no timing.
+// Lets tests simulate network partitions (spec/replication.md §4.3). The file lists unreachable
+// broker ids, one per line, and is read on every use so that changes apply immediately.
 
-/** Whether `path` names a broker; without a path, or a file to read there, nobody is cut off. */
+/** Returns a check for whether the file at `path` lists a broker; always false without a file. */
 export function partitionFile(path: string | null): (node: string) => boolean {
   if (path === null) return () => false;
   return (node) => {

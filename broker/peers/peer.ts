@@ -1,6 +1,6 @@
-// Another broker as this one sees it: the connection to it, made when it is needed and given up
-// when nobody uses it (spec/replication.md §4.3). Rule: a broker that cannot be reached costs
-// those who ask it nothing; they are told at once until the next attempt is due.
+// The client side for one peer broker: connects on demand and disconnects when idle
+// (spec/replication.md §4.3). While the peer is unreachable, requests fail immediately until the
+// next connection attempt is due.
 
 import { backoffMs } from "../replication/mod.ts";
 import type { PeerFailure } from "./counters.ts";
@@ -12,34 +12,34 @@ import type { PeerMessage } from "./protocol/mod.ts";
 import type { PeerSetup } from "./setup.ts";
 import type { Tickets } from "./tickets.ts";
 
-/** The way to another broker. */
+/** Sends requests to one other broker. */
 export class Peer {
   readonly #setup: PeerSetup;
   readonly #tickets: Tickets;
   readonly #node: string;
   #link: Link | null = null;
   #inFlight = 0;
-  /** Attempts in a row that failed, and when the next one may begin. */
+  /** Consecutive failed attempts, and the earliest time for the next one. */
   #failures = 0;
   #notBeforeMs = -Infinity;
   #callOffIdle: (() => void) | null = null;
-  /** Its process has ended, and there has been no sign of another: nobody waits for a dial. */
+  /** Set while the peer's process is known to be dead; requests then do not wait for a dial. */
   #isGone = false;
   readonly #closing = new AbortController();
 
-  /** Dials nobody yet. */
+  /** Does not connect until the first request. */
   constructor(setup: PeerSetup, tickets: Tickets, node: string) {
     this.#setup = setup;
     this.#tickets = tickets;
     this.#node = node;
   }
 
-  /** Requests without an answer. */
+  /** Number of pending requests. */
   get inFlight(): number {
     return this.#inFlight;
   }
 
-  /** Asks; never rejects. `timeoutMs` runs from when it is sent. */
+  /** Sends a request; never rejects. `timeoutMs` starts when it is sent. */
   async ask(
     message: PeerMessage,
     incarnation: number | null = null,
@@ -57,12 +57,12 @@ export class Peer {
     return outcome;
   }
 
-  /** Sends a challenge to where this broker is known to be; whether the ticket was its own. */
+  /** Sends a challenge to the peer's registered address; returns whether it issued the ticket. */
   async challenge(ticket: Uint8Array, challenge: Uint8Array): Promise<boolean> {
     const { handshakeTimeoutMs } = this.#setup.settings;
     const message = { kind: Kind.challenge, ticket, challenge };
     for (const timeoutMs of [handshakeTimeoutMs / 4, handshakeTimeoutMs]) {
-      // It just spoke, so it is there: a connection that it does not answer on is from before.
+      // The peer just contacted this broker, so a connection that gets no response is stale.
       this.heard();
       const link = this.#link ?? this.#dial();
       if (link === null || !await link.reached) continue;
@@ -73,13 +73,13 @@ export class Peer {
     return false;
   }
 
-  /** The other broker gave a sign of life: the next attempt to reach it need not wait. */
+  /** Records contact from the peer and clears the reconnect back-off. */
   heard(): void {
     this.#isGone = false;
     this.#notBeforeMs = -Infinity;
   }
 
-  /** Ends the connection for good. */
+  /** Closes the connection permanently. */
   close(): void {
     this.#closing.abort();
     this.#link?.close();
@@ -117,7 +117,7 @@ export class Peer {
     return link;
   }
 
-  /** The host of a broker that dies resets its TCP connections: nobody need wait for silence. */
+  /** Detects a dead broker from its host's TCP reset, without waiting for a timeout. */
   async #reportIfGone(link: Link, address: string): Promise<void> {
     const { signal } = this.#closing;
     if (!await link.wasReset || signal.aborted) return;
@@ -135,7 +135,7 @@ export class Peer {
     if (this.#callOffIdle !== null) counters.dialled--;
     this.#callOffIdle?.();
     this.#callOffIdle = null;
-    // It was there a moment ago: who asks next tries again.
+    // The connection was working, so the next request redials without back-off.
     if (wasReady) return;
     const { reconnectBaseMs, reconnectMaxMs } = settings;
     const maxMs = backoffMs(reconnectBaseMs, reconnectMaxMs, Math.min(20, this.#failures++));

@@ -1,5 +1,5 @@
-// Everything between this broker and the others: its listeners, and a way to each of them
-// (spec/replication.md §4). It knows who asks whom; what is asked is for `broker/replication`.
+// A broker's listeners for, and connections to, other brokers (spec/replication.md §4). It routes
+// and authenticates requests; `broker/replication` interprets them.
 
 import type { Connection, IncomingConnection, Listener } from "@felix/transport";
 import { TransportError } from "@felix/transport";
@@ -22,10 +22,10 @@ import { Tickets } from "./tickets.ts";
 /** Streams that another broker may have open on a connection. */
 const MAX_STREAMS = 64;
 
-/** What it takes to speak with other brokers. */
+/** Options for `Peers.open`. */
 export interface PeersOptions
   extends Omit<PeerSetup, "settings" | "counters" | "clientCertificate"> {
-  /** An IP literal and a port; 0 takes any free one. */
+  /** IP literal to bind, with `port`; port 0 picks a free one. */
   readonly hostname: string;
   readonly port: number;
   /** Certificate for the name `node`, and its key, as PEM. */
@@ -36,14 +36,14 @@ export interface PeersOptions
   readonly settings?: Partial<PeerSettings>;
 }
 
-/** This broker among the others. */
+/** The inter-broker transport of one broker. */
 export class Peers {
   readonly counters: PeerCounters;
   readonly #setup: InboundSetup;
   readonly #listeners: readonly Listener[];
   #certificate: PeerCertificate;
   readonly #peers = new Map<string, Peer>();
-  /** Connections of others, by the host that they come from. */
+  /** Number of inbound connections per source host. */
   readonly #inbound = new Map<string, number>();
 
   private constructor(
@@ -92,8 +92,8 @@ export class Peers {
   }
 
   /**
-   * Asks the replica of `node` about a log of a shard, as its leader at a generation; `null`:
-   * nobody can say whether it heard. Never rejects.
+   * Sends a leader's request about one of a shard's logs to the replica on `node`. Resolves to
+   * `null` if the outcome is unknown. Never rejects.
    */
   async ask(
     node: string,
@@ -108,8 +108,8 @@ export class Peers {
   }
 
   /**
-   * Hands a client's request on. Such requests leave room for those between copies: half of what
-   * may be unanswered. Never rejects.
+   * Forwards a client request. Forwards may use only half of the in-flight limit, leaving the rest
+   * for replication. Never rejects.
    */
   async forward(
     node: string,
@@ -132,9 +132,9 @@ export class Peers {
   }
 
   /**
-   * Presents another certificate from the next connection on; open ones go on.
-   * `ca` replaces the CAs that other brokers are checked with.
-   * @throws {TransportError} `bad_certificate`: the one before stays
+   * Presents a new certificate on new connections; open ones are unaffected. `ca` replaces the CAs
+   * used to verify other brokers.
+   * @throws {TransportError} `bad_certificate`; the previous certificate stays in use
    */
   renewCertificate(cert: string, key: string, ca: string = this.#setup.ca): void {
     const present = ({ cert, key }: PeerCertificate, ca: string): void => {
@@ -151,7 +151,7 @@ export class Peers {
     this.#certificate = { cert, key };
   }
 
-  /** Ends every connection; who waits for an answer is told that there is none. */
+  /** Closes all connections and fails pending requests. */
   async close(): Promise<void> {
     for (const peer of this.#peers.values()) peer.close();
     await Promise.all(this.#listeners.map((one) => one.close(CloseCode.normal, "shutting down")));

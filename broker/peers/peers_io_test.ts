@@ -1,5 +1,5 @@
-// Brokers on loopback: what they ask each other arrives with who asked; nobody is heard who did not
-// prove who it is; and whoever waits is told when there will be no answer.
+// Brokers on loopback: requests arrive with their sender's identity, unauthenticated peers are
+// rejected, and pending requests fail when no response can come.
 
 import { assert, assertEquals } from "@std/assert";
 import { RecordRun } from "@felix/storage";

@@ -1,5 +1,5 @@
-// What replicas say to each other as messages of the protocol, and back (spec/replication.md §3).
-// Pure. Rule: who asks is whoever proved to be at the other end, never what a message says.
+// Converts replication requests and responses to and from protocol messages (spec/replication.md
+// §3). The sender's identity comes from the authenticated connection, never from a message.
 
 import { EXTENDED_VERSION } from "@felix/storage";
 import type { ShardKey } from "@felix/storage";
@@ -16,10 +16,10 @@ import type {
   ShardRef,
 } from "./protocol/mod.ts";
 
-/** Generation of a last record whose writer nobody knows any more; none gets so far. */
+/** Wire value for an unknown generation of the last record; no real generation reaches it. */
 const LOST = Number.MAX_SAFE_INTEGER;
 
-/** A request to a replica, as it came. */
+/** A decoded request to a replica. */
 export interface ReplicationRequest {
   readonly ref: ShardRef;
   readonly shard: ShardKey;
@@ -53,7 +53,7 @@ export function requestMessage(
   }
 }
 
-/** The request in a frame; `null` when it is none that brokers of ours send. */
+/** The request in a frame; `null` for a kind that this implementation does not send. */
 export function readRequest({ message, incarnation }: PeerFrame): ReplicationRequest | null {
   if (!("shard" in message)) return null;
   const { shard: ref } = message;
@@ -92,7 +92,7 @@ export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswe
       return { kind: Kind.replicateOk, durable: answer.durable };
     case "fenced": {
       const { end, lastGeneration, isUnverified } = answer;
-      // A commit offset past the end says "I may lack committed records".
+      // A commit offset past the end signals that the replica may lack committed records.
       const commit = isUnverified ? end + 1 : answer.commit;
       return { kind: Kind.fenceOk, end, commit, lastGeneration: lastGeneration ?? LOST };
     }
@@ -105,7 +105,7 @@ export function answerMessage({ ref, log }: ReplicationRequest, answer: LogAnswe
   }
 }
 
-/** The answer in a message; `null` when it is none to such a request. */
+/** The response in a message; `null` if it is not a replication response. */
 export function readAnswer(message: PeerMessage): LogAnswer | null {
   switch (message.kind) {
     case Kind.replicateOk:
@@ -138,7 +138,7 @@ function batchOf({ first, records, commit, epochs }: ReplicateRecords) {
   return { first, records, commit: commit ?? 0, epochs };
 }
 
-/** What only a broker of another release answers is no reason to give up on it. */
+/** Maps version mismatch errors to the retryable `unavailable`. */
 function codeOf(code: ErrorName): RefusalCode {
   return code === "protocol_version" || code === "unsupported_kind" ? "unavailable" : code;
 }

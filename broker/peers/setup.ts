@@ -1,5 +1,5 @@
-// What the connections between brokers are given: who this broker is, where the others are, time
-// and chance. Rule: nothing of this is looked up here, so that a test can be all of it.
+// Dependencies of the inter-broker connections: identity, peer addresses, clock and randomness. All
+// are injected, so that tests can replace them.
 
 import type { Transport } from "@felix/transport";
 import type { Later } from "../replication/mod.ts";
@@ -8,29 +8,29 @@ import type { PeerCounters } from "./counters.ts";
 /** The only application protocol of the listener (spec/replication.md §1). */
 export const ALPN: readonly string[] = ["felix-internal/1"];
 
-/** Codes that a connection is closed with (spec/replication.md §4.3). */
+/** Connection close codes (spec/replication.md §4.3). */
 export const CloseCode = { normal: 0, inboundCap: 2, unproven: 3 } as const;
 
-/** Bounds and times (spec/replication.md §4.3). */
+/** Limits and timeouts (spec/replication.md §4.3). */
 export interface PeerSettings {
-  /** Streams for requests to a broker, beside the one that is for control. */
+  /** Request streams per connection, in addition to the control stream. */
   readonly streamsPerConnection: number;
-  /** Requests to one broker that may be unanswered. */
+  /** Maximum pending requests to one broker. */
   readonly maxInFlight: number;
   readonly requestTimeoutMs: number;
-  /** For dialling, and for both ends to prove who they are. */
+  /** Timeout for dialling and mutual authentication. */
   readonly handshakeTimeoutMs: number;
-  /** After which a connection that nobody uses is closed. */
+  /** An unused connection is closed after this time. */
   readonly idleTimeoutMs: number;
   /** Pause after the first failed attempt to connect; doubles up to `reconnectMaxMs`. */
   readonly reconnectBaseMs: number;
   readonly reconnectMaxMs: number;
-  /** Connections of others at once, and of one address. */
+  /** Maximum inbound connections, in total and per source address. */
   readonly maxInbound: number;
   readonly maxInboundPerSource: number;
 }
 
-/** What holds where nothing is set. */
+/** Default peer settings. */
 export const DEFAULT_PEER_SETTINGS: PeerSettings = {
   streamsPerConnection: 4,
   maxInFlight: 1024,
@@ -58,13 +58,13 @@ export interface TcpSetup {
   readonly onGone?: (node: string) => void;
 }
 
-/** What all connections of a broker share. */
+/** Dependencies shared by all of a broker's peer connections. */
 export interface PeerSetup {
   /** Id of this broker; its certificate is for this name. */
   readonly node: string;
-  /** Who signs the brokers' certificates, as PEM; replaced when its file changes. */
+  /** CA of the broker certificates, as PEM; replaced when its file changes. */
   ca: string;
-  /** `host:port` of another broker's listener for brokers; `null`: there is no such broker. */
+  /** `host:port` of a broker's peer listener; `null` for an unknown broker. */
   readonly addressOf: (node: string) => string | null;
   /** Address to dial from; absent: any. */
   readonly localHostname?: string;
@@ -77,15 +77,15 @@ export interface PeerSetup {
   /** The current certificate, presented when dialling over TCP. */
   readonly clientCertificate: () => PeerCertificate;
   readonly settings: PeerSettings;
-  /** Milliseconds of a clock that never goes back. */
+  /** A monotonic clock, in milliseconds. */
   readonly nowMs: () => number;
   readonly later: Later;
-  /** From 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly counters: PeerCounters;
 }
 
-/** How long a peer may be silent: it fails the connection before a request to it times out. */
+/** Transport idle and keep-alive times, set so that a dead peer fails before requests time out. */
 export function silence({ requestTimeoutMs }: PeerSettings): {
   readonly idleTimeoutMs: number;
   readonly keepAliveMs: number;

@@ -1,7 +1,6 @@
-// How a broker proves on a connection that it is who it says (spec/replication.md §4.2). A ticket
-// that it issued comes back with a challenge, over a connection that only its certificate can have
-// accepted. Rule: what proves it names the listener it is meant for, so that no broker can pass a
-// proof on and be taken for another one.
+// Ticket-based authentication of a dialling broker (spec/replication.md §4.2). The listener returns
+// the ticket with a challenge over a second connection, which verifies the dialler's certificate.
+// The proof is bound to the listener's id, so that it cannot be relayed to impersonate the dialler.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { CHALLENGE_BYTES, TICKET_BYTES } from "./protocol/mod.ts";
@@ -11,7 +10,7 @@ export function proofOf(challenge: Uint8Array, listener: string): Uint8Array {
   return new Uint8Array(createHmac("sha256", challenge).update(listener, "utf8").digest());
 }
 
-/** Whether two proofs are the same, in a time that does not say where they differ. */
+/** Compares two proofs in constant time. */
 export function isProof(given: Uint8Array, expected: Uint8Array): boolean {
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
@@ -20,7 +19,7 @@ export function newChallenge(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
 }
 
-/** Tickets that were issued and have not come back. */
+/** Tickets that were issued but not yet redeemed. */
 export class Tickets {
   readonly #issued = new Map<string, (challenge: Uint8Array) => void>();
 
@@ -31,7 +30,7 @@ export class Tickets {
     return ticket;
   }
 
-  /** Hands a challenge to whoever issued the ticket; whether anybody did. */
+  /** Passes a challenge to the ticket's issuer; returns whether the ticket was known. */
   redeem(ticket: Uint8Array, challenge: Uint8Array): boolean {
     const challenged = this.#issued.get(ticket.toHex());
     this.withdraw(ticket);
@@ -39,7 +38,7 @@ export class Tickets {
     return challenged !== undefined;
   }
 
-  /** The ticket is good for nothing any more. */
+  /** Invalidates a ticket. */
   withdraw(ticket: Uint8Array): void {
     this.#issued.delete(ticket.toHex());
   }

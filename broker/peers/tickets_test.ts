@@ -1,9 +1,9 @@
-// A ticket is good once, and a proof for one listener only.
+// A ticket is single-use, and a proof is valid for one listener only.
 
 import { assert, assertEquals } from "@std/assert";
 import { isProof, newChallenge, proofOf, Tickets } from "./tickets.ts";
 
-Deno.test("a ticket brings one challenge to whoever issued it", () => {
+Deno.test("a ticket delivers one challenge to its issuer", () => {
   const tickets = new Tickets();
   const heard: Uint8Array[] = [];
   const ticket = tickets.issue((challenge) => void heard.push(challenge));

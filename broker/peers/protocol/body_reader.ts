@@ -1,29 +1,29 @@
-// Reads the fields of a body in order (spec/replication.md §2). Rule: a length or a count is held
-// against what is left before anything is made of it, so no byte sizes an allocation by itself.
+// Reads the fields of a frame body in order (spec/replication.md §2). Every length and count is
+// checked against the remaining bytes first, so input alone cannot force a large allocation.
 
 import { decodeUtf8, getU64 } from "@felix/storage";
 import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
 import type { ErrorName, LogName } from "./kinds.ts";
 import { malformed } from "./protocol_error.ts";
 
-/** Most bytes of a name, an id, an address or a detail. */
+/** Maximum bytes of a name, id, address or error detail. */
 export const MAX_TEXT_BYTES = 512;
-/** Most bytes of a key of a cache. */
+/** Maximum bytes of a cache key. */
 export const MAX_KEY_BYTES = 65_535;
-/** Most bytes of a credential. */
+/** Maximum bytes of a credential. */
 export const MAX_CREDENTIAL_BYTES = 16_384;
 
-/** Which shard, and the generation of its assignment that the sender goes by. */
+/** A shard and the generation of its assignment as the sender knows it. */
 export interface ShardRef {
   readonly tenant: string;
   readonly namespace: string;
-  /** Of the stream or cache. */
+  /** Name of the stream or cache. */
   readonly name: string;
   readonly shard: number;
   readonly generation: number;
 }
 
-/** A place in a body. Everything it answers as bytes is a view. */
+/** A cursor over a frame body. All returned byte arrays are views. */
 export class BodyReader {
   readonly bytes: Uint8Array;
   readonly view: DataView;
@@ -40,7 +40,7 @@ export class BodyReader {
     return this.bytes.length - this.at;
   }
 
-  /** Passes over `count` bytes and answers where they begin. */
+  /** Skips `count` bytes and returns their offset. */
   skip(count: number): number {
     const { at } = this;
     if (count > this.bytes.length - at) throw malformed("the frame body is truncated");
@@ -60,24 +60,24 @@ export class BodyReader {
     return this.view.getUint32(this.skip(4));
   }
 
-  /** Offsets, times and generations: none comes near 2^53. */
+  /** Reads an offset, time or generation; values above 2^53 are malformed. */
   u64(): number {
     const value = getU64(this.view, this.skip(8));
     if (value < 0) throw malformed("an integer exceeds 2^53");
     return value;
   }
 
-  /** Numbers that may use all their bits. */
+  /** Reads a value that may use all 64 bits. */
   u64Big(): bigint {
     return this.view.getBigUint64(this.skip(8));
   }
 
-  /** 0 or 1. */
+  /** Reads a boolean byte, 0 or 1. */
   flag(): boolean {
     return this.oneOf([false, true], 0);
   }
 
-  /** A byte that stands for one of `values`, the first as `base`. */
+  /** Reads an enum byte, where `base` encodes the first of `values`. */
   oneOf<Value>(values: readonly Value[], base: number): Value {
     const number = this.u8();
     if (number < base || number - base >= values.length) {
@@ -91,12 +91,12 @@ export class BodyReader {
     return this.bytes.subarray(at, at + count);
   }
 
-  /** A length and that many bytes. */
+  /** Reads length-prefixed bytes. */
   blob(): Uint8Array {
     return this.raw(this.u32());
   }
 
-  /** A length of `least` to `most` and that much text. */
+  /** Reads length-prefixed UTF-8 text of `least` to `most` bytes. */
   text(most: number = MAX_TEXT_BYTES, least = 0): string {
     const length = this.u32();
     if (length < least || length > most) throw malformed(`invalid string length ${length}`);
@@ -105,7 +105,7 @@ export class BodyReader {
     return text;
   }
 
-  /** Number of things of at least `bytes` bytes that follow; at most `most`. */
+  /** Reads a count of at most `most` items, each taking at least `bytes` bytes. */
   count(most: number, bytes: number): number {
     const count = this.u32();
     if (count > most || count * bytes > this.left) throw malformed(`invalid item count ${count}`);
@@ -132,7 +132,7 @@ export class BodyReader {
     return name;
   }
 
-  /** Refuses a body that goes on behind its last field. */
+  /** Throws if the body has trailing bytes. */
   end(): void {
     if (this.left > 0) throw malformed(`${this.left} trailing bytes`);
   }

@@ -1,5 +1,5 @@
-// Writes the fields that all kinds share, as `BodyReader` reads them (spec/replication.md §2).
-// Rule: what the other side would refuse is refused here, before any of it is sent.
+// Writes the common fields that `BodyReader` reads (spec/replication.md §2). A value that the
+// receiver would reject is rejected here, before anything is sent.
 
 import type { ByteWriter } from "@felix/wire";
 import { MAX_TEXT_BYTES } from "./body_reader.ts";
@@ -8,13 +8,13 @@ import { ERROR_NAMES, LOG_NAMES } from "./kinds.ts";
 import type { ErrorName, LogName } from "./kinds.ts";
 import { ProtocolError } from "./protocol_error.ts";
 
-/** How the bodies of some kinds are read and written, all but their correlation id. */
+/** Reads and writes the body of one or more kinds, excluding the correlation id. */
 export interface BodyCodec<Message> {
   read(body: BodyReader, kind: number): Message;
   write(out: ByteWriter, message: Message): void;
 }
 
-/** A length and text of at most `most` bytes. */
+/** Writes length-prefixed text of at most `most` bytes. */
 export function writeText(out: ByteWriter, text: string, most: number = MAX_TEXT_BYTES): void {
   const at = out.length;
   out.u32(0);
@@ -25,7 +25,7 @@ export function writeText(out: ByteWriter, text: string, most: number = MAX_TEXT
   out.u32At(at, bytes);
 }
 
-/** Text for people: what is too long is cut between two characters. */
+/** Writes human-readable text, truncated at a character boundary if too long. */
 export function writeDetail(out: ByteWriter, text: string): void {
   const at = out.length;
   out.u32(0);
@@ -38,7 +38,7 @@ export function writeDetail(out: ByteWriter, text: string): void {
   out.u32At(at, bytes);
 }
 
-/** A length and bytes. */
+/** Writes length-prefixed bytes. */
 export function writeBlob(out: ByteWriter, bytes: Uint8Array): void {
   out.u32(bytes.length);
   out.bytes(bytes);

@@ -1,4 +1,4 @@
-// Requests of clients that one broker hands on to the shard's leader, and what that one answers
+// Client requests that a broker forwards to the shard's leader, and their responses
 // (spec/replication.md §11).
 
 import { decodeRecordBlock, WireError } from "@felix/wire";
@@ -16,9 +16,9 @@ import { malformed } from "./protocol_error.ts";
 const ACK_MODES = ["none", "on_accept", "on_commit"] as const;
 const CACHE_OPERATIONS = ["put", "get", "delete", "counter_add", "counter_get"] as const;
 
-/** What a publish waits for. */
+/** When a publish is acknowledged. */
 export type AckMode = typeof ACK_MODES[number];
-/** What is done to a key. */
+/** An operation on a cache key or counter. */
 export type CacheOperation = typeof CACHE_OPERATIONS[number];
 
 /** Records to append. */
@@ -36,30 +36,30 @@ export interface ForwardPublish {
   readonly blocks?: readonly Uint8Array[];
 }
 
-/** Where records are: `last` is the last one itself, and below `first` where there is no log. */
+/** The offsets of the appended records. `last` is inclusive, and below `first` without a log. */
 export interface ForwardPublishOk {
   readonly kind: typeof Kind.forwardPublishOk;
   readonly first: number;
   readonly last: number;
 }
 
-/** Why not. */
+/** The error response to a forwarded request. */
 export interface ForwardError {
   readonly kind: typeof Kind.forwardPublishError | typeof Kind.forwardCacheError;
   readonly code: ErrorName;
   readonly detail: string;
 }
 
-/** Who leads the shard instead. */
+/** A redirect to the shard's current leader. */
 export interface NotLeader {
   readonly kind: typeof Kind.notLeader;
   readonly node: string;
-  /** `host:port` of its listener for brokers. */
+  /** `host:port` of the leader's peer listener. */
   readonly address: string;
   readonly generation: number;
 }
 
-/** What has to hold for an operation to be done; `version`: the live entry has that one. */
+/** Precondition of an operation; `version` requires the live entry to have that version. */
 export type ForwardCondition = "none" | "absent" | { readonly version: bigint };
 
 /** An operation on a key of a cache or a counter. */
@@ -71,22 +71,22 @@ export interface ForwardCacheOp {
   readonly shard: ShardRef;
   readonly operation: CacheOperation;
   readonly key: string;
-  /** Of a put; 0: it does not expire. */
+  /** Time to live of a put; 0 for no expiry. */
   readonly ttlMs: bigint;
   readonly value: Uint8Array;
   /** The client's own token; `null` where there is none. */
   readonly credential: string | null;
-  /** Always `none` but in the conditional kind. */
+  /** Always `none`, except in the conditional kind. */
   readonly condition: ForwardCondition;
 }
 
-/** What a key holds. */
+/** The response to a cache operation, with the key's value. */
 export interface ForwardCacheOk {
   readonly kind: typeof Kind.forwardCacheOk;
   readonly value: Uint8Array | null;
 }
 
-/** What became of a conditional operation. */
+/** The result of a conditional operation. */
 export interface ConditionalForwardCacheOk {
   readonly kind: typeof Kind.conditionalForwardCacheOk;
   readonly applied: boolean;
@@ -94,7 +94,7 @@ export interface ConditionalForwardCacheOk {
   readonly value: Uint8Array | null;
 }
 
-/** Everything of this file. */
+/** Any forwarding request or response. */
 export type Forward =
   | ForwardPublish
   | ForwardPublishOk
@@ -124,7 +124,7 @@ const publish: BodyCodec<ForwardPublish> = {
   },
 };
 
-/** Subscribers get these bytes as they are, so each is checked like one that a client sends. */
+/** Validates each block like client input, because subscribers receive these bytes unchanged. */
 function readBlocks(body: BodyReader, count: number): Uint8Array {
   const { at } = body;
   try {
@@ -236,7 +236,7 @@ function writeOptional(out: ByteWriter, value: Uint8Array | null): void {
   if (value !== null) writeBlob(out, value);
 }
 
-/** By kind. */
+/** Codecs of the forwarding messages, by kind. */
 export const FORWARDS: readonly (readonly [Kind, BodyCodec<Forward>])[] = [
   [Kind.forwardPublish, publish],
   [Kind.authorizedForwardPublish, publish],

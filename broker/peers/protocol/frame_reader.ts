@@ -1,16 +1,16 @@
-// Cuts what a stream brings into frames (spec/replication.md §2). It owns the memory that reads go
-// into. Rules: what was handed out is never read into again, so a body lives as long as it is held;
-// memory follows the bytes that arrived, not a length that was declared.
+// Splits a stream into frames (spec/replication.md §2) and owns the read buffers. Memory of a
+// returned frame is never reused, so a body stays valid while it is referenced. Allocation follows
+// the bytes received, not the declared length.
 
 import { HEADER_BYTES, MAGIC, MAX_BODY_BYTES, VERSION } from "./kinds.ts";
 import type { RawFrame } from "./frames.ts";
 import { ProtocolError } from "./protocol_error.ts";
 
-/** Memory for frames that fit into it. */
+/** Default buffer size. */
 const SMALL_BYTES = 16 * 1024;
-/** Less room than this is not worth a read. */
+/** Minimum buffer space for a read. */
 const MIN_READ_BYTES = 2048;
-/** What a frame may take with nothing yet to show for it. */
+/** Bytes that may be allocated on the strength of a declared length alone. */
 const TRUSTED_BYTES = 64 * 1024;
 
 /** Reads frames off one stream. */
@@ -18,12 +18,12 @@ export class PeerFrameReader {
   readonly #readsInPlace: boolean;
   #maxBodyBytes: number;
   #buffer: Uint8Array<ArrayBuffer> = new Uint8Array(SMALL_BYTES);
-  /** What has not been cut yet lies from `#start` to `#end`. */
+  /** Unparsed bytes lie between `#start` and `#end`. */
   #start = 0;
   #end = 0;
-  /** Whether views of the buffer are out that a read would detach. */
+  /** Whether returned frames reference the buffer, which a read would detach. */
   #isShared = false;
-  /** Largest frame that came whole: the next one may take as much at once. */
+  /** Largest complete frame so far; later frames may preallocate this much. */
   #largest = TRUSTED_BYTES;
 
   /**
@@ -35,12 +35,12 @@ export class PeerFrameReader {
     this.#maxBodyBytes = maxBodyBytes;
   }
 
-  /** Reads bodies of every size from now on. */
+  /** Raises the body size limit to the protocol maximum. */
   allowAll(): void {
     this.#maxBodyBytes = MAX_BODY_BYTES;
   }
 
-  /** Room for the next read, one byte at least. */
+  /** Returns the buffer for the next read, at least one byte long. */
   space(): Uint8Array<ArrayBuffer> {
     const pending = this.#end - this.#start;
     const wanted = this.#wanted(pending);
@@ -55,7 +55,7 @@ export class PeerFrameReader {
     return this.#buffer.subarray(this.#end);
   }
 
-  /** Says what a read brought into the room that `space` gave, perhaps in transferred memory. */
+  /** Records the bytes read into `space()`; `view` may be backed by a transferred buffer. */
   filled(view: Uint8Array<ArrayBuffer>): void {
     if (view.buffer !== this.#buffer.buffer) this.#buffer = new Uint8Array(view.buffer);
     this.#end += view.length;
@@ -80,15 +80,15 @@ export class PeerFrameReader {
     };
   }
 
-  /** Bytes from `#start` on that the buffer should have room for. */
+  /** Buffer capacity needed from `#start` on. */
   #wanted(pending: number): number {
     if (pending < HEADER_BYTES) return MIN_READ_BYTES;
     const bytes = this.#frameBytes();
-    // Where frames wait to be cut, the next read still needs a byte to go to.
+    // Even with complete frames pending, the next read needs at least one free byte.
     return Math.max(pending + 1, Math.min(bytes, Math.max(this.#largest, pending * 2)));
   }
 
-  /** Size of the frame that begins at `#start`, whose header is there. */
+  /** Size of the frame at `#start`, whose header must be complete. */
   #frameBytes(): number {
     const view = new DataView(this.#buffer.buffer, this.#start, HEADER_BYTES);
     if (view.getUint32(0) !== MAGIC || view.getUint16(4) !== VERSION) {

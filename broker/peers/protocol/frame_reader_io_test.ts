@@ -1,5 +1,5 @@
-// Frames come whole however they were cut on their way, live as long as they are held, and take
-// memory for what arrived only.
+// Frames are reassembled however they are split, stay valid while referenced, and use memory only
+// for bytes received.
 
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import fc from "fast-check";
@@ -7,7 +7,7 @@ import { PeerFrameReader } from "./frame_reader.ts";
 import { ProtocolError } from "./protocol_error.ts";
 import { vector, VECTORS } from "./testing/vectors_fixture.ts";
 
-/** Hands `bytes` over in reads of at most `most`, in memory that is taken away as engines do. */
+/** Feeds `bytes` in reads of at most `most`, transferring the buffer as QUIC engines do. */
 function* read(reader: PeerFrameReader, bytes: Uint8Array, most: number, inPlace = false) {
   for (let at = 0; at < bytes.length;) {
     const space = reader.space();
@@ -30,7 +30,7 @@ function frameOf(body: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Reads `frames` in pieces of at most `most` bytes and looks at all of them at the end. */
+/** Reads `frames` in chunks of at most `most` bytes, and checks them all at the end. */
 function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boolean): void {
   const bytes = new Uint8Array(frames.reduce((sum, { length }) => sum + length, 0));
   let end = 0;
@@ -47,7 +47,7 @@ function assertWhole(frames: readonly Uint8Array[], most: number, inPlace: boole
   }));
 }
 
-Deno.test("frames come whole and stay as they were, however the bytes were cut", () => {
+Deno.test("frames are reassembled and stay intact however the input is split", () => {
   const small = VECTORS.map(({ frame }) => frame);
   const large = frameOf(new Uint8Array(300_000).map((_, at) => at * 7));
   for (const most of [1, 11, 12, 13, 100]) {
@@ -65,7 +65,7 @@ Deno.test("small frames that are read in place share a buffer", () => {
   assert(one!.body.buffer === other!.body.buffer);
 });
 
-Deno.test("a frame that is only announced takes little memory", () => {
+Deno.test("a declared frame length alone allocates little memory", () => {
   const reader = new PeerFrameReader();
   const header = frameOf(new Uint8Array(0));
   new DataView(header.buffer).setUint32(8, 64 * 1024 * 1024);
@@ -76,7 +76,7 @@ Deno.test("a frame that is only announced takes little memory", () => {
   assert(reader.space().buffer.byteLength <= 3 * piece.length);
 });
 
-Deno.test("another protocol, another version and a body above the limit end it at once", () => {
+Deno.test("a wrong magic, wrong version or oversized body fails immediately", () => {
   const [client, newer, large] = [vector("Ping"), vector("Ping"), frameOf(new Uint8Array(1025))];
   client[3] = 0x31;
   newer[5] = 2;

@@ -1,6 +1,6 @@
-// Whole frames: a message with its correlation id, and the envelope that says which life of a
-// stream or cache a request is for (spec/replication.md §2, §3.3). Rule: an encoder that refuses a
-// message leaves nothing behind.
+// Encodes and decodes frames: a message, its correlation id, and an optional envelope with the
+// incarnation of the target stream or cache (spec/replication.md §2, §3.3). A failed encode leaves
+// the output unchanged.
 
 import type { ByteWriter } from "@felix/wire";
 import { BodyReader } from "./body_reader.ts";
@@ -17,22 +17,22 @@ import { malformed, ProtocolError } from "./protocol_error.ts";
 import { RECORDS } from "./records.ts";
 import type { ReplicateRecords } from "./records.ts";
 
-/** Everything that brokers say to each other. */
+/** Any inter-broker message. */
 export type PeerMessage = Introduction | Forward | ReplicationMessage | ReplicateRecords;
 
-/** A message as it travels. */
+/** A decoded frame. */
 export interface PeerFrame {
-  /** Of a request, chosen by who asks; of an answer, the request's. */
+  /** Chosen by the sender of a request and echoed in its response. */
   readonly correlation: number;
-  /** Of the stream or cache that a request is for; `null` where the request does not say. */
+  /** Incarnation of the target stream or cache; `null` if unspecified. */
   readonly incarnation: number | null;
   readonly message: PeerMessage;
 }
 
-/** A frame that has not been looked into. */
+/** A frame whose body has not been decoded. */
 export interface RawFrame {
   readonly kind: number;
-  /** A view. */
+  /** A view of the read buffer. */
   readonly body: Uint8Array;
 }
 
@@ -56,7 +56,7 @@ export function isKnownKind(kind: number): boolean {
 }
 
 /**
- * Appends a frame. An incarnation goes with requests that have a `shard`, and only with those.
+ * Appends a frame. Pass `incarnation` only for requests that have a `shard`.
  * @throws {ProtocolError} `not_sendable`
  */
 export function encodeFrame(
@@ -115,7 +115,7 @@ export function decodeFrame({ kind, body }: RawFrame): PeerFrame {
   return { correlation, incarnation, message };
 }
 
-/** Id of a request that may not be readable; `null`: it has none that can be answered. */
+/** The correlation id of a possibly malformed request; `null` if it cannot be read. */
 export function correlationOf({ body }: RawFrame): number | null {
   if (body.length < 8) return null;
   try {
@@ -125,7 +125,7 @@ export function correlationOf({ body }: RawFrame): number | null {
   }
 }
 
-/** The refusal of a request, which may not be readable, in the shape that its kind has (§3.2). */
+/** The error response that matches the kind of a possibly malformed request (§3.2). */
 export function refusalOf({ kind, body }: RawFrame, code: ErrorName, detail: string): PeerMessage {
   const isWrapped = kind === Kind.incarnated && body.length >= ENVELOPE_BYTES;
   const inner = isWrapped ? (body[ENVELOPE_BYTES - 2]! << 8) | body[ENVELOPE_BYTES - 1]! : kind;

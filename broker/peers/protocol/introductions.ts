@@ -1,5 +1,4 @@
-// How two brokers begin to speak, and see that the other one is there (spec/replication.md §4.1,
-// §4.2).
+// Handshake and liveness messages between brokers (spec/replication.md §4.1, §4.2).
 
 import type { ByteWriter } from "@felix/wire";
 import type { BodyReader } from "./body_reader.ts";
@@ -13,24 +12,24 @@ export const TICKET_BYTES = 16;
 export const CHALLENGE_BYTES = 32;
 const STORAGE_IDENTITY_BYTES = 16;
 
-/** Bits of `HelloCapableOk` that say which bytes follow them. */
+/** Capability bits of `HelloCapableOk` that announce optional trailing fields. */
 const STORAGE_IDENTITY = 1n << 10n;
 const NODE_INCARNATION = 1n << 11n;
 
-/** Who dialled, or who answers. */
+/** The id of the dialling broker or, in the response, of the accepting one. */
 export interface Hello {
   readonly kind: typeof Kind.hello | typeof Kind.helloOk;
   readonly node: string;
 }
 
-/** Who dialled, and what it can do. */
+/** The dialling broker's id and capabilities. */
 export interface HelloCapable {
   readonly kind: typeof Kind.helloCapable;
   readonly node: string;
   readonly bits: bigint;
 }
 
-/** Who answers, and what it can do. */
+/** The accepting broker's id and capabilities. */
 export interface HelloCapableOk {
   readonly kind: typeof Kind.helloCapableOk;
   readonly node: string;
@@ -41,32 +40,32 @@ export interface HelloCapableOk {
   readonly nodeIncarnation?: bigint | null;
 }
 
-/** "I am `node`: ask me for `ticket` where you know me to be." */
+/** Claims the id `node`, to be verified by presenting `ticket` at that broker's address. */
 export interface Introduce {
   readonly kind: typeof Kind.introduce;
   readonly node: string;
   readonly ticket: Uint8Array;
 }
 
-/** "Somebody showed me this ticket of yours: prove on that connection that you know this." */
+/** Returns a ticket to its issuer, with a secret to prove on the connection that sent it. */
 export interface Challenge {
   readonly kind: typeof Kind.challenge;
   readonly ticket: Uint8Array;
   readonly challenge: Uint8Array;
 }
 
-/** What only who was challenged can know. */
+/** Proves that the sender received the challenge. */
 export interface Proof {
   readonly kind: typeof Kind.proof;
   readonly proof: Uint8Array;
 }
 
-/** A message that is nothing but its kind. */
+/** A message without a body. */
 export interface Signal {
   readonly kind: typeof Kind.ping | typeof Kind.pong | typeof Kind.proven;
 }
 
-/** Everything of this file. */
+/** Any handshake or liveness message. */
 export type Introduction =
   | Hello
   | HelloCapable
@@ -148,7 +147,7 @@ const signal: BodyCodec<Signal> = {
   write: () => {},
 };
 
-/** By kind. */
+/** Codecs of the handshake and liveness messages, by kind. */
 export const INTRODUCTIONS: readonly (readonly [Kind, BodyCodec<Introduction>])[] = [
   [Kind.hello, hello],
   [Kind.helloOk, hello],

@@ -1,18 +1,18 @@
-// The numbers of the protocol between brokers (spec/replication.md §2, §3). They never change: what
-// is new gets a kind of its own.
+// Constants of the inter-broker protocol (spec/replication.md §2, §3). They never change; a new
+// feature gets a new kind.
 
 /** "FLXI". */
 export const MAGIC = 0x464c5849;
-/** Of the framing; never raised. */
+/** Framing version; never incremented. */
 export const VERSION = 1;
-/** Bytes in front of a body. */
+/** Size of the frame header. */
 export const HEADER_BYTES = 12;
-/** Largest body. */
+/** Maximum size of a frame body. */
 export const MAX_BODY_BYTES: number = 64 * 1024 * 1024;
-/** What an envelope puts in front of the body that it wraps. */
+/** Size of the envelope header that precedes a wrapped body. */
 export const ENVELOPE_BYTES = 18;
 
-/** What a frame is. */
+/** Message kinds and their wire numbers. */
 export const Kind = {
   forwardPublish: 1,
   forwardPublishOk: 2,
@@ -66,7 +66,7 @@ export const Kind = {
 /** One of `Kind`. */
 export type Kind = typeof Kind[keyof typeof Kind];
 
-/** A log of a shard, by its number on the wire less one. */
+/** The logs of a shard; a log's wire number is its index plus one. */
 export const LOG_NAMES = [
   "stream",
   "cache",
@@ -78,7 +78,7 @@ export const LOG_NAMES = [
 /** Which log of a shard. */
 export type LogName = typeof LOG_NAMES[number];
 
-/** Why a request was refused, by its number on the wire less one (§3.2). */
+/** Error codes; a code's wire number is its index plus one (§3.2). */
 export const ERROR_NAMES = [
   "stale_route",
   "unavailable",

@@ -1,5 +1,5 @@
-// What records are, in the section of marks behind their payloads (spec/replication.md §3.1). Rule:
-// where nothing is marked, which is nearly always, no record is looked at by itself.
+// The marks section, which follows the payloads and gives each record's kind (spec/replication.md
+// §3.1). The common case of no marks takes a fast path without per-record decoding.
 
 import { RecordKind } from "@felix/storage";
 import type { BatchTag, RecordRun } from "@felix/storage";
@@ -7,15 +7,15 @@ import type { ByteWriter } from "@felix/wire";
 import type { BodyReader } from "./body_reader.ts";
 import { malformed } from "./protocol_error.ts";
 
-/** Who published records, by their place in a run, as the sender wrote that down; ours never do. */
+/** Publishers by record index, if the sender recorded them; this implementation never does. */
 export type Publishers = ReadonlyMap<number, Uint8Array>;
 
-/** Everything that marks say. */
+/** The decoded marks of a batch. */
 export interface Marks extends Pick<RecordRun, "kinds" | "tags"> {
   readonly publishers: Publishers;
 }
 
-/** Mark of a record that opens a producer's batch; the others are the places in `KINDS`. */
+/** Mark of the first record of a producer batch. A mark is an index into `KINDS`. */
 const OPENS = 1;
 const HAS_PUBLISHER = 0x80;
 const KINDS = [
@@ -30,7 +30,7 @@ const KINDS = [
 const NOBODY: Publishers = new Map();
 const NO_MARKS: Marks = { kinds: null, tags: [], publishers: NOBODY };
 
-/** Reads the marks of `count` records; whether there are any is `kinds` or `publishers`. */
+/** Reads the marks of `count` records. Without any, `kinds` is `null` and `publishers` empty. */
 export function readMarks(body: BodyReader, count: number): Marks {
   const { at, bytes } = body;
   let zeros = 0;
@@ -56,7 +56,7 @@ export function readMarks(body: BodyReader, count: number): Marks {
   return { kinds: isPlain ? null : kinds, tags, publishers };
 }
 
-/** Writes the marks of `count` records; answers whether one of them says anything. */
+/** Writes the marks of `count` records; returns whether any record is marked. */
 export function writeMarks(
   out: ByteWriter,
   count: number,

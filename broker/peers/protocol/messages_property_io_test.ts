@@ -1,4 +1,4 @@
-// Whatever is written is read back as it was, of every kind, with an envelope or without.
+// Every message kind round-trips, with and without an envelope.
 
 import { assert, assertEquals } from "@std/assert";
 import { RecordKind, RecordRun } from "@felix/storage";
@@ -88,7 +88,7 @@ const publish = {
 };
 const condition = fc.oneof(fc.constantFrom("none", "absent"), object({ version: big }));
 
-/** Members of the messages that a kind has. */
+/** Field generators for each message kind. */
 const MEMBERS:
   readonly (readonly [kinds: readonly number[], Record<string, fc.Arbitrary<unknown>>])[] = [
     [[1], { ...publish, credential: fc.constant(null) }],
@@ -119,10 +119,10 @@ const MEMBERS:
     [[1005], { shard, log, first: safe, records: extendedRecords, commit: safe, epochs }],
   ];
 
-/** Records of other kinds than ours are held to the specification's frames alone. */
+/** Record kinds that this implementation does not send; tested only against the spec's vectors. */
 const OTHER_RECORDS = [7, 14, 16, 18, 20, 25, 26, 32];
 
-Deno.test("every kind is tried", () => {
+Deno.test("the generators cover every message kind", () => {
   const tried = [...MEMBERS.flatMap(([kinds]) => kinds), ...OTHER_RECORDS, 40];
   const known = new Set(VECTORS.map(({ kind }) => kind));
   assertEquals(new Set(tried), known);

@@ -1,4 +1,4 @@
-// The door to the bytes that brokers exchange.
+// Entry point of the inter-broker wire protocol.
 
 export type { ShardRef } from "./body_reader.ts";
 export { bootstrapKind, bootstrappedLog } from "./replication.ts";

@@ -1,21 +1,21 @@
-// A count, and payloads with their lengths (spec/replication.md §2). Rule: they stay as they lie on
-// the wire, which is also how a publish brings them, so none is copied by itself.
+// A count followed by length-prefixed payloads (spec/replication.md §2). Payloads stay in this
+// layout, which a publish also uses, so they are never copied individually.
 
 import type { ByteWriter } from "@felix/wire";
 import type { BodyReader } from "./body_reader.ts";
 import { ProtocolError } from "./protocol_error.ts";
 
-/** Most payloads of one message. */
+/** Maximum payloads per message. */
 export const MAX_PAYLOADS = 65_536;
 
-/** Payloads in a row. */
+/** A sequence of payloads. */
 export interface PayloadRun {
   readonly count: number;
-  /** All of them back to back, each with its length in front; cut anywhere between two. */
+  /** The length-prefixed payloads, concatenated; parts split only between payloads. */
   readonly parts: readonly Uint8Array[];
 }
 
-/** Reads them as one view. */
+/** Reads all payloads as a single view. */
 export function readPayloads(body: BodyReader): PayloadRun {
   const count = body.count(MAX_PAYLOADS, 4);
   const { at } = body;
@@ -23,14 +23,14 @@ export function readPayloads(body: BodyReader): PayloadRun {
   return { count, parts: [body.bytes.subarray(at, body.at)] };
 }
 
-/** Writes the count; what follows takes `bytes`, all at once. */
+/** Writes the count and reserves `bytes` for the data that follows. */
 export function beginPayloads(out: ByteWriter, count: number, bytes: number): void {
   if (count > MAX_PAYLOADS) throw new ProtocolError("not_sendable", `${count} payloads`);
   out.ensure(4 + bytes);
   out.u32(count);
 }
 
-/** Writes them, each part copied once. */
+/** Writes the payloads, copying each part once. */
 export function writePayloads(out: ByteWriter, { count, parts }: PayloadRun): void {
   beginPayloads(out, count, parts.reduce((sum, { length }) => sum + length, 0));
   for (const part of parts) out.bytes(part);

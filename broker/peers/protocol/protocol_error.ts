@@ -1,17 +1,17 @@
-// The one failure of this folder: bytes from a peer that are not what they should be, or a message
-// that has no bytes. `code` says what becomes of the stream (spec/replication.md §2).
+// The error for invalid bytes from a peer or a message that cannot be encoded. `code` determines
+// what happens to the stream (spec/replication.md §2).
 
-/** What is wrong. */
+/** The kind of protocol error. */
 export type ProtocolErrorCode =
-  /** Not the start of a frame: the connection cannot go on. */
+  /** Invalid frame header; the connection is closed. */
   | "not_a_frame"
-  /** A body above the limit: the connection cannot go on. */
+  /** The body exceeds the limit; the connection is closed. */
   | "too_large"
   /** A body that does not decode: the request is answered and its stream ends. */
   | "malformed"
-  /** Records that changed on their way: the request is answered, and sent again. */
+  /** Records were corrupted in transit; the request gets an error and is resent. */
   | "checksum"
-  /** A message to be sent that no peer would read. */
+  /** An outgoing message violates a protocol limit. */
   | "not_sendable";
 
 /** Bytes that cannot be read, or a message that cannot be written. */

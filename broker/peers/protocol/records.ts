@@ -1,6 +1,6 @@
-// Records on their way from one replica to another (spec/replication.md §3.1). The path that all
-// replication takes: payloads are copied once into the frame and are views of it when read, and one
-// call sums them, since they lie on the wire as the checksum wants them.
+// Record batches sent between replicas (spec/replication.md §3.1). This is the replication hot
+// path: payloads are copied once into the frame, decoded as views, and checksummed in one call
+// because they are contiguous.
 
 import { crc32, RecordKind, RecordRun } from "@felix/storage";
 import type { Epoch } from "@felix/storage";
@@ -15,18 +15,18 @@ import type { Publishers } from "./marks.ts";
 import { beginPayloads, MAX_PAYLOADS } from "./payloads.ts";
 import { malformed, ProtocolError } from "./protocol_error.ts";
 
-/** Most generations that a batch names; the newest are sent. */
+/** Maximum generations listed in a batch; the newest are sent. */
 const MAX_LABELS = 512;
 
 const NOTHING = new Uint8Array(0);
 
-/** What the body of a kind has behind its payloads, and which log it is for if it does not say. */
+/** The sections that follow a kind's payloads, and its log if the body does not name one. */
 interface Layout {
   readonly log: LogName | null;
   readonly hasMarks?: true;
   readonly hasLabels?: true;
   readonly hasTimes?: true;
-  /** Trims come with them, and never without. */
+  /** Has record extensions; only such a kind may carry trims. */
   readonly hasExtensions?: true;
 }
 
@@ -49,7 +49,7 @@ const LAYOUTS = {
   },
 } satisfies Readonly<Record<number, Layout>>;
 
-/** Records of a log. Ours are of kind 36 or 1005; others leave out what their layout lacks. */
+/** A batch of log records. This broker sends kind 36 or 1005; other kinds omit some fields. */
 export interface ReplicateRecords {
   readonly kind: keyof typeof LAYOUTS;
   readonly shard: ShardRef;
@@ -57,11 +57,11 @@ export interface ReplicateRecords {
   /** Offset of the first record. */
   readonly first: number;
   readonly records: RecordRun;
-  /** Absent: the sender did not write them down. */
+  /** Absent if the sender did not record publishers. */
   readonly publishers?: Publishers;
-  /** One past the last record known to be committed; `null`: not said. */
+  /** One past the last record known to be committed; `null` if not sent. */
   readonly commit: number | null;
-  /** Who wrote them, oldest first. */
+  /** The generations that wrote the records, oldest first. */
   readonly epochs: readonly Epoch[];
 }
 
@@ -188,7 +188,7 @@ function writeLabels(out: ByteWriter, epochs: readonly Epoch[]): void {
   }
 }
 
-/** By kind. */
+/** Codecs of the record messages, by kind. */
 export const RECORDS: readonly (readonly [Kind, BodyCodec<ReplicateRecords>])[] = Object.keys(
   LAYOUTS,
 ).map((kind) => [Number(kind) as Kind, records]);

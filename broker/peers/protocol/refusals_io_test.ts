@@ -1,4 +1,4 @@
-// What no decoder may take (spec/replication.md §21), and what bytes of no meaning may cost.
+// Input that decoders must reject (spec/replication.md §21), and the cost of garbage input.
 
 import { assertEquals, assertInstanceOf, assertThrows } from "@std/assert";
 import { ByteWriter } from "@felix/wire";
@@ -16,7 +16,7 @@ const UNCOMMITTED = "ReplicateLabelledRecords, log 1, no commit offset, gens (6,
 const TIMED = "ReplicateTimedRecords, as 32 + times 1 700 000 000 000 000, …001";
 const FENCE = "Incarnated (5) around Fence log 1";
 
-/** The row `what` with bytes changed: places from the begin of the body, or from its end. */
+/** The vector `what` with bytes changed, at offsets from the start or the end of the body. */
 function bent(what: string, changes: Readonly<Record<number, number>> = {}, kind?: number) {
   const frame = vector(what);
   const body = frame.subarray(12);
@@ -70,7 +70,7 @@ for (const [what, frame] of REFUSED) {
   });
 }
 
-Deno.test("an envelope holds nothing but a request for a shard", () => {
+Deno.test("an envelope may wrap only a request for a shard", () => {
   for (const what of ["ReplicateOk durable 102", "FenceOk end 102 commit 101 lastgen 7", "Pong"]) {
     const { kind, body } = bent(what);
     const wrapped = Uint8Array.of(
@@ -91,7 +91,7 @@ Deno.test("an envelope holds nothing but a request for a shard", () => {
   }
 });
 
-Deno.test("a payload or a mark that changed on its way is told by the checksum", () => {
+Deno.test("the checksum detects a corrupted payload or mark", () => {
   const marked = "ReplicateMarkedRecords, marks opens(5,1,2) continues";
   for (const changed of [bent(TIMED, { 66: 98 }), bent(marked, { [-6]: 9 })]) {
     const error = assertThrows(() => decodeFrame(changed), ProtocolError);
@@ -99,7 +99,7 @@ Deno.test("a payload or a mark that changed on its way is told by the checksum",
   }
 });
 
-Deno.test("a request that cannot be read still has an id, and a refusal of its shape", () => {
+Deno.test("a malformed request gets the error kind that matches it, with its id", () => {
   const fence = bent(FENCE, { [-1]: 0 });
   assertEquals([correlationOf(fence), isKnownKind(40)], [42, true]);
   assertEquals(correlationOf({ kind: 999, body: new Uint8Array(7) }), null);
@@ -112,7 +112,7 @@ Deno.test("a request that cannot be read still has an id, and a refusal of its s
   assertEquals(shapes[0], { kind: 9, code: "malformed", expected: 0, detail: "why" });
 });
 
-Deno.test("what no peer would read is not written, and leaves nothing behind", () => {
+Deno.test("an invalid message is not encoded and leaves no partial output", () => {
   const out = new ByteWriter();
   encodeFrame(out, 1, { kind: 38 });
   const before = out.length;
@@ -135,14 +135,14 @@ Deno.test("what no peer would read is not written, and leaves nothing behind", (
   }
 });
 
-Deno.test("a detail that is too long is cut between two characters", () => {
+Deno.test("an overlong detail is truncated at a character boundary", () => {
   const out = new ByteWriter();
   encodeFrame(out, 1, { kind: 3, code: "malformed", detail: "a" + "é".repeat(400) });
   const { message } = decodeFrame({ kind: 3, body: out.take().subarray(12) });
   assertEquals("detail" in message && message.detail, "a" + "é".repeat(255));
 });
 
-Deno.test("bytes of no meaning are read or refused, whatever they are", () => {
+Deno.test("random bytes either decode or are rejected", () => {
   const kinds = [...new Set(VECTORS.map(({ kind }) => kind))];
   const random = fc.record({
     kind: fc.constantFrom(...kinds),
@@ -170,7 +170,7 @@ Deno.test("bytes of no meaning are read or refused, whatever they are", () => {
   );
 });
 
-Deno.test("a stream of bytes of no meaning ends at its first header", () => {
+Deno.test("a stream of random bytes fails at its first header", () => {
   fc.assert(fc.property(fc.uint8Array({ minLength: 12, maxLength: 64 }), (bytes) => {
     const reader = new PeerFrameReader();
     const space = reader.space();

@@ -1,5 +1,5 @@
-// What else a leader asks of a replica of its shard, and what that one answers
-// (spec/replication.md §7 to §9).
+// Replication messages other than record batches, and their responses (spec/replication.md §7 to
+// §9).
 
 import type { ShardRef } from "./body_reader.ts";
 import { writeDetail, writeError, writeLog, writeShard } from "./body_writer.ts";
@@ -15,14 +15,14 @@ const BOOTSTRAPPED = {
   [Kind.replicateCounterBootstrap]: "counters",
 } as const satisfies Readonly<Record<number, LogName>>;
 
-/** "The log begins at `base`." Each log has a kind of its own. */
+/** Tells a replica that the log starts at `base`. Each log has its own kind. */
 export interface ReplicateBootstrap {
   readonly kind: keyof typeof BOOTSTRAPPED;
   readonly shard: ShardRef;
   readonly base: number;
 }
 
-/** "Begin the log anew at `base`." */
+/** Tells a replica to discard the log and restart it at `base`. */
 export interface ReplicateRebuild {
   readonly kind: typeof Kind.replicateRebuild;
   readonly shard: ShardRef;
@@ -30,14 +30,14 @@ export interface ReplicateRebuild {
   readonly base: number;
 }
 
-/** "Obey no older leader", or with `inSync` "you hold all that is committed". */
+/** Fences older leaders or, with `inSync`, tells a replica that it has all committed records. */
 export interface Fence {
   readonly kind: typeof Kind.fence | typeof Kind.inSync;
   readonly shard: ShardRef;
   readonly log: LogName;
 }
 
-/** "Send the log from `from` on." Answered with records of the kind of the same name. */
+/** Requests records from offset `from` on; answered with the corresponding records kind. */
 export interface ReplicateFetch {
   readonly kind:
     | typeof Kind.replicateFetch
@@ -49,13 +49,13 @@ export interface ReplicateFetch {
   readonly maxBytes: number;
 }
 
-/** Everything below `durable` is held. */
+/** Acknowledges that all records below `durable` are stored. */
 export interface ReplicateOk {
   readonly kind: typeof Kind.replicateOk;
   readonly durable: number;
 }
 
-/** Why not. */
+/** The error response to a replication request. */
 export interface ReplicateError {
   readonly kind: typeof Kind.replicateError;
   readonly code: ErrorName;
@@ -63,7 +63,7 @@ export interface ReplicateError {
   readonly detail: string;
 }
 
-/** The promise, and what is held. */
+/** Confirms a fence and reports the state of the replica's log. */
 export interface FenceOk {
   readonly kind: typeof Kind.fenceOk;
   readonly end: number;
@@ -71,7 +71,7 @@ export interface FenceOk {
   readonly lastGeneration: number;
 }
 
-/** Everything of this file. */
+/** Any replication message other than a record batch. */
 export type ReplicationMessage =
   | ReplicateBootstrap
   | ReplicateRebuild
@@ -175,7 +175,7 @@ const fenceOk: BodyCodec<FenceOk> = {
   },
 };
 
-/** By kind. */
+/** Codecs of the replication messages, by kind. */
 export const REPLICATION: readonly (readonly [Kind, BodyCodec<ReplicationMessage>])[] = [
   ...Object.keys(BOOTSTRAPPED).map((kind) => [Number(kind) as Kind, bootstrap] as const),
   [Kind.replicateRebuild, rebuild],

@@ -1,5 +1,5 @@
-// The frames that the published codecs agreed on (spec/replication.md §21): each one is read as
-// what its row says, and written again to the same bytes.
+// Each test vector of spec/replication.md §21 decodes to its described message and re-encodes to
+// the same bytes.
 
 import { assertEquals } from "@std/assert";
 import { RecordKind, RecordRun } from "@felix/storage";

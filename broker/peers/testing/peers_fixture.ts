@@ -1,4 +1,4 @@
-// Brokers on loopback that speak with each other and keep nothing: each notes what it was asked.
+// Stateless brokers on loopback that record the requests they receive.
 
 import { assertEquals } from "@std/assert";
 import { nativeTransport } from "@felix/transport";
@@ -8,24 +8,24 @@ import type { LogAnswer } from "../../replication/mod.ts";
 import type { AnswerReplica, PeersOptions } from "../mod.ts";
 import { forwardError, Peers } from "../mod.ts";
 
-/** Who signs what the brokers of a test present. */
+/** CA of the test brokers' certificates. */
 export const authority: KeyedCertificate = await createCertificateAuthority("Test CA");
 
-/** A shard that brokers ask each other about. */
+/** The shard used in test requests. */
 export const SHARD = { tenant: "t1", namespace: "ns", name: "orders", shard: 3, incarnation: 5 };
 
-/** What a broker was asked. */
+/** A received replication request. */
 export type Asked = Parameters<AnswerReplica>;
 
-/** Options that a test may set by itself. */
+/** Options that a test may override. */
 export type BrokerOptions = Partial<PeersOptions>;
 
-/** A broker with what it was asked. */
+/** A test broker and the requests it received. */
 export interface TestBroker {
   readonly node: string;
   readonly peers: Peers;
   readonly asked: Asked[];
-  /** May be replaced. */
+  /** The request handler; tests may replace it. */
   answer: (...asked: Asked) => Promise<LogAnswer>;
 }
 
@@ -91,13 +91,13 @@ export class TestCluster implements AsyncDisposable {
   }
 }
 
-/** Asks `to` for the promise of a replica, as leader at `generation`. */
+/** Sends a fence request to `to`, as leader at `generation`. */
 export function fence(from: TestBroker, to: string, generation = 1): Promise<LogAnswer | null> {
   const leadership = { node: from.node, generation };
   return from.peers.ask(to, SHARD, "stream", leadership, { kind: "fence" });
 }
 
-/** Registers a test with brokers of its own; nothing of them may be left behind. */
+/** Defines a test with its own cluster, which must leak no resources. */
 export function clusterTest(name: string, run: (cluster: TestCluster) => Promise<void>): void {
   Deno.test({
     name,
@@ -108,7 +108,7 @@ export function clusterTest(name: string, run: (cluster: TestCluster) => Promise
   });
 }
 
-/** Nobody got through to these brokers. */
+/** Asserts that these brokers received no request. */
 export function assertNoneAsked(...brokers: readonly TestBroker[]): void {
   assertEquals(brokers.flatMap(({ asked }) => asked), []);
 }

@@ -1,4 +1,4 @@
-// A broker made of frames: it proves who it is by hand, and then says whatever a test wants.
+// A fake broker that authenticates by hand and then sends arbitrary frames.
 
 import { nativeTransport } from "@felix/transport";
 import type { Connection, Listener } from "@felix/transport";
@@ -13,7 +13,7 @@ import { proofOf } from "../tickets.ts";
 
 const ALPN = ["felix-internal/1"];
 
-/** A connection to one broker, and the listener on which that one comes to ask. */
+/** A connection to one broker, plus a listener that receives its challenge. */
 export class RawBroker implements AsyncDisposable {
   readonly connection: Connection;
   readonly #listener: Listener;
@@ -23,7 +23,7 @@ export class RawBroker implements AsyncDisposable {
     this.#listener = listener;
   }
 
-  /** Connects as `node` to the broker `to`; nothing has been said yet. */
+  /** Connects as `node` to the broker `to`, without sending anything. */
   static async dial(cluster: TestCluster, node: string, to: string): Promise<RawBroker> {
     const { cert, key } = await issueCertificate(authority, { names: [node] });
     const hostname = "127.0.0.1";
@@ -39,12 +39,12 @@ export class RawBroker implements AsyncDisposable {
     return new RawBroker(connection, listener);
   }
 
-  /** A new stream, and a way to say something on it and hear the answer. */
+  /** Opens a new stream. */
   open(): RawStream {
     return new RawStream(this.connection);
   }
 
-  /** Introduces itself, and answers with the proof for `listener`; what comes back. */
+  /** Introduces itself and sends the proof for `listener`; returns the response. */
   async prove(node: string, listener: string): Promise<PeerMessage | null> {
     const stream = this.open();
     stream.send({ kind: Kind.introduce, node, ticket: new Uint8Array(16).fill(9) });
@@ -91,7 +91,7 @@ export class RawStream {
     return await this.next();
   }
 
-  /** Sends a message whose bytes `change` may bend; the answer. */
+  /** Sends a message whose bytes `change` may corrupt; returns the response. */
   async askBent(
     message: PeerMessage,
     change: (frame: Uint8Array) => void,

@@ -1,4 +1,4 @@
-// The frames of spec/replication.md §21, read from there: what the published codecs agreed on.
+// Test vectors parsed from spec/replication.md §21, on which the published codecs agree.
 
 import { REPOSITORY_ROOT } from "../../../../tests/support/repository.ts";
 import { ByteWriter } from "@felix/wire";
@@ -7,7 +7,7 @@ import type { PayloadRun } from "../payloads.ts";
 /** A row of the table. */
 export interface Vector {
   readonly kind: number;
-  /** What it is, in words. */
+  /** The row's description. */
   readonly what: string;
   readonly frame: Uint8Array<ArrayBuffer>;
 }
@@ -15,7 +15,7 @@ export interface Vector {
 const spec = await Deno.readTextFile(new URL("spec/replication.md", REPOSITORY_ROOT));
 const ROW = /^\| (\d+) \| (.+) \| `([0-9a-f]+)` \|$/gm;
 
-/** Payloads as a forwarded publish has them. */
+/** Encodes payloads in the layout of a forwarded publish. */
 export function payloadRunOf(payloads: readonly Uint8Array[]): PayloadRun {
   const out = new ByteWriter();
   for (const payload of payloads) {
