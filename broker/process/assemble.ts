@@ -1,5 +1,5 @@
-// The parts of a broker from its settings: catalog, metrics, listener. The process makes them once
-// for each of its workers, itself included. Nothing here waits for a signal or ends anything.
+// Builds a broker's catalog, metrics and client listener from its settings, once per worker
+// (including the main one). Signal handling and shutdown are elsewhere.
 
 import { formatAddress, MetricsPage } from "@felix/service";
 import type { CertificateWatch, KeyPair, Logger } from "@felix/service";
@@ -31,20 +31,20 @@ import { retentionOf } from "./storage.ts";
 import { interruptibleSleep } from "./shutdown.ts";
 import { COMMIT, VERSION } from "./version.ts";
 
-/** What a broker, or a worker of one, serves from. */
+/** The components of a broker, or of one of its workers. */
 export interface Parts {
   readonly settings: BrokerSettings;
   readonly catalog: ListedCatalog;
   /** `null`: everything is in memory. */
   readonly store: LogStore | null;
-  /** Who serves what; `null`: it serves everything. */
+  /** Shard ownership; `null` if this broker serves every shard. */
   readonly view: ClusterView | null;
   readonly metrics: BrokerMetrics;
   readonly log: Logger;
   readonly clock: BrokerClock;
 }
 
-/** Counters at zero and an empty catalog. */
+/** Creates the components, with zeroed metrics and an empty catalog. */
 export function makeParts(
   settings: BrokerSettings,
   store: LogStore | null,
@@ -99,7 +99,7 @@ function cacheEnvironment(
   };
 }
 
-/** What `parts` count, for whoever asks. */
+/** Builds the metrics page for `parts`. */
 export function metricsOf(
   { catalog, store, metrics }: Parts,
   cluster: ClusterMetrics | null,
@@ -119,7 +119,7 @@ export function metricsOf(
   }));
 }
 
-/** Fetches the keys that verify tokens: of several control planes, from whichever answers. */
+/** A `fetch` for token verification keys that fails over between control plane instances. */
 export function keyFetch(
   { controlplaneUrl }: BrokerSettings,
   { keySource }: Prepared,
@@ -130,14 +130,14 @@ export function keyFetch(
   return keyFailover({ urls, fetch, memory: null, maxAgeMs: 0, wallMs: () => Date.now() });
 }
 
-/** A broker that serves, and what can change meanwhile. */
+/** A running broker and its certificate reload hook. */
 export interface Serving {
   readonly broker: RunningBroker;
-  /** Has whoever connects from now on see this certificate. */
+  /** Presents this certificate to new connections. */
   readonly renewCertificate: (tls: KeyPair) => void;
 }
 
-/** Serves clients; `null`: the listener cannot be started, and the log says why. */
+/** Starts serving clients; logs the error and returns `null` if the listener cannot start. */
 export async function listen(
   { settings, catalog, store, view, metrics, log, clock }: Parts,
   { clientTransport, tcpTransport }: BrokerHost,

@@ -1,5 +1,5 @@
-// Applies a catalog file at start and on SIGHUP, and says what it did. A file that cannot be used
-// leaves the catalog as it is.
+// Applies the catalog file at startup and on SIGHUP, and logs the result. An invalid file leaves
+// the catalog unchanged.
 
 import type { Logger } from "@felix/service";
 import type { ListedCatalog } from "../catalog/catalog.ts";
@@ -7,7 +7,7 @@ import type { CatalogFile } from "../catalog/catalog_file.ts";
 import type { RefusedChange } from "../catalog/list_change.ts";
 import { readCatalog } from "./prepare.ts";
 
-/** Applies `file`, and answers what was refused. `path`: where it was read; `null`: nowhere. */
+/** Applies `file` and returns the refused changes. `path` is `null` if it is not from a file. */
 export async function applyCatalog(
   catalog: ListedCatalog,
   file: CatalogFile,
@@ -31,7 +31,7 @@ export async function applyCatalog(
   return refused;
 }
 
-/** What is to be said of a catalog file in which nothing is; `null`: something is. */
+/** The warning for a catalog file without streams or caches; otherwise `null`. */
 export function emptyCatalog(path: string, { streams, caches }: CatalogFile): string | null {
   if (streams.length + caches.length > 0) return null;
   return `${path} lists no stream and no cache: every request for one is not_found`;

@@ -1,4 +1,4 @@
-// A catalog file that is read again while its streams are in use.
+// Reloading the catalog file while its streams are in use.
 
 import { assertEquals } from "@std/assert";
 import { createLog } from "@felix/service";
@@ -8,7 +8,7 @@ import { reloadCatalog } from "./catalog_reload.ts";
 
 const ONE = "tenants: [{ id: t1, namespaces: [{ name: ns, streams: [{ name: orders }] }] }]\n";
 
-Deno.test("an emptied catalog file removes nothing, one that says so does", async () => {
+Deno.test("a blank catalog file removes nothing; an explicit empty list does", async () => {
   await using folder = await temporaryFolder();
   const path = `${folder.path}/catalog.yml`;
   const catalog = new ListedCatalog({ streams: {}, cacheMemoryBytes: 1024 });

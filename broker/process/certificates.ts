@@ -1,5 +1,5 @@
-// What a broker shows: to clients the operator's certificate, or one that it makes for itself; to
-// other brokers one that names it.
+// A broker's certificates: for clients the operator's or a generated one, and for other brokers one
+// issued for its node id.
 
 import { certificateEndMs, ConfigError, readKeyPair, readPem } from "@felix/service";
 import type { KeyPair } from "@felix/service";
@@ -8,7 +8,7 @@ import { X509Certificate } from "node:crypto";
 import type { BrokerSettings } from "../config/settings.ts";
 import { replaceFile } from "./files.ts";
 
-/** A generated certificate holds for 90 days, and is replaced when this is left of them. */
+/** A generated certificate is valid for 90 days and is renewed this long before it expires. */
 const RENEW_BEFORE_MS = 30 * 86_400_000;
 
 /** The operator's pair; `null` when none is configured. @throws {ConfigError} `bad_file` */
@@ -19,10 +19,9 @@ export function readTlsFiles(
 }
 
 /**
- * Makes certificates for `localhost`: the answer gives the same one until its end is near. All are
- * signed by one authority of this start, whose certificate goes to `exportPath`: it is what clients
- * trust.
- * @throws {ConfigError} `bad_file` when it cannot be written
+ * Returns a function that provides a `localhost` certificate, renewed when close to expiry. All are
+ * signed by a CA created at this start and written to `exportPath` for clients to trust.
+ * @throws {ConfigError} `bad_file` if `exportPath` cannot be written
  */
 export async function generatedCertificates(
   exportPath: string | null,
@@ -44,13 +43,16 @@ export async function generatedCertificates(
   };
 }
 
-/** What this broker shows the others, and what theirs are checked with, as PEM. */
+/** This broker's peer certificate and key, and the CA that verifies other brokers, as PEM. */
 export interface PeerIdentity extends KeyPair {
-  /** Who signs the certificates of all brokers. */
+  /** CA of all broker certificates. */
   readonly ca: string;
 }
 
-/** Reads what `node` shows the other brokers. @throws {ConfigError} `bad_file` */
+/**
+ * Loads the peer TLS files and checks that they are for `node`.
+ * @throws {ConfigError} `bad_file`
+ */
 export function readPeerFiles(node: string, paths: PeerIdentity): PeerIdentity {
   const pair = readKeyPair("FELIX_INTERNAL_TLS", paths);
   if (new X509Certificate(pair.cert).checkHost(node) === undefined) {

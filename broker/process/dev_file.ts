@@ -1,5 +1,5 @@
-// The file that tells development tools where a broker serves. It appears in one step once the
-// broker serves and goes when it stops; a file of another process is left alone.
+// The file that gives development tools a broker's addresses. It is written atomically once the
+// broker serves and removed when it stops; another process's file is left alone.
 
 import { readFileOrNull } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -50,7 +50,7 @@ export function forgetRunning(settings: BrokerSettings): void {
     const text = readFileOrNull(settings.devFile);
     if (text !== null && JSON.parse(text).pid === Deno.pid) Deno.removeSync(settings.devFile);
   } catch {
-    // Somebody else's, or gone: either way not ours to remove.
+    // The file is missing or is not this process's, so leave it.
   }
 }
 

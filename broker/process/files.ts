@@ -1,11 +1,11 @@
-// The few file operations of the broker process, each with the answer that its caller needs.
+// File helpers of the broker process.
 
 import { readText } from "@felix/service";
 import { RealDisk } from "@felix/storage";
 import { dirname } from "@std/path";
 import type { KeyFile } from "../auth/key_source.ts";
 
-/** Something that changes when the file does; `null`: there is no file to look at. */
+/** A version string that changes when the file does; `null` if the file cannot be read. */
 export function fileVersion(path: string): string | null {
   try {
     const { mtime, size, ino } = Deno.statSync(path);
@@ -15,20 +15,20 @@ export function fileVersion(path: string): string | null {
   }
 }
 
-/** The key file as the token verifier looks at it. */
+/** File access for the token verifier's key file. */
 export const keyFile: KeyFile = {
   version: fileVersion,
   read: readText,
 };
 
-/** Puts `text` at `path` in one step: a reader sees the old file or the new one. */
+/** Replaces the file atomically: a reader sees either the old or the new contents. */
 export function replaceFile(path: string, text: string, mode: number): void {
   const temporary = `${path}.${Deno.pid}.tmp`;
   Deno.writeTextFileSync(temporary, text, { mode });
   Deno.renameSync(temporary, path);
 }
 
-/** Like `replaceFile`, for a secret that exists nowhere else: resolves when it is on the device. */
+/** Like `replaceFile`, but fsynced, for a secret that exists nowhere else. */
 export async function replaceSecret(path: string, text: string): Promise<void> {
   const temporary = `${path}.${Deno.pid}.tmp`;
   await Deno.writeTextFile(temporary, text, { mode: 0o600 });

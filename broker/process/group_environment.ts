@@ -1,11 +1,11 @@
-// What consumer groups need of the process. Rule: their time is the monotonic clock's, so that a
-// step of the wall clock neither ends a claim nor keeps one.
+// Clocks, timers and logging for consumer groups. Claims use the monotonic clock, so a wall clock
+// step neither expires nor extends one.
 
 import type { Logger } from "@felix/service";
 import type { GroupCounters, GroupEnvironment, GroupSettings } from "../core/mod.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 
-/** The surroundings of the groups of one broker. */
+/** Builds the environment of a broker's consumer groups. */
 export function groupEnvironment(
   settings: GroupSettings,
   counters: GroupCounters,

@@ -1,4 +1,4 @@
-// A claim holds as long as it was given, whatever happens to the wall clock.
+// A claim lasts for its full duration, whatever happens to the wall clock.
 
 import { silentLog } from "@felix/service";
 import { assertEquals } from "@std/assert";
@@ -9,7 +9,7 @@ import { groupEnvironment } from "./group_environment.ts";
 
 const HOUR_MS = 3_600_000;
 
-Deno.test("steps of the wall clock by an hour move no claim", async () => {
+Deno.test("one-hour wall clock steps do not affect claims", async () => {
   const settings = {
     visibilityMs: 300,
     maxVisibilityMs: HOUR_MS,

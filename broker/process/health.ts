@@ -1,11 +1,11 @@
-// The state of a broker's storage and certificates, read when an operator asks. Rule: what cannot
-// be read is left out, and never fails the request.
+// The health of a broker's storage and certificates, read on an operator's request. Values that
+// cannot be read are omitted and never fail the request.
 
 import type { CertificateWatch } from "@felix/service";
 import type { LogStore } from "@felix/storage";
 import type { BrokerHealth } from "../server/context.ts";
 
-/** The state now. */
+/** Reads the current health. */
 export function readHealth(
   store: LogStore | null,
   certificates: CertificateWatch | null,

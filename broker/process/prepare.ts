@@ -1,5 +1,5 @@
-// Reads and checks every file that the settings name, before anything is bound. `--check` and
-// `--print-config` run exactly this; a start goes on with what it read.
+// Reads and validates every file that the settings name, before anything is bound. `--check` and
+// `--print-config` run exactly this; a normal start continues with the result.
 
 import { ConfigError, readFileOrNull, readPem } from "@felix/service";
 import type { KeyPair } from "@felix/service";
@@ -13,22 +13,22 @@ import { readPeerFiles, readTlsFiles } from "./certificates.ts";
 import type { PeerIdentity } from "./certificates.ts";
 import { replaceSecret } from "./files.ts";
 
-/** What the files say. */
+/** The contents of the configured files. */
 export interface Prepared {
   /** The operator's certificate; `null`: one is to be generated. */
   readonly tls: KeyPair | null;
   /** CA of client certificates, in PEM; absent or `null`: none are required. */
   readonly clientCa?: string | null;
-  /** What other brokers are shown; `null`: they are not listened to. */
+  /** The peer TLS identity; `null` disables the peer listener. */
   readonly peerTls: PeerIdentity | null;
   readonly keySource: KeySourceConfig;
-  /** Further roots for fetching keys, in PEM; `null`: none. */
+  /** Additional CAs for fetching keys, in PEM; `null` if none. */
   readonly keyServerCa: string | null;
   /** The catalog; `null`: none is configured. */
   readonly catalog: CatalogFile | null;
 }
 
-/** `isStart`: the broker starts with it. @throws {ConfigError} `bad_file` */
+/** `isStart` is set for a real start, as opposed to a check. @throws {ConfigError} `bad_file` */
 export async function prepare(settings: BrokerSettings, isStart = false): Promise<Prepared> {
   const tls = readTlsFiles(settings);
   if (settings.devInfo !== null) parseDevInfo(settings.devInfo);
@@ -65,7 +65,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
   const name = "FELIX_NODE_REFRESH_TOKEN_FILE";
   const text = readText(name, refreshFile);
   if (text.trim() === "") throw new ConfigError("bad_file", `${name}: ${refreshFile} is empty`);
-  // Nobody else may write it while a broker runs on it.
+  // A mere check must not write the file: a running broker may be using it.
   if (!isStart) return;
   try {
     await replaceSecret(refreshFile, text);
@@ -80,7 +80,7 @@ async function checkNodeToken(settings: BrokerSettings, isStart: boolean): Promi
   }
 }
 
-/** What is durable needs storage: known before anything is bound, not at the first publish. */
+/** Reads the catalog, and fails at startup if a durable stream has no storage directory. */
 async function checkedCatalog(
   { catalogFile, durableStorageDir }: BrokerSettings,
 ): Promise<CatalogFile> {
@@ -99,7 +99,7 @@ async function checkedCatalog(
 
 /** The catalog in `path`. @throws {ConfigError} `bad_file` */
 export async function readCatalog(path: string): Promise<CatalogFile> {
-  // Its library takes 7 MiB, which a broker without such a file is spared.
+  // Imported lazily: the parser's library takes 7 MiB.
   const { parseCatalog } = await import("../catalog/parse_catalog.ts");
   const text = readText("FELIX_CATALOG_FILE", path);
   try {
@@ -110,7 +110,7 @@ export async function readCatalog(path: string): Promise<CatalogFile> {
   }
 }
 
-/** Members of `FELIX_DEV_INFO`. @throws {ConfigError} `bad_value` */
+/** Parses `FELIX_DEV_INFO`. @throws {ConfigError} `bad_value` */
 export function parseDevInfo(text: string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(text);

@@ -17,7 +17,7 @@ const first = await issueCertificate(authority, { names: ["localhost"] });
 
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-Deno.test("a generated certificate is replaced in time, under the same authority", async () => {
+Deno.test("a generated certificate is renewed in time under the same CA", async () => {
   const exported = path("export.pem");
   let passedMs = 0;
   const read = await generatedCertificates(exported, () => Date.now() + passedMs);
@@ -34,7 +34,7 @@ Deno.test("a generated certificate is replaced in time, under the same authority
   await assertRejects(() => generatedCertificates("/nowhere/at/all.pem"), ConfigError);
 });
 
-Deno.test("what other brokers are shown is for the name of this one", () => {
+Deno.test("the peer certificate must be issued for the node id", () => {
   const tls = { cert: path("cert.pem"), key: path("key.pem"), ca: path("ca.pem") };
   Deno.writeTextFileSync(tls.cert, first.cert);
   Deno.writeTextFileSync(tls.key, first.key);
@@ -94,7 +94,7 @@ Deno.test("a member that could not renew its token does not start", async () => 
   Deno.writeTextFileSync(file, "kept\n");
   await prepare(load(renewing), true);
   assertEquals(Deno.readTextFileSync(file), "kept\n");
-  // The name of the draft is taken by something that no file can replace.
+  // Block the temporary file's name with a directory.
   Deno.mkdirSync(`${file}.${Deno.pid}.tmp`);
   await refused(renewing, "cannot be replaced");
   assertEquals(Deno.readTextFileSync(file), "kept\n");

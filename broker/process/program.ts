@@ -1,5 +1,5 @@
-// Where the programs are that a broker's process and its launcher start: files of the repository,
-// or bundles that lie side by side. Rule: no other file of this room knows of bundles.
+// Locates the programs that a broker and its launcher start, as source files or as bundles in one
+// directory. No other file in this package knows about bundles.
 
 import { fileURLToPath } from "node:url";
 
@@ -28,12 +28,12 @@ export function programUrl(program: Program): URL {
   return new URL(isBundle ? `./${program}.js` : SOURCES[program], import.meta.url);
 }
 
-/** The directory that all code of a program is in. */
+/** The root directory of the programs' code. */
 export function codeDirectory(): string {
   return fileURLToPath(new URL(isBundle ? "." : "../..", import.meta.url));
 }
 
-/** What `deno run` needs to know of a program, after its permissions. */
+/** The `deno run` arguments for a program, to follow the permission flags. */
 export function programArguments(program: Program): string[] {
   const configuration = isBundle
     ? ["--no-config", "--unstable-no-legacy-abort"]

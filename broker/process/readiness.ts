@@ -1,19 +1,19 @@
-// Whether this broker wants clients, as its probes say it.
+// The broker's readiness probe.
 
-/** Whether the process wants clients. */
+/** The lifecycle state of the process. */
 export type ReadyState = "starting" | "ready" | "draining";
 
-/** What the probes read. */
+/** The state that the probes report. */
 export interface ProbeState {
   /** Changed by the process as it starts and stops. */
   ready: ReadyState;
-  /** Shards that are refused although they are this broker's. */
+  /** Number of assigned shards that are refused because of a wrong data directory. */
   readonly refused?: () => number;
   /** Whether it still waits for its replicas after a start. */
   readonly isCatchingUp?: () => boolean;
 }
 
-/** The answer of `/ready`: why not, in its body. */
+/** The `/ready` response; a 503 has the reason in its body. */
 export function readiness({ ready, refused = () => 0, isCatchingUp }: ProbeState): Response {
   if (ready !== "ready") return new Response(ready, { status: 503 });
   const count = refused();

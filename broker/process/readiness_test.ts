@@ -1,9 +1,9 @@
-// What `/ready` says in which state.
+// The `/ready` response in each state.
 
 import { assertEquals } from "@std/assert";
 import { readiness } from "./readiness.ts";
 
-Deno.test("readiness says why not", async () => {
+Deno.test("readiness reports why the broker is not ready", async () => {
   const cases = [
     [readiness({ ready: "ready" }), 200, "ok"],
     [readiness({ ready: "starting" }), 503, "starting"],

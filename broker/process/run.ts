@@ -1,5 +1,5 @@
-// One broker process from its settings to its exit code: certificate, keys, catalog, probes,
-// listener, then signals until it is told to stop. Everything that it started, it stops.
+// Runs a broker process: sets up certificate, keys, catalog, probes and listener, handles signals
+// until a stop request, then shuts down everything it started.
 
 import { CertificateWatch, EXIT, formatAddress } from "@felix/service";
 import type { KeyPair, Logger } from "@felix/service";
@@ -69,11 +69,11 @@ export async function runBroker(
   return closed ? code : EXIT.failed;
 }
 
-/** What a broker process may have beside its own event loop's parts. */
+/** The process-wide components, as opposed to the per-worker `Parts`. */
 interface Links {
-  /** `null`: it is no member of a cluster. */
+  /** `null` for a standalone broker. */
   readonly cluster: ClusterLink | null;
-  /** `null`: it has no further ones. */
+  /** `null` without additional workers. */
   readonly workers: Workers | null;
   readonly certificates: CertificateWatch;
   readonly host: BrokerHost;

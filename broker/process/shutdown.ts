@@ -1,27 +1,27 @@
-// The order in which a broker stops (spec/operations.md §13): readiness off, serve on for the
-// predrain time, drain under one budget, close, metrics last. A second request cuts the waits.
+// The shutdown sequence (spec/operations.md §13): fail readiness, keep serving for the predrain
+// time, drain within one deadline, close, and stop metrics last. A second request skips the waits.
 
 import type { Logger } from "@felix/service";
 import type { ProcessMetrics } from "../metrics/counters.ts";
 import type { ProbeState } from "./readiness.ts";
 
-/** What is stopped, and how long each step may take. */
+/** The shutdown steps and their timeouts. */
 export interface ShutdownOptions {
   readonly predrainMs: number;
   readonly drainMs: number;
   readonly state: ProbeState;
   readonly metrics: ProcessMetrics;
   readonly log: Logger;
-  /** Drains and answers what had to be cut off. */
+  /** Drains, and returns the subsystems that had to be cut off. */
   drain(budgetMs: number): Promise<{ readonly forced: readonly string[] }>;
-  /** Ends at once what is still open; makes a running `drain` return. */
+  /** Closes everything immediately; makes a running `drain` return. */
   close(): Promise<void>;
   nowMs(): number;
   /** Resolves after `ms`, or at once when `signal` is or gets aborted. */
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
 
-/** A shutdown that can be hurried. */
+/** A shutdown in progress. */
 export interface Shutdown {
   /** Resolves when everything but the probes is closed. Never rejects. */
   readonly done: Promise<void>;
@@ -29,7 +29,7 @@ export interface Shutdown {
   hurry(): void;
 }
 
-/** How much longer than its budget a drain may take before it is given up. */
+/** Time beyond its budget after which a drain is abandoned. */
 const GRACE_MS = 2000;
 
 /** Starts to shut down. `cause` names the signal or event. */
@@ -67,7 +67,7 @@ async function run(cause: string, options: ShutdownOptions, hurried: AbortSignal
   }
 }
 
-/** What the drain had to cut off; a drain that fails or never ends counts as such. */
+/** Drains and returns the subsystems cut off; a drain that fails or hangs counts as cut off. */
 async function drained(
   options: ShutdownOptions,
   hurried: AbortSignal,
@@ -92,7 +92,7 @@ async function drained(
   return await Promise.race([draining, never]).finally(() => returned.abort());
 }
 
-/** The longest timer that the runtime knows; one that is longer fires at once. */
+/** Maximum delay of a runtime timer; a longer one fires immediately. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** Resolves after `ms`, however long that is, or at once when `signal` is or gets aborted. */

@@ -1,4 +1,4 @@
-// The order of a shutdown. Its waits end when the test says so.
+// The shutdown sequence, with sleeps controlled by the test.
 
 import { silentLog } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -69,7 +69,7 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 30; turn++) await Promise.resolve();
 }
 
-Deno.test("readiness goes first, then drain, then close", async () => {
+Deno.test("readiness fails first, then drain, then close", async () => {
   const { begin, steps, state, metrics, lines } = stage();
   metrics.ready = 1;
   const shutdown = begin();
@@ -80,7 +80,7 @@ Deno.test("readiness goes first, then drain, then close", async () => {
   assertEquals(metrics.drainForced["connections"], 0);
 });
 
-Deno.test("serves on for the predrain time; a second request cuts it", async () => {
+Deno.test("keeps serving for the predrain time; a second request skips it", async () => {
   const waits = stage();
   const shutdown = waits.begin({ predrainMs: 500 });
   await settle();
@@ -105,7 +105,7 @@ Deno.test("work that is cut off is named and counted", async () => {
   assertEquals(lines[1], "drain deadline expired; forcing cancellation");
 });
 
-Deno.test("a drain that never ends is given up; one that fails is not fatal", async () => {
+Deno.test("a hanging drain is abandoned; a failing one is not fatal", async () => {
   const hangs = stage();
   const shutdown = hangs.begin({ drain: () => new Promise(() => {}) });
   await settle();
@@ -152,7 +152,7 @@ Deno.test({
   },
 });
 
-Deno.test("the longest time to drain, and the grace behind it, do not pass at once", async () => {
+Deno.test("the maximum drain timeout plus grace does not overflow the timer", async () => {
   const controller = new AbortController();
   let isOver = false;
   const sleeping = interruptibleSleep(2 ** 31 + 2000, controller.signal).then(() => isOver = true);

@@ -1,6 +1,6 @@
-// Durable storage of one broker process: opened and looked through before anything is served, with
-// its timers, and closed after everything else. Rules: a damaged log costs its own shard and no
-// other, and a line says where; a disk that cannot be read ends the start (spec/storage.md §10.1).
+// A broker's durable storage and its timers: opened and verified before serving, and closed last. A
+// damaged log is logged and affects only its own shard; an unreadable disk fails startup
+// (spec/storage.md §10.1).
 
 import type { Logger } from "@felix/service";
 import { LogStore, StorageError } from "@felix/storage";
@@ -10,21 +10,21 @@ import type { BrokerSettings } from "../config/settings.ts";
 import { type BrokerClock, SYSTEM_CLOCK } from "../cluster/cluster_clock.ts";
 import { watchDisk } from "./disk_watch.ts";
 
-/** Between two measurements of free space. */
+/** Interval between free space checks. */
 const DISK_WATCH_MS = 1000;
-/** Between two passes of retention while the disk is full. */
+/** Interval between retention passes while the disk is full. */
 const FULL_RETENTION_MS = 5000;
 
 /** Storage that is open. */
 export interface OpenStorage {
   readonly store: LogStore;
-  /** Flushes and closes; answers whether all went well. */
+  /** Flushes and closes; resolves to whether that succeeded. */
   close(): Promise<boolean>;
 }
 
 /**
- * Opens the storage that the settings name; `null` when the broker must not start. Worker 0, the
- * process itself, holds the directory for the others and has looked through it before they start.
+ * Opens the configured storage; `null` if the broker must not start. Worker 0, the main thread,
+ * locks and verifies the directory before the other workers start.
  */
 export async function openStorage(
   settings: BrokerSettings,
@@ -90,7 +90,7 @@ export async function openStorage(
   };
 }
 
-/** Looks through all logs and says what is wrong; damage alone keeps no other shard away. */
+/** Verifies all logs and logs the errors; corruption alone does not prevent startup. */
 async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
   const refusals = await store.verify();
   for (const { directory, error } of refusals) {
@@ -107,7 +107,7 @@ async function isReadable(store: LogStore, log: Logger): Promise<boolean> {
   return refusals.every(({ error }) => error.code === "corruption");
 }
 
-/** What is kept of a shard's log where its stream does not say it. */
+/** The default retention policy, for streams that set none. */
 export function retentionOf({ retentionBytes, retentionSeconds }: BrokerSettings): RetentionPolicy {
   return {
     ...(retentionBytes === null ? {} : { maxBytes: retentionBytes }),
@@ -115,7 +115,7 @@ export function retentionOf({ retentionBytes, retentionSeconds }: BrokerSettings
   };
 }
 
-/** Whether the acks of groups do not wait for the device although all else does. */
+/** Whether group acks are fsynced periodically while all other writes are fsynced on commit. */
 function flushesAcksLater({ fsyncMode, groupAckFsync }: BrokerSettings): boolean {
   return fsyncMode === "on_commit" && groupAckFsync === "periodic";
 }
@@ -142,7 +142,7 @@ function startTimers(
   let retaining: Promise<void> | null = null;
   const retain = () =>
     retaining ??= store.retain(clock.isTrusted()).finally(() => retaining = null);
-  // Also without bounds of the broker's own: a stream may have some, and get them at any time.
+  // Runs even without broker-wide limits, because a stream can get its own at any time.
   every(settings.retentionIntervalSeconds * 1000, retain);
   timers.push(setInterval(watchDisk(store.reserve, log), DISK_WATCH_MS));
   every(FULL_RETENTION_MS, async () => {

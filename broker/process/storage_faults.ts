@@ -1,11 +1,10 @@
-// A disk that fails as a test asks in a file (spec/cluster-tests.md §2.2), which is read at every
-// use so that it needs no timing. Rule: only a sync or a write that fails is kept from the disk
-// below; for everything else, reads and names included, that one answers.
+// Injects disk faults described in a file (spec/cluster-tests.md §2.2), which is read on every use
+// so that changes apply immediately. Only syncs and writes fail; all other operations pass through.
 
 import { StorageError } from "@felix/storage";
 import type { Disk, DiskFile } from "@felix/storage";
 
-/** `disk`, with the faults that the file `path` names; while there is no such file, none. */
+/** Wraps `disk` with the faults in the file at `path`; there are none while it is missing. */
 export function faultyDisk(disk: Disk, path: string): Disk {
   const faults = new StorageFaults(path);
   return {
@@ -52,10 +51,10 @@ function faultyFile(file: DiskFile, faults: StorageFaults): DiskFile {
   };
 }
 
-/** What the file asks for, and which of it has happened. */
+/** Reads the fault file and tracks which one-shot faults have fired. */
 class StorageFaults {
   readonly #path: string;
-  /** Generations of the last faults that were to happen once. */
+  /** Generations of the last one-shot faults that fired. */
   #failedSync: string | null = null;
   #failedWrite: string | null = null;
 
@@ -63,7 +62,7 @@ class StorageFaults {
     this.#path = path;
   }
 
-  /** Waits as long as a sync has to. @throws {StorageError} it has to fail */
+  /** Applies the injected sync delay. @throws {StorageError} if the sync must fail */
   async beforeSync(): Promise<void> {
     const { fsync, fsync_delay_ms: delayMs, generation = "" } = this.#read();
     if (delayMs !== undefined) await new Promise((done) => setTimeout(done, Number(delayMs)));
@@ -72,7 +71,7 @@ class StorageFaults {
     if (isDue || fsync === "fail") throw new StorageError("io", "injected fault: fsync failed");
   }
 
-  /** How a write has to fail; `null`: it does not. */
+  /** The error to inject into a write; `null` if none. */
   ofWrite(): StorageError | null {
     const { write, write_generation: generation = "" } = this.#read();
     if (write === "enospc") return new StorageError("full", "injected fault: disk full");

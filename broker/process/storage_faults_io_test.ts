@@ -1,4 +1,5 @@
-// What a test asks of a disk happens, once where it says so, and leaves alone what is below.
+// Injected disk faults fire as requested, once if so specified, and do not reach the underlying
+// disk.
 
 import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { SimulatedDisk, StorageError } from "@felix/storage";

@@ -1,13 +1,13 @@
-// The id of a data directory: made with it and never changed, so that a cluster notices when a
-// broker comes back without its records. Rule: it is on the device before anybody is told of it; a
-// directory that lost it would be taken for an empty one.
+// The permanent id of a data directory, by which the cluster detects that a broker has returned
+// without its records. It is fsynced before it is reported, because a directory that lost it would
+// be mistaken for an empty one.
 
 import type { Disk } from "@felix/storage";
 
 const NAME = "store-id";
 const ID_BYTES = 32;
 
-/** The id of the directory `root`; `disk` makes it if there is none. @throws {StorageError} */
+/** Reads the id of directory `root`, creating it if needed. @throws {StorageError} */
 export async function storeIdOf(disk: Disk, root: string): Promise<string> {
   const path = `${root}/${NAME}`;
   if (disk.fileSize(path) === ID_BYTES) {

@@ -1,4 +1,4 @@
-// A data directory keeps its id, also over a crash right after it was told.
+// A data directory keeps its id, even across a crash right after the id was reported.
 
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { CRASH_SHAPES, SimulatedDisk } from "@felix/storage";

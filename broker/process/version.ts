@@ -1,4 +1,4 @@
-// What this build calls itself in `--version`, logs and metrics.
+// The version of this build, for `--version`, logs and metrics.
 
 import manifest from "../deno.json" with { type: "json" };
 

@@ -1,12 +1,12 @@
-// A `fetch` that trusts the CAs of `FELIX_CONTROLPLANE_CA`, also after the file has changed
-// (spec/operations.md §16.4). Rule: a file that cannot be used changes nothing.
+// A `fetch` that trusts the CAs in `FELIX_CONTROLPLANE_CA` and reloads the file when it changes
+// (spec/operations.md §16.4). An invalid file leaves the current CAs in use.
 
 import { readPem } from "@felix/service";
 
 /** The file is read at most this often. */
 const RELOAD_MS = 1000;
 
-/** A `fetch` with connections of its own. */
+/** A `fetch` with its own connection pool. */
 export interface CaFileFetch extends Disposable {
   readonly fetch: typeof fetch;
 }
@@ -26,7 +26,7 @@ export function followCaFile(initial: string, path: string): CaFileFetch {
       ca = next;
       replaced.close();
     } catch {
-      // It is being written, and is read again before a later request.
+      // The file may be half written; a later request retries.
     }
   };
   return {

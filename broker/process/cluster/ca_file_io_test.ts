@@ -1,4 +1,4 @@
-// Which CAs a broker trusts for its control plane while the file that names them changes.
+// Reloading of the CA file that a broker uses to verify its control plane.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { otherCertificates, testCertificates } from "../../../tests/support/certificates.ts";

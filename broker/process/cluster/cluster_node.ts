@@ -1,5 +1,5 @@
-// A broker's link to its cluster: made before its catalog, started before it serves, ended before
-// it drains. Without `FELIX_NODE_ID` there is none.
+// A broker's connection to its cluster: created before the catalog, started before serving, and
+// stopped before draining. Exists only if `FELIX_NODE_ID` is set.
 
 import { formatAddress, readFileOrNull, readText } from "@felix/service";
 import type { CertifiedListener, Logger } from "@felix/service";
@@ -40,16 +40,16 @@ import { retentionOf } from "../storage.ts";
 import type { OpenStorage } from "../storage.ts";
 import { VERSION } from "../version.ts";
 
-/** Between two looks for logs that are no longer needed. */
+/** Interval between checks for logs that are no longer needed. */
 const COLLECT_MS = 2000;
 
-/** What the control plane calls a broker that keeps copies, and hands its shards on. */
+/** The features that a broker registers if it can replicate and hand over shards. */
 const COPIES = ["replicated_streams", "replicated_caches"];
 
-/** A fetch that knows the operator's roots. */
+/** A `fetch` that trusts the operator's CAs. */
 export type Fetch = typeof fetch;
 
-/** The parts of a member that a broker process holds. */
+/** The cluster components of a broker process. */
 export class ClusterLink {
   readonly map: ClusterMap;
   /** Fetches the keys that verify tokens. */
@@ -78,18 +78,18 @@ export class ClusterLink {
   readonly #credential: NodeCredential | ExchangedCredential;
   readonly #controlPlane: ControlPlane;
   readonly #storeId: string | null;
-  /** Ends the membership, and then everything else. */
+  /** `#leaving` stops the membership loop; `#ending` then stops the other background tasks. */
   readonly #leaving = new AbortController();
   readonly #ending = new AbortController();
   #membership: Membership | null = null;
-  /** `null`: the other brokers are not listened to. */
+  /** `null` without a peer listener. */
   #peers: PeerLink | null = null;
   /** `null`: everything is in memory. */
   #collector: LogCollector | null = null;
   #membering: Promise<unknown> = Promise.resolve();
   #running: Promise<unknown> = Promise.resolve();
 
-  /** `settings` name a node. `storeId`: of its data directory; `null`: everything is in memory. */
+  /** `settings` must have a node id. `storeId` identifies the data directory; `null` if none. */
   constructor(
     settings: BrokerSettings,
     storeId: string | null,
@@ -133,14 +133,14 @@ export class ClusterLink {
     }, storeId);
   }
 
-  /** The listener for the other brokers; `null`: there is none. */
+  /** The peer listener, for certificate reloading; `null` if there is none. */
   get certified(): CertifiedListener | null {
     return this.#peers?.certified ?? null;
   }
 
   /**
-   * Listens to the other brokers, if it has something to show them, and keeps copies in `store`.
-   * False: it cannot, and the log says why.
+   * Starts the peer listener and replication if there is a peer certificate. Logs the error and
+   * returns false if the listener cannot start.
    */
   async openPeers(
     identity: PeerIdentity | null,
@@ -157,7 +157,7 @@ export class ClusterLink {
       log,
     });
     if (identity === null) {
-      // What is in memory has one copy anyhow.
+      // In-memory data is never replicated anyway.
       const level = this.#storeId === null ? "debug" : "warn";
       log[level]("durable streams are not replicated to or from this broker", {
         hint: "set FELIX_INTERNAL_TLS_CERT, FELIX_INTERNAL_TLS_KEY and FELIX_INTERNAL_TLS_CA",
@@ -196,14 +196,14 @@ export class ClusterLink {
     }
   }
 
-  /** The way of clients' requests to other brokers; `null`: this one has none. */
+  /** Forwards client requests to other brokers; `null` without a peer listener. */
   get forwarding(): Forwarding | null {
     return this.#peers?.forwarding ?? null;
   }
 
   /**
-   * Fills `catalog` with what there is, and keeps it up to date from then on. `giveUp` ends the
-   * waiting for a control plane that a first start needs.
+   * Loads `catalog` from the cluster metadata and keeps it in sync. `giveUp` cancels the wait for
+   * the control plane, which a first start requires.
    */
   async start(catalog: ListedCatalog, giveUp: AbortSignal): Promise<void> {
     const { controlplaneSyncIntervalMs: syncIntervalMs } = this.#settings;
@@ -221,7 +221,7 @@ export class ClusterLink {
         return refused;
       },
       place: async (shard) => {
-        // A new cluster enables its features with its first shard, and heartbeats tell of them.
+        // A new cluster enables its features with its first shard; heartbeat responses list them.
         if (isFirstShard) this.#membership?.beatNow();
         isFirstShard = false;
         await this.#collector?.observe(shard);
@@ -234,7 +234,7 @@ export class ClusterLink {
     });
     const ending = this.#ending.signal;
     if (this.#credential instanceof NodeCredential) {
-      // After a long rest the token may have to be renewed before anything else is answered.
+      // After long downtime the token may need renewing before any other request succeeds.
       await this.#credential.renewIfDue();
       this.#running = this.#credential.run(ending);
     }
@@ -250,8 +250,8 @@ export class ClusterLink {
   }
 
   /**
-   * Becomes a member that clients reach at `port`; `refused` is called when the cluster does not
-   * want this process.
+   * Registers with the cluster, advertising client port `port`. `refused` is called if the control
+   * plane rejects this broker.
    */
   join(
     port: number,
@@ -271,7 +271,7 @@ export class ClusterLink {
         advertise_addr: peerAddressOf(this.#settings, port, this.#peers?.port ?? null),
         client_addr: addr,
         region: regionId,
-        // Records are kept by the incarnation of their stream or cache.
+        // Records are stored per incarnation of their stream or cache.
         features: [
           "resource_incarnations",
           "jump_hash_routing",
@@ -326,8 +326,8 @@ export class ClusterLink {
   }
 
   /**
-   * Tells the others, and hands over what they can lead as well: writers wait for that, and are
-   * sent to who leads then. Never rejects.
+   * Leaves the cluster and hands over replicated shards. Writers wait during the handover and are
+   * then redirected to the new leader. Never rejects.
    */
   async leave(): Promise<void> {
     await this.#peers?.replicas?.quiesce();
@@ -339,7 +339,7 @@ export class ClusterLink {
     await this.#running;
   }
 
-  /** Ends what is between this broker and the others, once nothing is written any more. */
+  /** Closes the peer connections; call it after all writes have stopped. */
   async close(): Promise<void> {
     await this.#peers?.close();
   }
@@ -364,15 +364,15 @@ function instant() {
   return { monotonicMs: performance.now(), wallMs: Date.now() };
 }
 
-/** Where clients reach this broker, if nothing else is said: at the host that the cluster knows. */
+/** The address advertised to clients; defaults to the node's advertised host with `port`. */
 function clientAddressOf(settings: BrokerSettings, port: number): string {
   const { clientAdvertiseAddr, nodeAdvertiseAddr } = settings;
   return clientAdvertiseAddr ?? nodeAdvertiseAddr!.replace(/:\d+$/, `:${port}`);
 }
 
 /**
- * Where other brokers reach this one: as is said, unless clients are listened to at that port, as
- * earlier releases allowed, or the listener had to take another port than its own.
+ * The address advertised to other brokers. The configured port is replaced by the listener's if it
+ * is the client port, as earlier releases allowed, or if the listener fell back to another port.
  */
 export function peerAddressOf(
   { nodeAdvertiseAddr, internal }: Pick<BrokerSettings, "nodeAdvertiseAddr" | "internal">,
@@ -405,7 +405,7 @@ function refreshFileOf({ nodeRefreshTokenFile: path }: BrokerSettings): RefreshT
   };
 }
 
-/** The token as it is now: its file may have been replaced. */
+/** Returns a getter for the node token that reloads its file when it changes. */
 function tokenOf({ nodeToken, nodeTokenFile }: BrokerSettings): () => string {
   if (nodeTokenFile === null) return () => nodeToken!;
   let version: string | null = null;

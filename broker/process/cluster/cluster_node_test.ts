@@ -1,4 +1,4 @@
-// What a member of a cluster says when it has nothing to show to the other brokers.
+// The log output of a cluster member that has no peer certificate.
 
 import { createLog } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";

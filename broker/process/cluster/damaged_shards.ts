@@ -1,12 +1,12 @@
-// Shards whose only copy is damaged. No replica speaks for them, so the control plane would take
-// them for sound. Rule: it is told for as long as this process lives; a repair needs another one.
+// Reports unreplicated shards whose log is damaged, which the control plane would otherwise assume
+// are healthy. They are reported for the life of the process; a repair requires a restart.
 
 import type { LogStore } from "@felix/storage";
 import { reportOfLost } from "../../replication/mod.ts";
 import type { ReportedShard } from "../../replication/mod.ts";
 import type { ClusterMap } from "../../cluster/metadata/cluster_map.ts";
 
-/** What is to be said of those that this broker is to serve. */
+/** Reports for the damaged, unreplicated shards that this broker leads. */
 export function damagedShards(map: ClusterMap, store: LogStore): ReportedShard[] {
   if (store.damagedLogs === 0) return [];
   return [...map.assignments.values()].flatMap((assignment) => {

@@ -1,6 +1,6 @@
-// Client requests between this broker and the others (spec/replication.md §11): who is asked, and
-// what others are answered. Rules: a shard is served to others under the generation and the life
-// that both sides know; where its leader is the control plane says, never an answer.
+// Sends and serves client requests forwarded between brokers (spec/replication.md §11). A request
+// is served only if both sides agree on the shard's generation and incarnation. A leader's address
+// always comes from the control plane, never from a response.
 
 import { forwardError, Kind } from "../../peers/mod.ts";
 import type { AnswerForward, PeerMessage, Peers } from "../../peers/mod.ts";
@@ -16,38 +16,38 @@ import type {
 } from "../../server/forwarding/types.ts";
 import { answerIn, answerMessage, forwardMessage, requestIn, shardIn } from "./forward_messages.ts";
 
-/** How often a broker that is behind looks whether it has heard more. */
+/** Poll interval while waiting for a newer assignment or for requests to finish. */
 const LOOK_MS = 20;
-/** How long requests of others may take when this broker stops, and their answers to leave. */
+/** At shutdown: maximum wait for forwarded requests, and time for their responses to be sent. */
 const REST_MS = 1000;
 const LINGER_MS = 100;
 
-/** What this takes. */
+/** Options for `Forwarding`. */
 export interface ForwardingOptions {
   readonly map: ClusterMap;
-  /** Called once others are listened to. */
+  /** Returns the peer transport; called only once it is listening. */
   readonly peers: () => Pick<Peers, "forward" | "counters">;
   readonly nowMs: () => number;
   readonly sleep: (delayMs: number) => Promise<void>;
-  /** How long a request waits until this broker knows as much as the one that handed it on. */
+  /** Maximum wait for this broker's assignments to catch up with the sender's. */
   readonly routeWaitMs: number;
 }
 
-/** How this broker stands to a shard that another one takes it to lead. */
+/** This broker's status for a shard that the sender believes it leads. */
 type Standing =
   | "serving"
-  /** The other one knows more. */
+  /** The sender has a newer assignment. */
   | "behind"
-  /** It leads the shard, and is not ready. */
+  /** This broker leads the shard but is not ready. */
   | "opening"
-  /** The other one knows less. */
+  /** The sender's assignment is stale; this is the current leader. */
   | ForwardTarget;
 
-/** Hands requests on, and answers those that others hand on. */
+/** Forwards client requests, and serves those forwarded by other brokers. */
 export class Forwarding implements ForwardLinks {
   readonly #options: ForwardingOptions;
   #serve: ServeForward | null = null;
-  /** Requests of others that are being served, and when the last one was answered. */
+  /** Forwarded requests in progress, and when the last one finished. */
   #serving = 0;
   #servedMs = -Infinity;
 
@@ -63,7 +63,7 @@ export class Forwarding implements ForwardLinks {
     this.#serve = serve;
   }
 
-  /** Takes no more requests of others, and sees that those that it has are answered. */
+  /** Stops accepting forwarded requests and waits for those in progress. */
   async rest(): Promise<void> {
     const { nowMs, sleep } = this.#options;
     this.#serve = null;
@@ -95,11 +95,11 @@ export class Forwarding implements ForwardLinks {
     const message = forwardMessage(shard, generation, token, request);
     const answer = answerIn(await peers().forward(node, message, incarnation, timeoutMs));
     const isOurs = answer.kind === "not_leader" && answer.leader.node === map.self.node_id;
-    // The control plane will say so soon.
+    // This broker will soon learn that from the control plane.
     return isOurs ? { kind: "refused", code: "stale_route", detail: "this broker leads" } : answer;
   }
 
-  /** Answers another broker. */
+  /** Handles a request forwarded by another broker. */
   readonly answer: AnswerForward = async (message, incarnation) => {
     if (message.credential === null) {
       return forwardError(message, "unauthorized", "the forwarded request has no client token");
@@ -120,7 +120,7 @@ export class Forwarding implements ForwardLinks {
       this.#servedMs = this.#options.nowMs();
     });
     if (answer.kind === "refused" && answer.code === "stale_route") {
-      // It went elsewhere while the request waited for its turn.
+      // The shard may have moved while the request was queued.
       const next = this.#standing(shard, incarnation, generation);
       if (typeof next === "object") return this.#notLeader(next);
     }
@@ -132,7 +132,7 @@ export class Forwarding implements ForwardLinks {
     return { kind: Kind.notLeader, node, address, generation };
   }
 
-  /** What the other one knows of is heard here soon, too. */
+  /** The shard's status, after waiting briefly for an assignment that the sender already has. */
   async #settled(
     shard: NamedShard,
     incarnation: number | null,

@@ -1,5 +1,5 @@
-// Requests that brokers hand on as messages between them, and back (spec/replication.md §3, §11).
-// Pure. Rule: a peer's answer that makes no sense here is taken for a refusal, never for a success.
+// Converts forwarded requests and responses to and from peer messages (spec/replication.md §3,
+// §11). An unexpected response is never treated as a success.
 
 import { forwardError, Kind } from "../../peers/mod.ts";
 import type {
@@ -44,7 +44,7 @@ export function forwardMessage(
     shard: ref,
     operation,
     key,
-    // 0 means for ever there, and at once to clients.
+    // On the wire 0 means no expiry, but to clients it means immediate expiry.
     ttlMs: ttlMs === null ? 0n : BigInt(Math.max(1, ttlMs)),
     value,
     credential: token,
@@ -110,7 +110,7 @@ export function answerMessage(
     : { kind: Kind.forwardCacheOk, value };
 }
 
-/** What another broker said, or why it said nothing. */
+/** Converts a peer's response, or the failure to get one, into a `ForwardAnswer`. */
 export function answerIn(outcome: PeerOutcome): ForwardAnswer {
   if (typeof outcome === "string") {
     if (outcome === "shed" || outcome === "unreachable") return { kind: "unsent" };
@@ -157,7 +157,7 @@ function refusalIn(code: ErrorName): ForwardRefusal {
     case "protocol_version":
       return "unsupported";
     default:
-      // No broker says this to such a request.
+      // No broker returns the other codes for a forwarded request.
       return "storage_failed";
   }
 }

@@ -1,4 +1,4 @@
-// Clients that speak to one broker and are served by another: `a` is asked, `b` has the shards.
+// Request forwarding: clients connect to broker `a`, and `b` leads the shards.
 
 import { assertEquals, assertRejects, assertStringIncludes } from "@std/assert";
 import { TransportError } from "@felix/transport";
@@ -46,7 +46,7 @@ Deno.test("forwarding: records keep their order and get their offsets", async ()
   assertEquals(a!.link.counters.forwards.refused, 0);
 });
 
-Deno.test("forwarding: every cache request does what it does at the shard's broker", async () => {
+Deno.test("forwarding: cache requests behave as they do on the leader", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
@@ -71,7 +71,7 @@ Deno.test("forwarding: every cache request does what it does at the shard's brok
     await using client = await clientOf(broker);
     const stream = await client.stream();
     const key = { ...KEY, key: broker.node };
-    // All at once: each takes effect behind the one before.
+    // Sent concurrently, they still take effect in order.
     const heard: string[] = [];
     for (const [request_id, request] of requests.entries()) {
       const text = JSON.stringify({ ...request, ...key, request_id }).replace(/"(-\d+)"/, "$1");
@@ -105,7 +105,7 @@ Deno.test("forwarding: brokers without storage serve each other's caches, too", 
   assertEquals([ok, offset], [true, undefined]);
 });
 
-Deno.test("forwarding: the shard's broker decides what a token allows [RO6]", async () => {
+Deno.test("forwarding: the leader authorizes the client's token [RO6]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
@@ -123,7 +123,7 @@ Deno.test("forwarding: the shard's broker decides what a token allows [RO6]", as
   assertEquals([shardOf(b!).tail, a!.link.counters.forwards.refused], [0, 5]);
 });
 
-Deno.test("forwarding: the shard's broker goes by rights over keys", async () => {
+Deno.test("forwarding: the leader enforces key-scoped permissions", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
@@ -137,15 +137,15 @@ Deno.test("forwarding: the shard's broker goes by rights over keys", async () =>
   }
 });
 
-Deno.test("forwarding: of a write without an answer nobody says that it failed [RO5]", async () => {
-  // A request without an answer is given up somewhat later.
+Deno.test("forwarding: an unanswered write is never reported as failed [RO5]", async () => {
+  // An unanswered request times out somewhat later than this.
   const env = { FELIX_PUBLISH_QUORUM_TIMEOUT_MS: "1" };
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"], { env });
   await using _ = all;
   await all.tell({ a: "b", b: "b" });
   b!.link.forwarding.serveWith(async (...request) => {
     await b!.serve(...request);
-    // It is done, and the one who asked does not hear of it.
+    // The write is applied, but the forwarding broker gets no response.
     return await new Promise(() => {});
   });
   await using client = await clientOf(a!);
@@ -158,7 +158,7 @@ Deno.test("forwarding: of a write without an answer nobody says that it failed [
   assertEquals([forwards.indeterminate, forwardRetries], [1, 0]);
 });
 
-Deno.test("forwarding: brokers that disagree send nobody round in a circle [RO4]", async () => {
+Deno.test("forwarding: brokers that disagree do not cause a routing loop [RO4]", async () => {
   const { all, brokers: [a] } = await LinkedBrokers.start(["a", "b", "c"]);
   await using _ = all;
   await all.tell({ a: "b", b: "c", c: "b" });
@@ -168,7 +168,7 @@ Deno.test("forwarding: brokers that disagree send nobody round in a circle [RO4]
   assertEquals((await stream.ask(get))["code"], "shard_unavailable");
   const { forwards, forwardRetries } = a!.link.counters;
   assertEquals([forwards.refused, forwardRetries], [1, 1]);
-  // What one of them heard later counts, and a broker that is behind is told.
+  // The newer assignment wins, and a broker with a stale one is redirected.
   await all.tell({ a: "b", b: "c 2", c: "c 2" });
   assertEquals((await stream.ask(get))["type"], "cache_value");
   await all.tell({ a: "c 3", b: "c 2", c: "c 2" });
@@ -192,7 +192,7 @@ Deno.test("forwarding: nothing is written under an older or a newer generation [
   assertEquals(await ask(2), { kind: "published", first: 0 });
 });
 
-Deno.test("forwarding: readers are sent to the owner, in words they know [RO9 RO10]", async () => {
+Deno.test("forwarding: readers get a redirect that they understand [RO9 RO10]", async () => {
   const { all, brokers: [a, b] } = await LinkedBrokers.start(["a", "b"]);
   await using _ = all;
   await all.tell({ a: "b", b: "b" });

@@ -1,4 +1,5 @@
-// Quotas on forwarded writes (spec/semantics.md §10): `a` is asked, and `b` leads the shards.
+// Quotas on forwarded writes (spec/semantics.md §10): clients connect to `a`, and `b` leads the
+// shards.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { publish, readAck } from "../../../tests/conformance/frames.ts";

@@ -1,5 +1,5 @@
-// What clients are told by three brokers with a copy each, while followers are slow and leaders
-// change. `a` leads at first.
+// What clients observe on three replicas while followers are slow and leaders change. `a` is the
+// initial leader.
 
 import { assertEquals } from "@std/assert";
 import { publish, readAck } from "../../../tests/conformance/frames.ts";
@@ -11,7 +11,7 @@ import type { LinkedBroker } from "./testing/forwarding_fixture.ts";
 const RECORD = { namespace: "ns", stream: "orders", requestId: 1 };
 const SCOPE = { tenant_id: "t1", namespace: "ns", request_id: 1 };
 const KEY = { ...SCOPE, cache: "kv", key: "k" };
-/** Time for what must not happen; a busy machine only makes a test see less. */
+/** How long to wait for something that must not happen; a busy machine only weakens the check. */
 const CHANCE_MS = 100;
 
 const replicasOf = ({ link }: LinkedBroker) => link.replicas!;
@@ -30,7 +30,7 @@ async function lead(all: LinkedBrokers, { node, map }: LinkedBroker, generation:
   await poll(() => map.serves(ORDERS) && map.serves(KV), { what: `${node} as the leader` });
 }
 
-/** Lets what `a` asks of a follower wait, from offset `from` on, until the answer is called. */
+/** Blocks `a`'s requests to a follower from offset `from` on, until the result is called. */
 function holdUp(follower: LinkedBroker, from = 0): () => void {
   const { promise, resolve } = Promise.withResolvers<void>();
   const copies = replicasOf(follower);
@@ -43,7 +43,7 @@ function holdUp(follower: LinkedBroker, from = 0): () => void {
   return resolve;
 }
 
-/** Sends a batch of one producer; the offset that it is told, or the code of the refusal. */
+/** Sends a producer's batch; returns its offset or the error code. */
 async function produce(broker: LinkedBroker, sequence: bigint, payloads: string[]) {
   await using client = await clientOf(broker);
   const stream = await client.stream();
@@ -91,7 +91,7 @@ for (const log of ["stream", "cache", "counters"] as const) {
   });
 }
 
-Deno.test("a leader that stops waits for a majority, where one acknowledges [SD4]", async () => {
+Deno.test("a stopping leader waits for a majority, even with Leader acks [SD4]", async () => {
   const { all, a, b, c } = await three("Quorum");
   await using _ = all;
   holdUp(b);
@@ -103,7 +103,7 @@ Deno.test("a leader that stops waits for a majority, where one acknowledges [SD4
   assertEquals([await within(tail, "the rest"), await offset], [1, 0]);
 });
 
-Deno.test("a leader that stops does not wait for its followers for ever", async () => {
+Deno.test("a stopping leader does not wait for its followers indefinitely", async () => {
   const { all, a, b } = await three("Leader");
   await using _ = all;
   holdUp(b);
@@ -114,7 +114,7 @@ Deno.test("a leader that stops does not wait for its followers for ever", async 
 Deno.test("a batch that is sent again after a failover is stored once [IP1]", async () => {
   const { all, a, b } = await three("Quorum");
   await using _ = all;
-  // The next leader has to fetch what it knows of the producer.
+  // The next leader has to fetch the producer's state.
   holdUp(b);
   assertEquals([await produce(a, 0n, ["p"]), await produce(a, 1n, ["q", "r"])], [0, 1]);
   replicasOf(a).stop();

@@ -1,5 +1,5 @@
-// This broker among the others that keep copies of its shards: the listener for them, the copies
-// themselves, and what the control plane is told of those (spec/replication.md §4, §8, §17).
+// Ties together a broker's peer listener, its replicas and their reports to the control plane
+// (spec/replication.md §4, §8, §17).
 
 import type { CertifiedListener, Logger } from "@felix/service";
 import { nativeTransport, TransportError } from "@felix/transport";
@@ -22,17 +22,17 @@ import { startReplication } from "./start_replication.ts";
 import type { ReplicaStorage, Replication } from "./start_replication.ts";
 import { interruptibleSleep } from "../shutdown.ts";
 
-/** Port of the listener where nothing is said; then the next free one will do as well. */
+/** Default peer port; if it is taken, the next free one is used. */
 const DEFAULT_PORT = 5001;
 const PORTS_TRIED = 100;
-/** Between two looks whether this broker may still lead. */
+/** Interval between lease checks. */
 const HOLD_MS = 250;
-/** How often a leader is listened for until it is suspected. */
+/** Pings per suspicion window. */
 const LOOKS = 4;
 /** Pings also open the connections whose reset shows that a broker has died. */
 const MAX_LOOK_MS = 1000;
 
-/** What a link needs. */
+/** Options for `PeerLink.open`. */
 export interface PeerLinkOptions {
   readonly settings: BrokerSettings;
   readonly identity: PeerIdentity;
@@ -40,7 +40,7 @@ export interface PeerLinkOptions {
   readonly transport?: Transport;
   /** Engine for `FELIX_INTERNAL_TRANSPORT=tcp`; absent: QUIC only. */
   readonly tcpTransport?: Transport | undefined;
-  /** `null`: everything is in memory, and nothing is copied. */
+  /** `null` without storage, which disables replication. */
   readonly storage: ReplicaStorage | null;
   readonly map: ClusterMap;
   readonly catalog: ListedCatalog;
@@ -53,10 +53,10 @@ export class PeerLink {
   readonly #options: PeerLinkOptions;
   /** This broker's replicas; `null`: it has no storage. */
   readonly replicas: ReplicationDriver | null;
-  /** Metrics of those replicas. */
+  /** Replication metrics. */
   readonly copies: ReplicationReadings | null;
   readonly #reporter: ReplicaReporter | null;
-  /** Requests of clients that go to other brokers, or come from them. */
+  /** Client requests forwarded to and from other brokers. */
   readonly forwarding: Forwarding;
   /** `null` before it listens. */
   #peers: Peers | null = null;
@@ -90,7 +90,7 @@ export class PeerLink {
     });
   }
 
-  /** Listens to the others. @throws {TransportError} `bind_failed`, `bad_certificate` */
+  /** Starts the peer listener. @throws {TransportError} `bind_failed`, `bad_certificate` */
   static async open(options: PeerLinkOptions): Promise<PeerLink> {
     const link = new PeerLink(options);
     link.#peers = await link.#listen();
@@ -99,7 +99,7 @@ export class PeerLink {
     return link;
   }
 
-  /** What the others are shown. */
+  /** The peer listener, for certificate reloading. */
   get certified(): CertifiedListener<PeerIdentity> {
     const { settings: { internal: { tls } }, identity, map } = this.#options;
     return {
@@ -115,12 +115,12 @@ export class PeerLink {
     return Number(/\d+$/.exec(this.#peers!.address));
   }
 
-  /** What happened between this broker and the others. */
+  /** Counters of inter-broker traffic. */
   get counters(): PeerCounters {
     return this.#peers!.counters;
   }
 
-  /** Says which peers cannot be reached, at every look, until `signal` is aborted. */
+  /** Pings peers and passes the unreachable ones to `tell` each round, until `signal` aborts. */
   async watchLeaders(signal: AbortSignal, tell: (nodes: string[]) => void): Promise<void> {
     const { suspectAfterMs } = this.#options.settings.internal;
     if (this.replicas === null || suspectAfterMs === 0) return;
@@ -134,7 +134,7 @@ export class PeerLink {
       const nodes = this.replicas.peers();
       watch.watch(nodes, performance.now());
       for (const node of nodes) {
-        // A busy broker may answer late, and is there all the same.
+        // A busy broker may respond late, which still counts as alive.
         void this.#peers!.ping(node, suspectAfterMs).then((isThere) => {
           if (isThere) watch.heard(node, performance.now());
         });
@@ -145,7 +145,7 @@ export class PeerLink {
     this.#onGone = null;
   }
 
-  /** Serves no shard that may be another broker's by now, until `signal` is aborted. */
+  /** Periodically stops serving shards that may have a new leader, until `signal` aborts. */
   async holdLeads(signal: AbortSignal, lease: () => KnownLease): Promise<void> {
     const { isLeaseStrict } = this.#options.settings.internal;
     while (this.replicas !== null && !signal.aborted) {
@@ -154,12 +154,12 @@ export class PeerLink {
     }
   }
 
-  /** Tells the control plane of the copies until `signal` is aborted. */
+  /** Reports replica status to the control plane until `signal` is aborted. */
   async report(signal: AbortSignal): Promise<void> {
     await this.#reporter?.run(signal);
   }
 
-  /** Ends everything between this broker and the others. The logs stay open. */
+  /** Stops forwarding and replication and closes the peer connections. The logs stay open. */
   async close(): Promise<void> {
     await this.forwarding.rest();
     this.replicas?.stop();

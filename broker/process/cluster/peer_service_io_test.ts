@@ -1,5 +1,5 @@
-// Three brokers on loopback that keep copies of a shard, as a control plane that is played here
-// tells them; and where a broker says that others reach it.
+// Three brokers on loopback that replicate a shard under a fake control plane, and the address that
+// a broker advertises to its peers.
 
 import { silentLog } from "@felix/service";
 import { assertEquals, assertRejects } from "@std/assert";
@@ -60,7 +60,7 @@ async function start(node: string, url: string, env: Readonly<Record<string, str
   return { node, store, map, link, catalog };
 }
 
-Deno.test("peer link: what a leader holds is copied, and that is reported", async () => {
+Deno.test("peer link: a leader's records are replicated and reported", async () => {
   let caughtUp: readonly string[] = [];
   const controlPlane = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
@@ -109,7 +109,7 @@ Deno.test("peer link: what a leader holds is copied, and that is reported", asyn
   await controlPlane.shutdown();
 });
 
-Deno.test("peer link: other brokers are shown what the files hold now", async () => {
+Deno.test("peer link: a reloaded certificate is presented to other brokers", async () => {
   const { link, store } = await start("a", "http://127.0.0.1", {
     FELIX_INTERNAL_TLS_CA: `${directory}/ca.pem`,
   });
@@ -133,7 +133,7 @@ Deno.test("peer link: other brokers are shown what the files hold now", async ()
   await store.close();
 });
 
-Deno.test("peer link: the default port gives way to others, and to clients", async () => {
+Deno.test("peer link: the default port is skipped if taken or used for clients", async () => {
   const env = { FELIX_INTERNAL_BIND: "127.0.0.1:5001", FELIX_QUIC_BIND: "127.0.0.1:5002" };
   const brokers = [await start("a", "http://127.0.0.1", env)];
   brokers.push(await start("b", "http://127.0.0.1", env));
@@ -145,7 +145,7 @@ Deno.test("peer link: the default port gives way to others, and to clients", asy
   assertEquals(new Set([...ports, 5002]).size, 3);
 });
 
-Deno.test("peer link: others reach a broker where it says, or where it really listens", () => {
+Deno.test("peer link: the advertised address is the configured or the bound one", () => {
   const { settings } = load({ env: { FELIX_NODE_ADVERTISE_ADDR: "10.0.0.1:7000" } });
   assertEquals(peerAddressOf(settings, 5000, null), "10.0.0.1:7000", "nobody is listened to");
   assertEquals(peerAddressOf(settings, 5000, 5001), "10.0.0.1:7000", "a port is mapped");

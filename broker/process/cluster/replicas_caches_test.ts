@@ -1,5 +1,4 @@
-// Caches and counters whose shards are served by copies, from one leader to the next. Brokers ask
-// each other in memory here.
+// Replicated caches and counters across leader changes. The brokers communicate in memory.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
@@ -56,7 +55,7 @@ Deno.test("caches: the next leader has every value and sum that was acknowledged
   await brokers.close();
 });
 
-Deno.test("caches: who is cut off tells no value, which may be an old one", async () => {
+Deno.test("caches: a partitioned leader does not serve possibly stale values", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await leads(a);
@@ -71,7 +70,7 @@ Deno.test("caches: who is cut off tells no value, which may be an old one", asyn
   await brokers.close();
 });
 
-Deno.test("CA32 caches: a put that no majority has times out, and nobody reads it", async () => {
+Deno.test("CA32 caches: a put without a majority times out and is not readable", async () => {
   const { brokers, a } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await leads(a);
@@ -83,7 +82,7 @@ Deno.test("CA32 caches: a put that no majority has times out, and nobody reads i
   await brokers.close();
 });
 
-Deno.test("caches: one gets copies while it is written to, and nothing is refused", async () => {
+Deno.test("caches: adding replicas during writes rejects no request", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({});
   let written = 0;
@@ -119,7 +118,7 @@ Deno.test("caches: one gets copies while it is written to, and nothing is refuse
   await brokers.close();
 });
 
-Deno.test("caches: what the leader has compacted goes everywhere, and no value", async () => {
+Deno.test("caches: compaction reaches every replica and loses no value", async () => {
   const { brokers, a, b, c } = await three("Leader");
   await brokers.tell({ replicas: ["b", "c"] });
   await leads(a);
@@ -127,7 +126,7 @@ Deno.test("caches: what the leader has compacted goes everywhere, and no value",
   const put = (key: string) => shardOf(a).served!.put(key, value, null, 0);
   await put("kept");
   const baseOf = (broker: Broker) => broker.copies.logOf(CACHE_SHARD)!.base;
-  // A copy has files of its own: it lets go of one when the leader has gone past its end.
+  // A follower has its own segments, and deletes one once the leader has compacted past its end.
   await poll(async () => {
     await Promise.all(Array.from({ length: 8 }, (_, at) => put(`${at}`)));
     return baseOf(a) > 0 && baseOf(b) > 0 && baseOf(c) > 0;

@@ -1,5 +1,5 @@
-// What a client sees of a broker that comes to lead shards with copies, or may lead them no more.
-// The client has a connection; brokers ask each other in memory.
+// What a client sees when a broker gains or loses leadership of replicated shards. The client uses
+// a real connection; the brokers communicate in memory.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { silentLog } from "@felix/service";
@@ -69,7 +69,7 @@ async function three(holdMs: number) {
   };
 }
 
-Deno.test("clients: a write waits for a leader that still asks for promises [FE9]", async () => {
+Deno.test("clients: a write waits while the new leader is still fencing [FE9]", async () => {
   await using all = await three(60_000);
   all.brokers.isSilent = true;
   await all.brokers.tell({ replicas: ["b", "c"] });
@@ -110,7 +110,7 @@ Deno.test("clients: history ends with its last event, not with a start record [F
   assertEquals([answer["live_offset"], all.a.copies.logOf(SHARD)!.tail], [1, 3]);
 });
 
-Deno.test("clients: without authority nothing is written, until it is back [FO10]", async () => {
+Deno.test("clients: writes stop when the lease is lost and resume with it [FO10]", async () => {
   await using all = await three(0);
   const { brokers, a, links } = all;
   brokers.caches = [{ ...QUORUM_CACHE, consistency: "Leader" }];
@@ -140,7 +140,7 @@ Deno.test("clients: without authority nothing is written, until it is back [FO10
   assertEquals(a.copies.logOf(SHARD)!.tail, 4);
 });
 
-Deno.test("clients: what is raised to Quorum waits for a majority at once [FO13]", async () => {
+Deno.test("clients: a change to Quorum consistency applies immediately [FO13]", async () => {
   await using all = await three(0);
   const { brokers, a } = all;
   for (const consistency of ["Leader", "Quorum"] as const) {

@@ -1,10 +1,10 @@
-// What goes with the shard of a stream that moves, beside its records.
+// The state that moves with a stream's shard, besides its records.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
 import { Brokers, SHARD } from "./testing/replicas_fixture.ts";
 
-Deno.test("copies: a shard is drained only when its groups have arrived [MO13]", async () => {
+Deno.test("replicas: a shard is drained only once its groups are copied [MO13]", async () => {
   const brokers = new Brokers();
   const [a, b] = [await brokers.start("a"), await brokers.start("b")];
   const move = { replicas: ["b"], successor: "b", successor_is_learner: true };
@@ -16,7 +16,7 @@ Deno.test("copies: a shard is drained only when its groups have arrived [MO13]",
   await brokers.tell({ ...move, generation: 2, state: "draining" });
   const report = () => a.copies.reports()[0]!.report;
   await poll(() => report().generation === 2, { what: "a leader that has stopped" });
-  // The stream itself is empty: nobody lacks anything of it.
+  // The stream itself is empty, so no follower lags on it.
   assertEquals([report().isDrained, report().caughtUp], [false, []]);
   brokers.isSilent = false;
   await poll(() => a.copies.takeReports()[0]?.report.isDrained, { what: "a drained shard" });

@@ -1,5 +1,5 @@
-// Pages and conditional publishes of a stream with several copies: what a majority has, of whoever
-// leads. Brokers ask each other in memory here.
+// Paged reads and conditional publishes on a replicated stream see only majority-committed records,
+// from the current leader. The brokers communicate in memory.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
@@ -27,7 +27,7 @@ function publisher() {
   };
 }
 
-/** Offsets and times of everything that a broker shows, and where it ends. */
+/** Reads the offsets and times of all records on a broker, and its end offset. */
 async function read(broker: Broker) {
   const shard = shardOf(broker);
   const page = await confirmed(shard, readPage(shard, ALL));
@@ -36,7 +36,7 @@ async function read(broker: Broker) {
   return [...records, page.next];
 }
 
-Deno.test("copies: an offset is given once and records keep their time", async () => {
+Deno.test("replicas: offsets are assigned once and timestamps are preserved", async () => {
   const brokers = new Brokers();
   const [a, b] = await Promise.all(NODES.map((node) => brokers.start(node)));
   await brokers.tell({ replicas: ["b", "c"] });
@@ -50,7 +50,7 @@ Deno.test("copies: an offset is given once and records keep their time", async (
   brokers.isSilent = true;
   const lost = publish(a!, 1);
   await poll(() => a!.copies.logOf(SHARD)!.durable === 2, { what: "a record of one copy" });
-  // Another broker may lead, and does so here: what is shown must not be what was.
+  // Another broker has become leader, so the old one must not serve a stale read.
   const cutOff = assertRejects(() => read(a!), CommitUnknownError);
   assertEquals((await readPage(shardOf(a!), { ...ALL, from: 2 })).kind, "in_future");
   brokers.isSilent = false;

@@ -1,5 +1,5 @@
-// Streams whose shards are served by copies: from the only one to several and back, and from one
-// leader to the next. Brokers ask each other in memory here.
+// Replicated streams: scaling from one replica to several and back, and leader changes. The brokers
+// communicate in memory.
 
 import { assertEquals, assertRejects } from "@std/assert";
 import { poll } from "../../../tests/support/poll.ts";
@@ -36,7 +36,7 @@ async function three() {
   return { brokers, a: a!, b: b!, c: c! };
 }
 
-Deno.test("copies: a stream gets some while it is written to, and nothing is refused", async () => {
+Deno.test("replicas: adding replicas during writes rejects no request", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({});
   const publish = publisher();
@@ -59,7 +59,7 @@ Deno.test("copies: a stream gets some while it is written to, and nothing is ref
   await brokers.close();
 });
 
-Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]", async () => {
+Deno.test("replicas: the next leader serves every acknowledged record [FE7]", async () => {
   const { brokers, a, b, c } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   assertEquals(a.map.ownerOf(SHARD).unavailable, "not_ready");
@@ -77,7 +77,7 @@ Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]"
   await poll(() => second.outcomes.length > 0, { what: "an answer of the next leader" });
   const again = subscribed(shardOf(b), "earliest");
   while (again.historyFrom !== null) await shardOf(b).replay(again);
-  // Between the two is the record that begins the generation.
+  // The generation start record lies between the two.
   assertEquals([second.result, drain(again)], ["written 2", ["0:0", "2:2"]]);
   assertEquals([a.readings.opened, b.readings.opened, c.readings.opened], [1, 1, 0]);
   const { shipped, replicated } = b.copies.counters;
@@ -89,7 +89,7 @@ Deno.test("copies: the next leader alone serves all that was acknowledged [FE7]"
   await brokers.close();
 });
 
-Deno.test("copies: what a leader held back comes again, and holds up nothing [SH7]", async () => {
+Deno.test("replicas: withheld records are redelivered and block nothing [SH7]", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
@@ -126,7 +126,7 @@ const POLL = {
 const groupOf = async (broker: Broker) =>
   (await broker.catalog.groups!.of(shardOf(broker))).group("workers");
 
-Deno.test("copies: workers get what a majority has, of its leader alone [QU44, QU53]", async () => {
+Deno.test("replicas: only the leader feeds groups, once committed [QU44, QU53]", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
@@ -137,7 +137,7 @@ Deno.test("copies: workers get what a majority has, of its leader alone [QU44, Q
   brokers.isSilent = true;
   publish(a);
   await poll(() => a.copies.logOf(SHARD)!.durable === 2, { what: "a job of one copy" });
-  // Who is cut off hands nothing out: another broker may lead, and does so here.
+  // A partitioned leader delivers nothing, because another broker has become leader.
   const cutOff = assertRejects(() => group.poll(POLL), CommitUnknownError);
   const waiting = group.poll({ ...POLL, waitMs: 30_000 });
   await poll(() => group.inFlight === 1, { what: "a claim that nobody confirms" });
@@ -153,7 +153,7 @@ Deno.test("copies: workers get what a majority has, of its leader alone [QU44, Q
   await brokers.close();
 });
 
-Deno.test("copies: workers go on where they were, with what was set aside [QU67]", async () => {
+Deno.test("replicas: group positions and dead letters survive failover [QU67]", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
@@ -181,7 +181,7 @@ Deno.test("copies: workers go on where they were, with what was set aside [QU67]
   await brokers.close();
 });
 
-Deno.test("copies: of a stream that is deleted nothing is left open", async () => {
+Deno.test("replicas: deleting a stream leaves nothing open", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active && b.store.logs.length === 1, { what: "copies" });

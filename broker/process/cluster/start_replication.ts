@@ -26,7 +26,7 @@ export interface ReplicaStorage {
   readonly retention: RetentionPolicy;
 }
 
-/** What replication needs of a broker. */
+/** Options for `startReplication`. */
 export interface ReplicationOptions extends Pick<DriverSetup, "askAbout" | "later" | "onChange"> {
   readonly settings: BrokerSettings;
   readonly storage: ReplicaStorage;
@@ -41,7 +41,7 @@ export interface Replication {
   readonly readings: ReplicationReadings;
 }
 
-/** Starts replication, without replicas until the driver is told of assignments. */
+/** Starts replication; replicas are created as the driver receives assignments. */
 export function startReplication(options: ReplicationOptions): Replication {
   const { settings: { internal }, storage, map, catalog, ...rest } = options;
   const { later, log } = rest;

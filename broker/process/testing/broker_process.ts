@@ -1,9 +1,9 @@
-// Runs the broker's entries as processes, for tests: collects what they print, waits for what they
-// write, and always ends them.
+// Runs the broker's entry points as child processes for tests: collects their output, waits for
+// their files, and always terminates them.
 
 import { fileURLToPath } from "node:url";
 
-/** What a process that ended left behind. */
+/** The exit status and output of a process. */
 export interface Finished {
   readonly code: number;
   readonly stdout: string;
@@ -68,7 +68,7 @@ export function run(
   return start(entry, args, env).finished;
 }
 
-/** Polls until `look` answers something other than `null`. */
+/** Polls until `look` returns something other than `null`. */
 export async function eventually<T>(
   what: string,
   look: () => T | null | Promise<T | null>,

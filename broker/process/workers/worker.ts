@@ -1,5 +1,5 @@
-// A further worker of a broker: an event loop with a listener of its own, which serves the shards
-// that fall to it until the process tells it to stop. It shares no memory with the others.
+// Entry point of an additional broker worker: an event loop with its own listener, which serves its
+// share of the shards until the main thread stops it. Workers share no memory.
 
 import { createProcessLog, EXIT, exitOnInternalErrors } from "@felix/service";
 import type { Logger } from "@felix/service";
@@ -12,7 +12,7 @@ import { realHost } from "../host.ts";
 import { openStorage } from "../storage.ts";
 import type { WorkerOrder, WorkerReport, WorkerStart } from "./worker_messages.ts";
 
-/** The global scope of a worker; the types of this build are those of a page. */
+/** The global scope of a worker, declared here because this build uses the window types. */
 interface WorkerScope {
   onmessage: ((event: MessageEvent<WorkerOrder>) => void) | null;
   postMessage(report: WorkerReport): void;
@@ -56,7 +56,7 @@ async function run({ number, settings: all, prepared, tls }: WorkerStart): Promi
   end(closed ? EXIT.clean : EXIT.failed, forced);
 }
 
-/** Does what it is told until it has stopped; answers what had to be cut off. */
+/** Handles the main thread's orders until stopped; returns the subsystems that were cut off. */
 function serve(
   parts: Parts,
   { broker, renewCertificate }: Serving,

@@ -1,5 +1,5 @@
-// Which worker of this broker serves which shard. Rule: names and the number of workers decide it
-// alone, so that no worker asks another; the shards of a stream or cache lie on different workers.
+// Assigns shards to a broker's workers. The mapping depends only on names and the worker count, so
+// workers need no coordination; a stream's or cache's shards are spread across workers.
 
 import { shardForKey } from "@felix/wire";
 import type { BrokerAddress, ShardOwner } from "@felix/wire";
@@ -7,7 +7,7 @@ import type { ClusterView, NamedShard } from "../../server/cluster_view.ts";
 
 const encoder = new TextEncoder();
 
-/** The workers of one broker, as one of them knows them: to clients each is a broker. */
+/** One worker's view of its broker's workers. Clients see each worker as a broker. */
 export class WorkerMap implements ClusterView {
   /** Number of this worker, from 0. */
   readonly self: number;
@@ -24,7 +24,7 @@ export class WorkerMap implements ClusterView {
     return nodeIdOf(this.self);
   }
 
-  /** Takes the addresses at which clients reach the workers, as `host:port` in their order. */
+  /** Sets the workers' client addresses, as `host:port` in worker order. */
   setAddresses(addresses: readonly string[]): void {
     this.#addresses = addresses;
   }

@@ -1,4 +1,5 @@
-// Every shard has one worker, whoever is asked, and the shards are spread over all of them.
+// Every shard maps to the same worker from every worker's view, and shards are spread over all
+// workers.
 
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -17,7 +18,7 @@ function shardsOf(name: string, shards: number): NamedShard[] {
   );
 }
 
-Deno.test("every shard has exactly one worker, and all workers name the same", () => {
+Deno.test("every shard has exactly one worker, and all workers agree on it", () => {
   const names = fc.stringMatching(/^[a-z]{1,12}$/);
   fc.assert(fc.property(names, fc.integer({ min: 1, max: 64 }), (name, workers) => {
     const addresses = Array.from({ length: workers }, (_, at) => `broker:${5000 + at}`);
@@ -33,7 +34,7 @@ Deno.test("every shard has exactly one worker, and all workers name the same", (
   }));
 });
 
-Deno.test("the shards of a stream lie on all workers, single ones do too", () => {
+Deno.test("shards are spread over all workers, within and across streams", () => {
   const maps = [0, 1, 2, 3].map((self) => new WorkerMap(self, 4));
   const count = (shards: NamedShard[]) =>
     maps.map((map) => shards.filter((shard) => map.serves(shard)).length);
@@ -42,7 +43,7 @@ Deno.test("the shards of a stream lie on all workers, single ones do too", () =>
   for (const served of count(single)) assert(served > 150 && served < 250, String(served));
 });
 
-Deno.test("until the workers have addresses nobody is sent to them", () => {
+Deno.test("clients are not directed to workers before they have addresses", () => {
   const map = new WorkerMap(0, 2);
   assertEquals(map.brokers(), []);
   const [shard] = shardsOf("events", 1);

@@ -1,24 +1,24 @@
-// What a broker process and its further workers say to each other. Both are of one build, so
-// nothing is checked.
+// Messages between a broker's main thread and its workers. Both run the same build, so nothing is
+// validated.
 
 import type { FamilySnapshot, KeyPair } from "@felix/service";
 import type { BrokerSettings } from "../../config/settings.ts";
 import type { Prepared } from "../prepare.ts";
 
-/** To a worker. */
+/** A message to a worker. */
 export type WorkerOrder =
   | { readonly type: "start"; readonly start: WorkerStart }
   /** Where clients reach each worker. */
   | { readonly type: "addresses"; readonly addresses: readonly string[] }
   /** Read the catalog file again. */
   | { readonly type: "reload" }
-  /** Show this certificate from now on. */
+  /** Present this certificate to new connections. */
   | { readonly type: "certificate"; readonly tls: KeyPair }
   | { readonly type: "scrape" }
-  /** Drain, or close at once: `budgetMs` is 0. */
+  /** Drain within `budgetMs`; 0 closes immediately. */
   | { readonly type: "stop"; readonly budgetMs: number };
 
-/** What a worker begins with. */
+/** A worker's startup parameters. */
 export interface WorkerStart {
   /** From 1; the process itself is worker 0. */
   readonly number: number;
@@ -27,17 +27,17 @@ export interface WorkerStart {
   readonly tls: KeyPair;
 }
 
-/** From a worker. */
+/** A message from a worker. */
 export type WorkerReport =
   | { readonly type: "serving"; readonly port: number }
   | { readonly type: "metrics"; readonly values: readonly FamilySnapshot[] }
   | WorkerEnd;
 
-/** The last that a worker says. */
+/** A worker's final message. */
 export interface WorkerEnd {
   readonly type: "ended";
-  /** As an exit code. */
+  /** The worker's exit code. */
   readonly code: number;
-  /** What a drain had to cut off. */
+  /** The subsystems that the drain had to cut off. */
   readonly forced: readonly string[];
 }

@@ -1,6 +1,5 @@
-// The further workers of a broker process: started once it serves itself, and ended before its
-// storage is closed. Rule: a worker that ends by itself ends the process, like any other failure
-// that nobody has thought about; whoever watches the process starts it again.
+// Manages a broker's additional workers: started once the main thread serves, and stopped before
+// its storage closes. An unexpected worker exit ends the process, for its supervisor to restart.
 
 import { EXIT, formatAddress } from "@felix/service";
 import type { FamilySnapshot, KeyPair, Logger } from "@felix/service";
@@ -10,12 +9,12 @@ import type { Prepared } from "../prepare.ts";
 import { programUrl } from "../program.ts";
 import type { WorkerEnd, WorkerOrder, WorkerReport } from "./worker_messages.ts";
 
-/** How long workers that were told to close get to close their storage. */
+/** Time allowed for stopping workers to close their storage. */
 const CLOSE_MS = 10_000;
 
-/** One worker, as the process sees it. */
+/** The main thread's handle to one worker. */
 class Link {
-  /** Its port; `null`: it ended before it served. */
+  /** Resolves to the worker's port, or to `null` if it exits before serving. */
   readonly serving: Promise<number | null>;
   readonly ended: Promise<WorkerEnd>;
   readonly #worker: Worker;
@@ -35,7 +34,7 @@ class Link {
       } else if (report.type === "metrics") this.#scrapes.shift()?.(report.values);
       else ended.resolve(report);
     };
-    // It could not even be loaded: what it runs into later it reports by itself.
+    // The worker failed to load; it reports later errors itself.
     this.#worker.onerror = (event) => {
       event.preventDefault();
       onError(event.message);
@@ -52,7 +51,7 @@ class Link {
     this.#worker.postMessage(order);
   }
 
-  /** What it counts: nothing unless it serves, when it would not answer. */
+  /** The worker's metrics; empty unless it is serving, since it would not respond. */
   scrape(): Promise<readonly FamilySnapshot[]> {
     if (!this.#isServing) return Promise.resolve([]);
     return new Promise((resolve) => {
@@ -66,19 +65,19 @@ class Link {
   }
 }
 
-/** What the workers of a broker need. */
+/** Options for `Workers`. */
 export interface WorkersOptions {
   readonly settings: BrokerSettings;
   readonly log: Logger;
-  /** Called when a worker ends that nobody told to, with an exit code. */
+  /** Called with the exit code when a worker exits unexpectedly. */
   readonly onFailure: (code: number) => void;
-  /** What a worker runs, if not `worker.ts`. */
+  /** The worker module; default `worker.ts`. */
   readonly module?: URL;
 }
 
 /** All workers but the process itself, which is worker 0. */
 export class Workers {
-  /** Who serves what, as worker 0 knows it. */
+  /** Worker 0's view of the shard assignment. */
   readonly map: WorkerMap;
   readonly #options: WorkersOptions;
   #links: readonly Link[] = [];
@@ -91,8 +90,8 @@ export class Workers {
   }
 
   /**
-   * Starts them beside worker 0, which serves at `port`; answers whether all serve. What a worker
-   * could not do is in its log.
+   * Starts the workers alongside worker 0, which serves at `port`; resolves to whether all are
+   * serving. Each worker logs its own errors.
    */
   async start(port: number, prepared: Prepared, tls: KeyPair): Promise<boolean> {
     const { settings, log, onFailure, module = programUrl("worker") } = this.#options;
@@ -118,27 +117,27 @@ export class Workers {
     return true;
   }
 
-  /** Whether one of them did not end well. */
+  /** Whether any worker exited with an error. */
   get failed(): boolean {
     return this.#failed;
   }
 
-  /** Has them read the catalog file again. */
+  /** Makes the workers reload the catalog file. */
   reload(): void {
     for (const link of this.#links) link.order({ type: "reload" });
   }
 
-  /** Has them show another certificate. */
+  /** Makes the workers present a new certificate. */
   renewCertificate(tls: KeyPair): void {
     for (const link of this.#links) link.order({ type: "certificate", tls });
   }
 
-  /** What each of them counts. */
+  /** Collects the metrics of each worker. */
   scrape(): Promise<(readonly FamilySnapshot[])[]> {
     return Promise.all(this.#links.map((link) => link.scrape()));
   }
 
-  /** Drains them within `budgetMs`; answers what had to be cut off. */
+  /** Drains the workers within `budgetMs`; returns the subsystems that were cut off. */
   async drain(budgetMs: number): Promise<readonly string[]> {
     this.#stopping = true;
     for (const link of this.#links) link.order({ type: "stop", budgetMs });
@@ -146,7 +145,7 @@ export class Workers {
     return ends.flatMap(({ forced }) => forced);
   }
 
-  /** Ends them at once, and answers when their storage is closed. */
+  /** Stops the workers immediately, and resolves once their storage is closed. */
   async close(): Promise<void> {
     this.#stopping = true;
     for (const link of this.#links) link.order({ type: "stop", budgetMs: 0 });
@@ -158,7 +157,7 @@ export class Workers {
   }
 }
 
-/** Where clients reach the workers that listen at `ports`. */
+/** The client addresses of the workers that listen at `ports`. */
 function addressesOf(settings: BrokerSettings, ports: readonly number[]): string[] {
   const { clientAdvertiseAddr: advertised, quicBind: { hostname } } = settings;
   if (advertised === null) return ports.map((port) => formatAddress({ hostname, port }));

@@ -1,5 +1,5 @@
-// What the process makes of its workers: one that cannot serve, one that ends by itself. How they
-// serve clients is in tests/conformance/workers_io_test.ts.
+// How the process handles its workers, including failed starts and unexpected exits. Serving
+// clients is tested in tests/conformance/workers_io_test.ts.
 
 import { silentLog } from "@felix/service";
 import type { KeyPair } from "@felix/service";
@@ -12,7 +12,7 @@ import { within } from "../../../tests/support/poll.ts";
 const PREPARED = {} as Prepared;
 const TLS = {} as KeyPair;
 
-/** Two further workers that run `code` for each order. */
+/** Two additional workers that run `code` for each order. */
 function workers(code: string, onFailure: (code: number) => void = () => {}): Workers {
   const env = { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_BROKER_WORKERS: "3" };
   const { settings } = load({ env });
@@ -23,7 +23,7 @@ function workers(code: string, onFailure: (code: number) => void = () => {}): Wo
 
 const SERVES = 'if (type === "start") postMessage({ type: "serving", port: 7000 + start.number });';
 
-Deno.test("workers serve, tell what they count, and end when told to", async () => {
+Deno.test("workers serve, report metrics, and stop on request", async () => {
   const ends = 'if (type === "stop") { postMessage({ type: "ended", code: 0, forced: ["x"] }); }';
   const counts = 'if (type === "scrape") postMessage({ type: "metrics", values: [] });';
   const three = workers(SERVES + counts + ends);
@@ -36,8 +36,8 @@ Deno.test("workers serve, tell what they count, and end when told to", async () 
   assertEquals(three.failed, false);
 });
 
-Deno.test("only workers that serve are asked what they count", async () => {
-  // One that starts hears nothing but its order to start, and one that ended hears nothing.
+Deno.test("only serving workers are scraped", async () => {
+  // A starting worker handles only its start order, and an exited one handles nothing.
   const code = `
     if (type === "start") {
       setTimeout(() => { self.serves = true; postMessage({ type: "serving", port: 7001 }); }, 100);
@@ -54,14 +54,14 @@ Deno.test("only workers that serve are asked what they count", async () => {
   await three.close();
 });
 
-Deno.test("a worker that cannot serve is known at the start", async () => {
+Deno.test("a worker that cannot serve fails the start", async () => {
   const ends = 'postMessage({ type: "ended", code: 1, forced: [] }); close();';
   const three = workers(`if (start?.number === 2) { ${ends} } else { ${SERVES} ${ends} }`);
   assertEquals(await three.start(7000, PREPARED, TLS), false);
   await three.close();
 });
 
-Deno.test("a worker that ends by itself is a failure of the process", async () => {
+Deno.test("an unexpected worker exit fails the process", async () => {
   const { promise, resolve } = Promise.withResolvers<number>();
   const ends = 'if (type === "scrape") { postMessage({ type: "ended", code: 70, forced: [] }); }';
   const three = workers(SERVES + ends, resolve);

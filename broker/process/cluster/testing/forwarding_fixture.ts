@@ -1,5 +1,5 @@
-// Brokers in one process that serve clients and are linked to each other, as a control plane that
-// is played here tells them. Stream `orders` and cache `kv` have one shard each.
+// Linked brokers in one process that serve clients under a fake control plane. Stream `orders` and
+// cache `kv` have one shard each.
 
 import { silentLog } from "@felix/service";
 import { LogStore, SimulatedDisk } from "@felix/storage";
@@ -30,10 +30,13 @@ const authority = await createCertificateAuthority("test");
 const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-/** The token says what its bearer may do, as `stream.publish,cache.read`; `late` has expired. */
+/**
+ * A fake token lists its permitted actions, such as `stream.publish,cache.read`; `late` has
+ * expired.
+ */
 const tokens: (node: string) => TokenVerifier = (node) => ({
   verify: (tenant, token) => {
-    // The owner is another one than the client spoke to.
+    // The token is rejected only by the leader, not by the broker that the client connected to.
     const isRefused = token === "late" && node !== "a";
     if (isRefused) return Promise.reject(new AuthRefused("expired", "the token has expired"));
     const allows = (action: string) =>
@@ -42,7 +45,7 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
       tenant,
       subject: "p:test",
       expiresAtSeconds: Infinity,
-      // Each broker goes by its own verdict: at `a` a client may do what it likes.
+      // Each broker authorizes independently; `a` allows everything.
       allows: (action) => node === "a" || allows(action),
       allowsGroup: allows,
       keysOf: (action) => token !== "keys" ? [] : [action === "cache.read" ? "own:1" : "own:*"],
@@ -54,16 +57,16 @@ const tokens: (node: string) => TokenVerifier = (node) => ({
 /** A running broker. */
 export type LinkedBroker = Awaited<ReturnType<typeof startLinked>>;
 
-/** How brokers differ from those of other tests. */
+/** Options for the linked brokers. */
 interface LinkedOptions {
   /** Without storage. */
   readonly memory?: boolean;
-  /** Each has a copy of both shards, whose writes are acknowledged so. */
+  /** Replicates both shards on every broker, with this consistency level. */
   readonly copies?: "Leader" | "Quorum";
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What a broker shows the others, and its settings. */
+/** Creates a broker's peer certificate and settings. */
 async function configure(node: string, { memory, env }: LinkedOptions) {
   const { cert, key } = await issueCertificate(authority, { names: [node] });
   const files = { cert: `${directory}/${node}.pem`, key: `${directory}/${node}.key` };
@@ -139,7 +142,7 @@ export class LinkedBrokers implements AsyncDisposable {
     this.#brokers = brokers;
   }
 
-  /** Starts them. */
+  /** Starts the brokers. */
   static async start(
     nodes: readonly string[],
     options: LinkedOptions = {},

@@ -1,5 +1,5 @@
-// Brokers that keep copies of one stream and one cache, in memory; they hear of everything when a
-// test says so. Used by tests only.
+// Test brokers that replicate one stream and one cache in memory. They receive metadata only when a
+// test sends it.
 
 import { silentLog } from "@felix/service";
 import { LogStore, SimulatedDisk } from "@felix/storage";
@@ -27,7 +27,7 @@ export const SHARD = {
 } as const;
 /** The shard of the cache. */
 export const CACHE_SHARD = { ...SHARD, kind: "cache", name: "prices" } as const;
-/** The cache, whose copies are counted. */
+/** The cache, with quorum consistency. */
 export const QUORUM_CACHE: ControlPlaneCache = {
   tenant_id: "t1",
   namespace: "ns",
@@ -37,7 +37,7 @@ export const QUORUM_CACHE: ControlPlaneCache = {
   consistency: "Quorum",
 };
 
-/** Where the clock of a broker stands, in microseconds. */
+/** A broker's fixed clock value, in microseconds. */
 export const clockOf = (node: string): number => 1 + NODES.indexOf(node);
 
 type Assigned = Parameters<typeof assignmentOf>[1];
@@ -52,13 +52,13 @@ export interface Broker {
   readonly disk: SimulatedDisk;
 }
 
-/** Brokers that hear of everything when the test says so. */
+/** Brokers that receive metadata only when the test sends it. */
 export class Brokers {
-  /** What there is beside the stream. */
+  /** The caches in the catalog, besides the stream. */
   caches: readonly ControlPlaneCache[] = [];
-  /** Nobody hears anybody. */
+  /** Drops all messages between brokers. */
   isSilent = false;
-  /** Whether what a leader asks of `node` about a log is lost. */
+  /** Whether a leader's requests to `node` about `log` are dropped. */
   isLost: (node: string, log: string) => boolean = () => false;
   readonly #all = new Map<string, Broker>();
 
@@ -93,7 +93,7 @@ export class Brokers {
     return broker;
   }
 
-  /** What the control plane says, on its way through a broker as `ClusterMember` takes it. */
+  /** Delivers control plane metadata to brokers by the steps that production code takes. */
   async tell(
     assigned: Assigned,
     streams: readonly ControlPlaneStream[] = [QUORUM_STREAM],
