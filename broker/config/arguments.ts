@@ -1,9 +1,9 @@
-// The command line of the broker (spec/operations.md §7), parsed without touching anything.
+// Parses the broker's command line (spec/operations.md §7), without side effects.
 
 import { ConfigError, readArguments } from "@felix/service";
 import { SETTINGS } from "./table.ts";
 
-/** What the process was asked to do. */
+/** The action that the command line selects. */
 export type Mode = "run" | "print" | "check" | "help" | "version";
 
 /** A parsed command line. */
@@ -15,7 +15,7 @@ export interface Arguments {
   readonly sets: ReadonlyMap<string, string>;
 }
 
-/** What `--help` prints. */
+/** The output of `--help`. */
 export const USAGE = `felix-broker: serves streams, queues and caches over QUIC, TCP and WebSocket
 
 Usage: felix-broker [options]
@@ -51,7 +51,7 @@ export function parseArguments(args: readonly string[]): Arguments {
   };
 }
 
-/** The name of a setting and its text. */
+/** Parses a `--set` argument into a setting name and its raw value. */
 function parseSet(text: string): [string, string] {
   const equals = text.indexOf("=");
   if (equals <= 0) throw new ConfigError("bad_argument", "--set needs KEY=VALUE");

@@ -1,4 +1,4 @@
-// Which lists of cipher suites refuse the start.
+// Which cipher suite lists prevent startup.
 
 import { ConfigError } from "@felix/service";
 import { assertEquals, assertThrows } from "@std/assert";
@@ -7,7 +7,7 @@ import { loadConfig } from "./load.ts";
 const ONE = "TLS_AES_256_GCM_SHA384";
 const OTHERS = "TLS_AES_128_GCM_SHA256,TLS_CHACHA20_POLY1305_SHA256";
 
-Deno.test("a list that a listener could not enforce refuses the start", () => {
+Deno.test("a suite list that a listener cannot enforce prevents startup", () => {
   const load = (suites: string, more: Record<string, string> = {}) => {
     const env = { FELIX_JWKS_FILE: "jwks.json", FELIX_TLS_CIPHER_SUITES: suites, ...more };
     return loadConfig({ args: [], env, readFile: () => null });

@@ -1,13 +1,13 @@
-// Combinations of settings that are refused, and those that only deserve a warning
-// (spec/operations.md §8). Equality is allowed everywhere. The first one found is reported.
+// Checks for combinations of settings that are invalid or only deserve a warning
+// (spec/operations.md §8). Every ordering constraint allows equality. The first error is reported.
 
 import { ConfigError, formatAddress } from "@felix/service";
 import type { ResolvedSettings } from "@felix/service";
 import { suitesToEnforce } from "./cipher_suites.ts";
 
-/** Nothing says where the keys that verify tokens come from. */
+/** No source of token verification keys is configured. */
 export class NoKeySource extends ConfigError {
-  /** `settings`: what was configured. */
+  /** `settings` are the resolved settings that lack one. */
   constructor(readonly settings: ResolvedSettings) {
     super(
       "missing",
@@ -229,7 +229,9 @@ function checkSizes(settings: ResolvedSettings): void {
   );
 }
 
-/** Clients are sent from worker to worker, so each has an address that they can use. */
+/**
+ * Clients are redirected between workers, so each worker needs an address that clients can reach.
+ */
 function checkWorkers(settings: ResolvedSettings): void {
   const name = "FELIX_BROKER_WORKERS";
   const workers = settings.number(name);

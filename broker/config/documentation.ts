@@ -1,5 +1,5 @@
-// Writes docs/configuration.md from the settings tables, so that the page cannot say anything else
-// than the code does. A test compares the two; `FELIX_REGENERATE_DOCS=1` makes it write the page.
+// Generates docs/configuration.md from the settings tables, so that it cannot drift from the code.
+// A test compares the two; with `FELIX_REGENERATE_DOCS=1` it rewrites the page.
 
 import { TEST_ONLY_NAMES } from "@felix/service";
 import type { Setting } from "@felix/service";

@@ -1,5 +1,5 @@
-// From command line, environment and file to one validated `BrokerSettings`.
-// Nothing is bound, opened or started here; files are reached through what the caller hands in.
+// Builds validated `BrokerSettings` from the command line, environment and file. Binds, opens and
+// starts nothing; the caller supplies file access.
 
 import {
   readSettingsFile,
@@ -20,13 +20,13 @@ import { QUOTA_SETTINGS } from "./table_quotas.ts";
 import { GROUP_SETTINGS, STORAGE_SETTINGS } from "./table_storage.ts";
 import { DELIVERY_SETTINGS, LIMIT_SETTINGS, PUBLISH_SETTINGS } from "./table_traffic.ts";
 
-/** File that is read when none is named, if it is there. */
+/** The config file that is read by default, if it exists. */
 export const DEFAULT_CONFIG_PATH = "/usr/local/felix/config.yml";
 
-/** Keys of older files; accepted, with a line that says so. */
+/** Obsolete file keys, accepted with a warning. */
 const DEPRECATED_KEYS = ["cache_conn_recv_window", "cache_stream_recv_window"];
 
-/** What loading needs from outside. */
+/** Inputs of `loadConfig`. */
 export interface LoadInput {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ export interface LoadInput {
   readFile(path: string): string | null;
 }
 
-/** Settings ready to run with. */
+/** Validated settings and their diagnostics. */
 export interface LoadedConfig {
   readonly mode: Mode;
   readonly settings: BrokerSettings;
@@ -44,18 +44,18 @@ export interface LoadedConfig {
   readonly configPath: string | null;
   /** Variables that nothing reads. */
   readonly unknown: readonly UnknownVariable[];
-  /** Further lines for an operator. */
+  /** Other warnings for the operator. */
   readonly warnings: readonly string[];
-  /** Settings that are set and not applied: this runtime has no such lever. */
+  /** Settings that are set but ignored, because this runtime has no such option. */
   readonly notApplied: readonly string[];
   /** Settings that are set and whose feature is not in this build. */
   readonly absent: readonly string[];
 }
 
-/** What a command line asks for: settings, or just a text. */
+/** The loaded settings, or a request to print the help or version. */
 export type LoadOutcome = LoadedConfig | { readonly mode: "help" | "version" };
 
-/** @throws {ConfigError} whatever is wrong first */
+/** @throws {ConfigError} for the first problem found */
 export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   const { mode, configPath: flag, sets } = parseArguments(args);
   if (mode === "help" || mode === "version") return { mode };
@@ -84,7 +84,7 @@ export function loadConfig({ args, env, readFile }: LoadInput): LoadOutcome {
   };
 }
 
-/** The settings of a process that was told nothing. */
+/** The settings of a process without any configuration. */
 export function defaultSettings(): BrokerSettings {
   const file = readSettingsFile(SETTINGS, DEFAULT_CONFIG_PATH, null, () => null);
   const sources = { flags: parseArguments([]).sets, read: () => undefined, file };
@@ -105,7 +105,7 @@ function ignoredByEngine(resolved: ResolvedSettings): string[] {
   return [pubConnRecvWindow.name, pubStreamRecvWindow.name].filter((name) => resolved.isSet(name));
 }
 
-/** `ofTests` reads what only tests set. */
+/** `ofTests` reads the test-only variables. */
 function toBrokerSettings(
   resolved: ResolvedSettings,
   ofTests: (variable: string) => string | null,

@@ -1,4 +1,4 @@
-// From command line, environment and file to settings: where a value comes from and what it means.
+// Loading settings from the command line, environment and file: precedence and parsing.
 
 import { ConfigError, namesOf } from "@felix/service";
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
@@ -25,7 +25,7 @@ Deno.test("defaults are those of the specification", () => {
   assertEquals([warnings, unknown, notApplied, absent], [[], [], [], []]);
 });
 
-Deno.test("every default can be parsed and no name or key is there twice", () => {
+Deno.test("every default parses, and names and keys are unique", () => {
   const names = SETTINGS.all.flatMap(namesOf);
   assertEquals(SETTINGS.byName.size, names.length);
   assertEquals(SETTINGS.byKey.size, SETTINGS.all.filter(({ key }) => key !== null).length);
@@ -36,7 +36,7 @@ Deno.test("every default can be parsed and no name or key is there twice", () =>
   }
 });
 
-Deno.test("flag, then environment, then file, then default", () => {
+Deno.test("precedence is flag, environment, file, default", () => {
   const yaml = "pub_queue_depth: 7\npub_workers_per_conn: 2\npublish_window: 9\n";
   const env = { FELIX_BROKER_PUB_QUEUE_DEPTH: "8", FELIX_BROKER_PUB_WORKERS_PER_CONN: "3" };
   const args = ["--set", "pub_queue_depth=9"];
@@ -105,7 +105,7 @@ Deno.test("aliases in their order; --set takes a variable name as well", () => {
   assertEquals(load({ args }).settings.keepaliveMs, 1000);
 });
 
-Deno.test("the pre-authentication cap never passes the frame cap; dev binds loopback", () => {
+Deno.test("the pre-auth frame limit is capped; dev mode binds loopback", () => {
   const env = {
     FELIX_MAX_FRAME_BYTES: "65536",
     FELIX_PREAUTH_MAX_FRAME_BYTES: "1000000",
@@ -125,7 +125,7 @@ Deno.test("RUST_LOG counts only while FELIX_LOG is unset, and is mapped", () => 
   assertEquals(load({ env: { RUST_LOG: "quinn=trace" } }).settings.log, "info");
 });
 
-Deno.test("unknown variables warn with what was meant", () => {
+Deno.test("unknown variables cause a warning with suggestions", () => {
   const { unknown } = load({
     env: {
       FELIX_QUEUE_DEPTH: "1",
@@ -150,7 +150,7 @@ Deno.test("unknown variables warn with what was meant", () => {
   assertEquals(unknown[2]!.didYouMean, []);
 });
 
-Deno.test("what is set without effect is named", () => {
+Deno.test("settings that are set but have no effect are reported", () => {
   const { notApplied, absent, warnings } = load({
     env: { FELIX_CORE_SHARDS: "2", FELIX_KAFKA_TLS: "true", FELIX_CLOCK_FAULT_FILE: "/x" },
     yaml: "cache_conn_recv_window: 1048576\n",
@@ -172,7 +172,7 @@ Deno.test("keep-alive and a missing catalog warn", () => {
   assertStringIncludes(warnings[1]!, "FELIX_CATALOG_FILE is not set");
 });
 
-Deno.test("equality is allowed everywhere", () => {
+Deno.test("related limits may be equal", () => {
   load({
     env: {
       FELIX_EVENT_BATCH_MAX_BYTES: "16777216",
@@ -183,16 +183,16 @@ Deno.test("equality is allowed everywhere", () => {
       FELIX_TLS_CLIENT_CERT_BIND_SUBJECT: "false",
     },
   });
-  // Two free ports are not the same one.
+  // Two listeners on port 0 do not conflict.
   load({ env: { FELIX_QUIC_BIND: "127.0.0.1:0", FELIX_INTERNAL_BIND: "127.0.0.1:0" } });
 });
 
-Deno.test("a look at retention is never further away than a timer can hold", () => {
+Deno.test("the retention interval is capped at the maximum timer delay", () => {
   const { settings } = load({ env: { FELIX_DURABLE_RETENTION_INTERVAL_SECONDS: "2147483647" } });
   assertEquals(settings.retentionIntervalSeconds, 2_000_000);
 });
 
-Deno.test("a secret is not in the message that refuses it", () => {
+Deno.test("an error message never contains a secret's value", () => {
   const error = refusal({ env: { FELIX_NODE_REFRESH_TOKEN: "very-secret" } });
   assertEquals(error.message.includes("very-secret"), false);
 });
@@ -204,7 +204,7 @@ Deno.test("help and version need no settings", () => {
   assertThrows(() => loadConfig({ ...input, args: [] }), ConfigError);
 });
 
-Deno.test("receive windows are named unless the engine applies them", () => {
+Deno.test("receive windows are reported as ignored unless the engine applies them", () => {
   const env = {
     FELIX_BROKER_PUB_CONN_RECV_WINDOW: "33554432",
     FELIX_BROKER_PUB_STREAM_RECV_WINDOW: "33554432",

@@ -1,6 +1,6 @@
-// The effective settings as YAML, each with where it came from (`--print-config`).
-// The output is a valid settings file; what a file cannot hold stands in it as a comment. A secret
-// is `<redacted>` or `<unset>`, and the user part of a URL is never shown.
+// Prints the effective settings as YAML, each with its source (`--print-config`). The output is a
+// valid settings file; settings that a file cannot hold appear as comments. Secrets are shown as
+// `<redacted>` or `<unset>`, and URL credentials are never shown.
 
 import { formatAddress } from "@felix/service";
 import type { BindAddress, ResolvedSetting } from "@felix/service";
@@ -68,7 +68,7 @@ function plain({ setting, value }: ResolvedSetting): string {
   return setting.secret ? "<redacted>" : valueText(value);
 }
 
-/** Empty: the key stands without a value, which reads as unset. */
+/** Formats a YAML value; `null` becomes an empty value, which reads as unset. */
 function yamlScalar(value: unknown): string {
   if (value === null) return "";
   return typeof value === "number" || typeof value === "boolean"

@@ -1,4 +1,4 @@
-// What `--print-config` prints, and that docs/configuration.md says what the tables say.
+// The output of `--print-config`, and that docs/configuration.md matches the settings tables.
 
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { namesOf } from "@felix/service";
@@ -51,21 +51,21 @@ Deno.test("prints values with their sources and no secret", () => {
   assertEquals(text.includes("very-secret") || text.includes("pass"), false);
 });
 
-Deno.test("what is printed is a file that gives the same settings", () => {
+Deno.test("the printed config loads back to the same settings", () => {
   const env = { FELIX_JWKS_FILE: '/keys: "odd" #1.json', FELIX_ACK_ON_COMMIT: "false" };
   const first = load(env, "log: { level: debug }\npub_conn_inflight_bytes: 2 MiB\n");
   const second = load({}, printConfig(first, "1"));
   assertEquals(second.settings, first.settings);
 });
 
-Deno.test("only the user of a URL is cut out", () => {
+Deno.test("only a URL's credentials are redacted", () => {
   assertEquals(redactUrl("http://a:b@c/d@e"), "http://<redacted>@c/d@e");
   assertEquals(redactUrl("http://c/d@e"), "http://c/d@e");
   assertEquals(redactUrl("http://c,https://a:b@d"), "http://c,https://<redacted>@d");
   assertEquals(redactUrl("/path"), "/path");
 });
 
-/** What is written from the tables, and what it has to be. */
+/** The generated files and their expected contents. */
 const GENERATED: readonly [string, string][] = [
   ["docs/configuration.md", configurationPage()],
   [

@@ -1,4 +1,4 @@
-// Every setting and combination that a broker refuses: with its code, and a line that helps.
+// Every setting and combination that a broker rejects, with its error code and message.
 
 import type { ConfigErrorCode } from "@felix/service";
 import { assertEquals, assertStringIncludes } from "@std/assert";

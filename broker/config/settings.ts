@@ -1,6 +1,6 @@
-// What one broker process is told at start: the typed object that every other file reads.
-// It holds values only. Names, defaults and meanings are in the settings tables; a value here has
-// been validated, alone and in combination, before anything is bound.
+// The typed settings object of a broker process. It holds values only; names, defaults and
+// descriptions are in the settings tables. Values are validated, individually and in combination,
+// before anything is bound.
 
 import type { Values } from "@felix/service";
 import type { CLUSTER_SETTINGS, INTERNAL_SETTINGS } from "./table_cluster.ts";
@@ -15,17 +15,17 @@ export type QueuePolicy = "drop_new" | "drop_old" | "block";
 /** How the brokers of a cluster reach each other (spec/replication.md §4). */
 export interface InternalSettings
   extends Omit<Values<typeof INTERNAL_SETTINGS>, "tls" | "leasePolicy" | "transport"> {
-  /** PEM files; `null`: the others are not listened to. */
+  /** Paths of the PEM files; `null` disables the peer listener. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string } | null;
-  /** What its leader alone acknowledges is served only while the control plane hears the broker. */
+  /** Shards with `Leader` consistency are served only while the control plane lease is valid. */
   readonly isLeaseStrict: boolean;
-  /** File by which a test cuts this broker off from others; `null`: none. */
+  /** Test only: file that lists the brokers to partition this one from; `null` if none. */
   readonly partitionFile: string | null;
-  /** Address that a test lets this broker dial the others from, to know it; `null`: any. */
+  /** Test only: source address for peer connections, to identify this broker; `null` for any. */
   readonly dialBind: string | null;
 }
 
-/** Everything a broker process is told at start; docs/configuration.md has a line on each. */
+/** All settings of a broker process; docs/configuration.md describes each. */
 export interface BrokerSettings
   extends
     Values<typeof LISTENER_SETTINGS>,
@@ -42,6 +42,6 @@ export interface BrokerSettings
   readonly internal: InternalSettings;
   /** The transport that is tried first with other brokers (spec/replication.md §4.4). */
   readonly internalTransport: "quic" | "tcp";
-  /** File by which a test lets the disk fail; `null`: none. */
+  /** Test only: file that injects disk faults; `null` if none. */
   readonly storageFaultFile: string | null;
 }

@@ -23,7 +23,7 @@ const GROUPS: Readonly<Record<string, SettingGroup>> = {
   "Lifecycle and logs": LIFECYCLE_SETTINGS,
 };
 
-/** Those that do something, by the title of their section. */
+/** The settings that have an effect, by section title. */
 export const SECTIONS: readonly (readonly [title: string, settings: readonly Setting[]])[] = Object
   .entries(GROUPS).map(([title, group]) => [title, settingsIn(group)] as const);
 

@@ -1,5 +1,5 @@
-// The settings of a broker that is a member of a cluster (spec/operations.md §3.2, §3.9). A row is
-// the member of `BrokerSettings`, or of its `internal`, that it is called like.
+// Settings of a cluster member (spec/operations.md §3.2, §3.9). Each entry defines the property of
+// the same name in `BrokerSettings` or its `internal`.
 
 import {
   ADDRESS,
@@ -15,7 +15,7 @@ import {
   TEXT,
 } from "@felix/service";
 
-/** What makes a broker a member. */
+/** Cluster membership. */
 export const CLUSTER_SETTINGS = {
   nodeId: setting("FELIX_NODE_ID", TEXT, null, {
     key: "node.id",
@@ -58,7 +58,7 @@ export const CLUSTER_SETTINGS = {
   }),
 };
 
-/** Where other brokers are listened to, who they may be, and the bounds of what they do. */
+/** The peer listener, peer authentication and replication limits. */
 export const INTERNAL_SETTINGS = {
   bind: setting("FELIX_INTERNAL_BIND", ADDRESS, "0.0.0.0:5001", {
     key: "internal.bind",

@@ -1,5 +1,5 @@
-// The settings that this build knows and that do nothing in it. Each is validated, and named at the
-// start when it is set, or the start is refused: nobody should believe that it counts.
+// Settings that this build recognizes but does not apply. Each is validated and, if set, either
+// logged at startup or refused, so that operators do not assume that it takes effect.
 
 import {
   BOOLEAN,
@@ -15,7 +15,7 @@ import {
 } from "@felix/service";
 import type { Kind, Setting, SettingDetails } from "@felix/service";
 
-/** Settings whose presence refuses the start. */
+/** Settings that prevent startup when set. */
 export const REFUSED_SETTINGS: readonly Setting[] = [
   setting("FELIX_KAFKA_LISTEN", TEXT, null, {
     effect: "refused",
@@ -34,7 +34,7 @@ export const REFUSED_SETTINGS: readonly Setting[] = [
   }),
 ];
 
-/** Names of a setting that it had before. */
+/** Former names of some settings. */
 const ALIASES: Readonly<Record<string, Pick<SettingDetails, "aliases" | "preferredAliases">>> = {
   FELIX_SUB_WRITER_LANES: { preferredAliases: ["FELIX_SUB_EGRESS_LANES"] },
   FELIX_SUB_LANE_QUEUE_DEPTH: { preferredAliases: ["FELIX_SUB_QUEUE_BOUND"] },
@@ -42,8 +42,8 @@ const ALIASES: Readonly<Record<string, Pick<SettingDetails, "aliases" | "preferr
 };
 
 /**
- * Settings without a lever in this runtime, then those of features that this build does not have
- * (spec/operations.md §3.12); each with its key in the file.
+ * Settings that this runtime cannot apply, then those of features missing from this build
+ * (spec/operations.md §3.12), each with its file key.
  */
 export const INEFFECTIVE_SETTINGS: readonly Setting[] = [
   setting("FELIX_QUIC_LISTENERS", integer(1, 64), "1", {

@@ -1,5 +1,5 @@
-// The settings of the process: listeners, identity, lifecycle (spec/operations.md §3.1, §3.2,
-// §3.10). A row is the member of `BrokerSettings` that it is called like.
+// Process settings: listeners, identity, lifecycle (spec/operations.md §3.1, §3.2, §3.10). Each
+// entry defines the property of the same name in `BrokerSettings`.
 
 import {
   ADDRESS,
@@ -120,7 +120,7 @@ export const LISTENER_SETTINGS = {
   }),
 };
 
-/** Identity, keys and catalog (spec/operations.md §3.2, spec/auth.md §9.2, ours). */
+/** Identity, keys and catalog (spec/operations.md §3.2, spec/auth.md §9.2, plus additions). */
 export const IDENTITY_SETTINGS = {
   controlplaneUrl: setting("FELIX_CONTROLPLANE_URL", URLS, null, {
     key: "controlplane_url",

@@ -62,7 +62,7 @@ interface Override {
   readonly value: number;
 }
 
-/** The overrides in one item of a list, or what is wrong with it. */
+/** Parses one list item into overrides, or returns the problem. */
 type ItemParser = (item: string) => Override[] | string;
 
 function overrideOf(target: string, key: string, text: string): Override[] | string {
@@ -138,12 +138,12 @@ export const QUOTA_SETTINGS = {
   },
 };
 
-/** The limits of every client. */
+/** Resolves the quota limits for any client. */
 export class QuotaPolicy {
   readonly #defaults: QuotaLimits;
   readonly #overrides: ReadonlyMap<string, readonly Override[]>;
 
-  /** @throws {RangeError} a list of overrides is malformed, which loading settings rules out */
+  /** @throws {RangeError} if an override list is malformed, which loading settings rules out */
   constructor(settings: Values<typeof QUOTA_SETTINGS>["quotas"]) {
     const lists = [
       parseList(settings.publishOverrides, publishItem),
@@ -163,7 +163,7 @@ export class QuotaPolicy {
       [...this.#overrides.values()].flat().some((each) => isLimit(each.member, each.value, member));
   }
 
-  /** The limits of a principal; `null`: it has none. */
+  /** The limits of a principal; `null` if it is unlimited. */
   of(tenant: string, subject: string): QuotaLimits | null {
     const defaults = this.#defaults;
     const limits = { tenant: { ...defaults.tenant }, principal: { ...defaults.principal } };

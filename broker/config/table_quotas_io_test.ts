@@ -6,7 +6,7 @@ import { QuotaPolicy } from "./table_quotas.ts";
 
 const policyOf = (env: Record<string, string>) => new QuotaPolicy(load({ env }).settings.quotas);
 
-Deno.test("quotas: there are none by default, and a burst alone is none", () => {
+Deno.test("quotas: none apply by default, and a burst alone sets no limit", () => {
   for (const env of [{}, { FELIX_TENANT_PUBLISH_BURST_MS: "0" }]) {
     assertEquals([policyOf(env).limitsAnyone(), policyOf(env).of("a", "b")], [false, null]);
   }
@@ -33,12 +33,12 @@ Deno.test("quotas: the most specific value wins", () => {
   assertEquals(of("urn:x", "user:ada"), [40, 6, 2]);
 });
 
-Deno.test("quotas: the file takes them too", () => {
+Deno.test("quotas: can be set in the config file", () => {
   const { tenant } = load({ yaml: "tenant_max_stored_bytes: 2048 GiB\n" }).settings.quotas;
   assertEquals(tenant.maxStoredBytes, 2 ** 41);
 });
 
-Deno.test("quotas: a malformed override refuses the start", () => {
+Deno.test("quotas: a malformed override prevents startup", () => {
   const mistakes = {
     FELIX_TENANT_PUBLISH_QUOTAS: ["acme:10", "acme:ten:5", ":1:1", "acme:1:1,acme:2:2"],
     FELIX_QUOTA_OVERRIDES: [

@@ -1,5 +1,5 @@
-// The settings of durable storage and of consumer groups (spec/operations.md §3.7, §3.8). A row is
-// the member of `BrokerSettings` that it is called like.
+// Settings of durable storage and consumer groups (spec/operations.md §3.7, §3.8). Each entry
+// defines the property of the same name in `BrokerSettings`.
 
 import {
   BOOLEAN,
@@ -14,7 +14,7 @@ import {
 } from "@felix/service";
 import type { Kind } from "@felix/service";
 
-/** Seconds, at most what a timer can hold, in round figures. */
+/** A number of seconds, capped at a round value below the maximum timer delay. */
 const TIMER_SECONDS: Kind<number> = {
   takes: COUNT.takes,
   parse(text, inFile) {

@@ -1,5 +1,5 @@
-// The settings of the traffic: publishing, limits, streams, caches and delivery (spec/operations.md
-// §3.3 to §3.5). A row is the member of `BrokerSettings` that it is called like.
+// Traffic settings: publishing, limits, streams, caches and delivery (spec/operations.md §3.3 to
+// §3.5). Each entry defines the property of the same name in `BrokerSettings`.
 
 import {
   BOOLEAN,
@@ -139,7 +139,7 @@ export const LIMIT_SETTINGS = {
   }),
 };
 
-/** Streams, caches and delivery (spec/operations.md §3.5, ours). */
+/** Streams, caches and delivery (spec/operations.md §3.5, plus additions). */
 export const DELIVERY_SETTINGS = {
   eventBatchMaxEvents: setting("FELIX_EVENT_BATCH_MAX_EVENTS", COUNT, "64", {
     key: "event_batch_max_events",

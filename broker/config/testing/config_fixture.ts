@@ -1,11 +1,11 @@
-// Loads settings for tests, and what refuses them.
+// Test helpers that load settings or capture the resulting error.
 
 import { ConfigError } from "@felix/service";
 import { assertEquals, assertInstanceOf } from "@std/assert";
 import { loadConfig } from "../load.ts";
 import type { LoadedConfig } from "../load.ts";
 
-/** What is loaded, on top of settings that are fine unless it is `bare`. */
+/** The inputs to load, applied on top of valid base settings unless `bare` is set. */
 export interface LoadOptions {
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -15,7 +15,7 @@ export interface LoadOptions {
 
 const BASE = { FELIX_JWKS_FILE: "/keys.json", FELIX_CATALOG_FILE: "/catalog.yml" };
 
-/** Loads; @throws {ConfigError} */
+/** Loads settings. @throws {ConfigError} */
 export function load(options: LoadOptions = {}): LoadedConfig {
   const outcome = loadConfig({
     args: options.args ?? [],
@@ -29,7 +29,7 @@ export function load(options: LoadOptions = {}): LoadedConfig {
   return outcome;
 }
 
-/** Loads what has to be refused. */
+/** Loads settings that must be rejected, and returns the error. */
 export function refusal(options: LoadOptions): ConfigError {
   const error = assertThrowsConfig(() => load(options));
   assertEquals(error.message.includes("\n"), false, "one line");
