@@ -91,7 +91,7 @@ for (const log of ["stream", "cache", "counters"] as const) {
   });
 }
 
-Deno.test("a stopping leader waits for a majority, even with Leader acks [SD4]", async () => {
+Deno.test("a stopping leader waits for a majority under Quorum consistency [SD4]", async () => {
   const { all, a, b, c } = await three("Quorum");
   await using _ = all;
   holdUp(b);
