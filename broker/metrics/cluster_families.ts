@@ -5,32 +5,32 @@ import type { Family } from "@felix/service";
 import { peerFamilies } from "./peer_families.ts";
 import type { PeerReadings } from "./peer_families.ts";
 
-/** What a member counts, and what is read from it. */
+/** The counters and gauge callbacks of a cluster member. */
 export interface ClusterMetrics {
   heartbeats: number;
   readonly heartbeatFailures: { rejected: number; unavailable: number };
   /** Renewals of the broker's own token. */
   readonly refreshes: { ok: number; rejected: number; unavailable: number };
-  /** Tokens that somebody put in the place of the one before. */
+  /** Reloads of a token file that was replaced externally. */
   readonly rotations: { ok: number; rejected: number };
-  /** How long the broker's own token holds; -1: it says nothing about an end. */
+  /** Seconds until the broker's own token expires; -1 if it has no expiry. */
   readonly credentialExpiresInSeconds: () => number;
-  /** Whether it may count itself a member now. */
+  /** Whether the broker's membership lease is valid. */
   readonly isMember: () => boolean;
-  /** Milliseconds since the last heartbeat that was accepted was sent. */
+  /** Milliseconds since the last accepted heartbeat was sent. */
   readonly heartbeatAgeMs: () => number;
-  /** Shards that some broker serves. */
+  /** Number of shards assigned to any broker. */
   readonly assignments: () => number;
   /** Shards of this broker whose records are in another data directory. */
   readonly refused: () => number;
-  /** How far the wall clock is ahead of the cluster; 0 while that is tolerated. */
+  /** How far the wall clock is ahead of the cluster; 0 while within tolerance. */
   readonly clockOffsetMs: () => number;
   readonly isClockWrong: () => boolean;
-  /** What is between it and the other brokers; `null`: they are not listened to. */
+  /** Inter-broker metrics; `null` without a peer listener. */
   readonly peers: () => PeerReadings | null;
 }
 
-/** Every family of a member. */
+/** Builds the metric families of a cluster member. */
 export function clusterFamilies(metrics: ClusterMetrics): Family[] {
   return [
     counter(

@@ -1,6 +1,6 @@
-// The numbers that a broker process counts, as plain members bumped in place by whoever does the
-// work. Nothing here formats or allocates; `families.ts` reads the object at each scrape.
-// Labels are members of fixed records, so a label value is bounded by its type.
+// A broker's counters: plain fields incremented in place, with no formatting or allocation.
+// `families.ts` reads them on each scrape. Labels are keys of fixed records, so their types bound
+// the cardinality.
 
 import { groupCounters, noDeliveries, PublishCounters } from "../core/mod.ts";
 import type { DeliveryCounters, EncodeStats, GroupCounters } from "../core/mod.ts";
@@ -30,7 +30,7 @@ export type PublishResult =
   | "error"
   | "not_owner"
   | "unroutable"
-  /** In addition to what became of it: it was handed on to another broker. */
+  /** Forwarded to another broker; counted in addition to the request's final result. */
   | "forwarded";
 
 /** Frames that carry a publish as JSON. */
@@ -38,7 +38,7 @@ export type JsonPublish = "publish" | "publish_batch" | "publish_idempotent";
 
 /** Publishing, apart from the pipeline's own counters (spec/operations.md §9.1). */
 export class PublishMetrics {
-  /** Requests by result; a batch is one. */
+  /** Requests by result; a batch counts as one. */
   readonly requests: Record<PublishResult, number> = {
     accepted: 0,
     ok: 0,
@@ -48,21 +48,21 @@ export class PublishMetrics {
     unroutable: 0,
     forwarded: 0,
   };
-  /** Payload bytes of `accepted` and `ok`. */
+  /** Payload bytes of requests with the result `accepted` or `ok`. */
   bytes = 0;
-  /** Jobs in the publish queue now; the server puts its own reader here. */
+  /** Returns the current publish queue depth; the server replaces this callback. */
   queueDepth: () => number = () => 0;
-  /** Receipt to answer of enqueue acks, in milliseconds. */
+  /** Latency of publishes acked on enqueue, in milliseconds. */
   readonly latencyEnqueue: Histogram = new Histogram(MILLISECOND_BOUNDS);
-  /** Receipt to answer of commit acks, in milliseconds. */
+  /** Latency of publishes acked on commit, in milliseconds. */
   readonly latencyCommit: Histogram = new Histogram(MILLISECOND_BOUNDS);
-  /** Publishes that came as JSON, by frame. */
+  /** Publishes received as JSON, by frame type. */
   readonly jsonFrames: Record<JsonPublish, number> = {
     publish: 0,
     publish_batch: 0,
     publish_idempotent: 0,
   };
-  /** Acked on enqueue, then not written, by reason. */
+  /** Publishes acked on enqueue but then not written, by reason. */
   readonly ackedDropped: Record<"not_found" | "internal" | "shutdown", number> = {
     not_found: 0,
     internal: 0,
@@ -75,7 +75,7 @@ export class PublishMetrics {
     if (result === "ok" || result === "accepted") this.bytes += payloadBytes;
   }
 
-  /** Counts the time from receipt to answer. */
+  /** Records the time from receiving a publish to responding. */
   latency(elapsedMs: number, mode: "enqueue" | "commit" = "commit"): void {
     (mode === "commit" ? this.latencyCommit : this.latencyEnqueue).observe(elapsedMs);
   }
@@ -94,13 +94,13 @@ export interface SubscribeMetrics {
   bytes: number;
   /** Subscriptions ended by a failed write. */
   disconnects: number;
-  /** Gauge: subscriptions in all. */
+  /** Gauge: open subscriptions. */
   active: number;
   /** Refused: too many subscriptions on the connection. */
   connectionLimitRejected: number;
 }
 
-/** Caches (spec/operations.md §9.3, ours). */
+/** Caches (spec/operations.md §9.3, plus additions). */
 export interface CacheMetrics {
   puts: number;
   gets: number;
@@ -122,28 +122,28 @@ export interface CacheMetrics {
 /** How a consumer may settle a record. */
 export type Settlement = "ack" | "nack" | "extend" | "dead_letter";
 
-/** Consumer groups (spec/operations.md §9.3, ours). */
+/** Consumer groups (spec/operations.md §9.3, plus additions). */
 export interface GroupMetrics {
-  /** Polls by what they brought. */
+  /** Polls by outcome. */
   readonly polls: { records: number; empty: number; error: number };
   /** Records that consumers settled. */
   readonly settled: Record<Settlement, number>;
-  /** What the groups themselves count. */
+  /** Per-record counters, maintained by the groups. */
   readonly records: GroupCounters;
 }
 
 /** Authentication of streams (spec/operations.md §9.3, spec/auth.md §9.2). */
 export class AuthMetrics {
-  /** Streams let in. */
+  /** Streams that authenticated. */
   ok = 0;
   /** Connections closed because none of their streams authenticated in time. */
   timeouts = 0;
-  /** Connections closed for what they cost before one of their streams authenticated. */
+  /** Connections closed for exceeding a limit before authentication, by reason. */
   readonly excesses = {
     "too many streams before authentication": 0,
     "too many refused tokens": 0,
   };
-  /** Verdicts answered from memory. */
+  /** Token verifications served from the cache. */
   verdictsRemembered = 0;
   /** Signatures checked. */
   signaturesChecked = 0;
@@ -153,7 +153,7 @@ export class AuthMetrics {
   keySetLoads = 0;
   /** Key sets that could not be loaded. */
   keySetFailures = 0;
-  /** Verifications with keys past their life. */
+  /** Verifications that used cached keys past their lifetime. */
   staleKeySets = 0;
   /** Keys of a set that were skipped as malformed. */
   malformedKeys = 0;
@@ -171,15 +171,15 @@ export class AuthMetrics {
   }
 }
 
-/** Frames that could not be served (ours). */
+/** Client stream reads and invalid frames. */
 export interface WireMetrics {
-  /** Reads of client streams that brought something. */
+  /** Reads of client streams that returned data. */
   reads: number;
-  /** Headers with another magic or version, or of a frame larger than allowed. */
+  /** Frame headers with a wrong magic or version, or an oversized length. */
   badHeaders: number;
   /** Frames with flag bits that this build does not know. */
   unknownFlags: number;
-  /** Payloads that could not be read. */
+  /** Payloads that could not be decoded. */
   malformedFrames: number;
 }
 
@@ -195,7 +195,7 @@ export interface ProcessMetrics {
   readonly eventLoopLag: Histogram;
 }
 
-/** Everything that one broker process counts. */
+/** All counters of one broker process. */
 export interface BrokerMetrics {
   readonly connections: ConnectionMetrics;
   readonly publish: PublishMetrics;
@@ -215,7 +215,7 @@ export interface BrokerMetrics {
   readonly tenants: TenantCounters;
 }
 
-/** Counters at zero. `tenantMetricsMax`: tenants with a label of their own. */
+/** Creates zeroed counters. `tenantMetricsMax` limits the tenants with their own label. */
 export function createBrokerMetrics(options: { tenantMetricsMax: number }): BrokerMetrics {
   return {
     connections: connectionMetrics(),

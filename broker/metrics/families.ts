@@ -1,5 +1,5 @@
-// The metric families of a broker over its counters (spec/operations.md §9.1 to §9.3, §9.6). Names
-// are upstream's where upstream has one. Everything is read when somebody scrapes, nothing before.
+// A broker's metric families (spec/operations.md §9.1 to §9.3, §9.6), named as in upstream Felix
+// where it has an equivalent. Values are read only at scrape time.
 
 import {
   COUNT_BOUNDS,
@@ -25,7 +25,7 @@ import { queueFamilies } from "./queue_families.ts";
 import { quotaFamilies } from "./quota_families.ts";
 import { storageFamilies } from "./storage_families.ts";
 
-/** What the process knows beside its counters. */
+/** Sources of metrics other than the broker's counters. */
 export interface ProcessReadings {
   readonly version: string;
   readonly commit: string;
@@ -35,19 +35,19 @@ export interface ProcessReadings {
   memory(): { readonly rss: number; readonly heapUsed: number; readonly external: number };
   /** Durable storage; `null`: there is none. */
   readonly store?: LogStore | null;
-  /** Certificates that it shows; `null`: another worker looks after them. */
+  /** Certificate expiry metrics; `null` if another worker reports them. */
   readonly certificates?: { readonly family: Family } | null;
-  /** Membership of a cluster; `null`: the broker stands alone. */
+  /** Cluster metrics; `null` for a standalone broker. */
   readonly cluster?: ClusterMetrics | null;
   /** Records that consumer groups have in flight. */
   readonly groupsInFlight?: () => number;
-  /** For the families of jobs. */
+  /** Source of the job and queue metrics. */
   readonly groups?: DurableGroups | null;
-  /** The memory of all caches. */
+  /** Memory use, evictions and expirations of all caches. */
   readonly caches?: { readonly bytes: number; readonly evicted: number; readonly expired: number };
 }
 
-/** Every family. */
+/** Builds all metric families of a broker. */
 export function brokerFamilies(metrics: BrokerMetrics, process: ProcessReadings): Family[] {
   return [
     ...publishFamilies(metrics),
@@ -107,7 +107,7 @@ function publishFamilies({ publish, pipeline }: BrokerMetrics): Family[] {
   ];
 }
 
-/** What happened to publishes that found no room. */
+/** Metrics of the publish queue and its backpressure. */
 function ingressFamilies(
   publish: BrokerMetrics["publish"],
   pipeline: BrokerMetrics["pipeline"],

@@ -48,7 +48,7 @@ async function scrape(metrics: BrokerMetrics): Promise<Parsed> {
   return parse(await new MetricsPage(brokerFamilies(metrics, READINGS)).render());
 }
 
-Deno.test("counters start at zero and appear as what they are", async () => {
+Deno.test("counters start at zero and have the right type", async () => {
   const metrics = createBrokerMetrics({ tenantMetricsMax: 2 });
   metrics.publish.queueDepth = () => 4;
   const { types, values } = await scrape(metrics);
@@ -63,7 +63,7 @@ Deno.test("counters start at zero and appear as what they are", async () => {
   assertEquals(values.get("felix_broker_ingress_queue_depth"), 4);
 });
 
-Deno.test("what is counted is what is scraped", async () => {
+Deno.test("scraped values match the counters", async () => {
   const metrics = createBrokerMetrics({ tenantMetricsMax: 1 });
   metrics.publish.result("ok", 100);
   metrics.publish.result("dropped", 100);
@@ -111,7 +111,7 @@ Deno.test("what is counted is what is scraped", async () => {
   }
 });
 
-Deno.test("what workers count is added up, what the process is stays as it is", async () => {
+Deno.test("worker metrics are summed, process-wide gauges are not", async () => {
   const exporters = [1, 2, 3].map((times) => {
     const metrics = createBrokerMetrics({ tenantMetricsMax: 2 });
     metrics.publish.bytes = times;

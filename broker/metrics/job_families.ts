@@ -4,7 +4,7 @@ import { counter, type Family, gauge, labelled } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { JobEnvironment, ShardGroups } from "../core/mod.ts";
 
-/** Shards that a family names: those with the highest values. */
+/** Maximum shards per family; those with the highest values are reported. */
 const MAX_SHARDS = 100;
 
 /** Every family of jobs. */

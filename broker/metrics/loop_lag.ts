@@ -1,11 +1,11 @@
-// How late the event loop is: a coarse timer that notes by how much it ran late. It never keeps the
-// process alive and costs four turns a second.
+// Measures event loop lag as the delay of a coarse timer. The timer fires four times a second and
+// never keeps the process alive.
 
 import type { Histogram } from "@felix/service";
 
 const EVERY_MS = 250;
 
-/** Starts measuring into `lag` (seconds); returns the way to stop. */
+/** Starts recording into `lag`, in seconds; returns a function that stops it. */
 export function measureLoopLag(
   lag: Histogram,
   nowMs: () => number = () => performance.now(),

@@ -1,4 +1,4 @@
-// The metric families of what is between this broker and the others (spec/replication.md §18).
+// Metric families for inter-broker traffic and replication (spec/replication.md §18).
 
 import { PeerCounters } from "../peers/mod.ts";
 import { ReplicationCounters } from "../replication/mod.ts";
@@ -6,30 +6,30 @@ import type { FollowerStatus, LeadPhase } from "../replication/mod.ts";
 import { counter, gauge, labelled } from "@felix/service";
 import type { Family } from "@felix/service";
 
-/** What is read of copies. */
+/** The replication metrics of a broker. */
 export interface ReplicationReadings extends Pick<ReplicationCounters, "shipped" | "replicated"> {
-  /** Of the shards that this broker leads. */
+  /** Lag and halted count of the followers of the shards that this broker leads. */
   readonly followers: FollowerStatus;
-  /** Writes that nobody can say are kept, by why. */
+  /** Writes with an unknown outcome, by reason. */
   readonly failed: Readonly<Record<string, number>>;
-  /** Shards that it has begun to serve. */
+  /** Shards that this broker has started to serve as leader. */
   readonly opened: number;
-  /** How many shards are in each phase, of those that it is to lead. */
+  /** Shards assigned to this broker as leader, by phase. */
   readonly phases: Readonly<Record<LeadPhase, number>>;
-  /** Copies that are made anew by it. */
+  /** Follower replicas that this broker is rebuilding. */
   readonly rebuilding: number;
-  /** Its own unhealthy replicas, by reason. */
+  /** This broker's unhealthy replicas, by reason. */
   readonly ailments: Readonly<Record<string, number>>;
 }
 
-/** What is read. */
+/** The sources of the inter-broker metrics. */
 export interface PeerReadings {
   readonly counters: PeerCounters;
-  /** `null`: it keeps none. */
+  /** `null` if the broker holds no replicas. */
   readonly copies: ReplicationReadings | null;
 }
 
-/** Of a broker that has not spoken with others. */
+/** Zero counters, for a broker without peer connections. */
 const NOTHING = new PeerCounters();
 const NO_REPLICAS: ReplicationReadings = {
   ...new ReplicationCounters(),
@@ -41,7 +41,7 @@ const NO_REPLICAS: ReplicationReadings = {
   ailments: { damaged: 0, storage_error: 0, unverified: 0 },
 };
 
-/** Every family; `read` answers `null` while there are no such connections. */
+/** Builds the inter-broker families; `read` returns `null` while there is no peer listener. */
 export function peerFamilies(read: () => PeerReadings | null): Family[] {
   const counters = () => read()?.counters ?? NOTHING;
   return [

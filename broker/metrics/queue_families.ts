@@ -5,9 +5,9 @@ import { type Family, type Sample, samples } from "@felix/service";
 import type { DurableGroups } from "../catalog/durable_groups.ts";
 import type { StreamDefinition } from "../core/mod.ts";
 
-/** Queues that have series of their own: the first by name, so that the choice is stable. */
+/** Maximum queues with their own series; the first by name are chosen, for stability. */
 const MAX_QUEUES = 500;
-/** The `queue` label of the rest. No queue has it, since its own contains slashes. */
+/** The `queue` label of all other queues. It cannot collide: real labels contain slashes. */
 const OTHER = "other";
 
 /** A value of one queue on one shard. */

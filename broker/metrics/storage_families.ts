@@ -1,5 +1,5 @@
 // The metric families of durable storage (spec/storage.md §19), read from the store's counters and
-// its open logs when somebody scrapes.
+// open logs at scrape time.
 
 import type { LogStore } from "@felix/storage";
 import { counter, gauge, processGauge } from "@felix/service";
@@ -86,7 +86,7 @@ export function storageFamilies(store: LogStore): Family[] {
   ];
 }
 
-/** Where free space cannot be measured there are none, rather than a disk that looks full. */
+/** Disk space gauges; omitted if space cannot be measured, so that the disk does not look full. */
 function spaceFamilies({ reserve }: LogStore): Family[] {
   const first = reserve.status;
   if (first === null) return [];

@@ -1,5 +1,5 @@
-// Per-tenant counters with a bound: the first so many tenants get a label, the rest share one.
-// The hot path keeps the row it was given; it never looks up a tenant per record.
+// Per-tenant counters with bounded cardinality: the first tenants get their own label and the rest
+// share one. Hot paths hold on to their row instead of looking it up per record.
 
 /** Counters of one tenant (spec/operations.md §9.3). */
 export interface TenantRow {
@@ -7,20 +7,20 @@ export interface TenantRow {
   publishedBytes: number;
   deliveredMessages: number;
   deliveredBytes: number;
-  /** Writes over a quota, by what was done with them. */
+  /** Writes over a quota, by action taken. */
   readonly throttled: Record<"refused" | "dropped" | "delayed", number>;
   /** Requests over a quota, by the file key of its setting. */
   readonly quotaRefusals: Map<string, number>;
-  /** What counts towards the quota of stored bytes; `null`: it is not measured. */
+  /** Bytes counted towards the storage quota; `null` if not measured. */
   storedBytes: number | null;
 }
 
-/** Label of the row that tenants past the bound share. */
+/** Label of the row shared by tenants beyond the limit. */
 export const OVERFLOW_TENANT = "_overflow";
 
-/** Rows of tenants, at most `maxTenants` and the shared one. */
+/** One row per tenant, up to `maxTenants`, plus the shared overflow row. */
 export class TenantCounters {
-  /** Lookups answered with the shared row. */
+  /** Lookups that returned the overflow row. */
   overflowed = 0;
   readonly #rows = new Map<string, TenantRow>();
   readonly #overflow: TenantRow = emptyRow();
@@ -50,7 +50,7 @@ export class TenantCounters {
     }
   }
 
-  /** Every row with its label, the shared one last and only when it was handed out. */
+  /** Every row with its label; the overflow row comes last, and only if it was used. */
   *entries(): IterableIterator<[string, TenantRow]> {
     yield* this.#rows;
     if (this.overflowed > 0) yield [OVERFLOW_TENANT, this.#overflow];
