@@ -13,7 +13,7 @@ import { TENANT } from "./state.ts";
 const ROUTE = new URLPattern({
   pathname: "/v1/tenants/:tenant/namespaces/:namespace?/:kind(streams|caches)?/:name?",
 });
-/** A stream, cache, key or group, or a prefix of names or keys (spec/auth.md §8.3). */
+/** Matches a permission on a stream, cache, key or group, or on a prefix (spec/auth.md §8.3). */
 const ON_DATA = new RegExp(
   `^(stream|cache|group)\\.\\w+:(stream:${TENANT}/[^:/]+/[^:/*]*\\*?|` +
     `cache:${TENANT}/[^:/]+/([^:/*]*|[^:/*]+/[^*]*)\\*?|group:${TENANT}(/[^:/]+){3})$`,
@@ -44,7 +44,7 @@ export type MintToken = (
   request: Pick<DevelopmentTokenRequest, "tenant" | "principal" | "permissions" | "ttlSeconds">,
 ) => Promise<string>;
 
-/** A request that is refused, with the control plane's status and code. */
+/** A rejected request, with the status and code that a control plane would return. */
 class Refused extends Error {
   constructor(readonly status: number, readonly code: string, message: string) {
     super(message);
@@ -76,7 +76,7 @@ export function adminApi(
   };
 }
 
-/** As a control plane responds to a caller that may do everything with the tenant's data. */
+/** Mints a user token, as a control plane would for a caller with full access to the tenant. */
 async function userToken(body: unknown, mint: MintToken): Promise<Response> {
   const { subject, permissions, ttl_seconds: ttlSeconds } = UserToken.parse(body);
   const wrong = permissions.find((text) =>
@@ -210,7 +210,7 @@ class ResourceList {
     const existing = this.#findCreated(name);
     await this.#replace(name);
     const listed = namespaceIn(this.catalog.served(), this.scope)?.[this.kind];
-    // The `--catalog` file may have come to list it too.
+    // The `--catalog` file may list it too by now.
     if (listed?.some((entry) => entry.name === name)) throw this.#isInFile(name);
     await this.catalog.removeLogs(this.scope, this.kind, existing);
     return new Response(null, { status: 204 });

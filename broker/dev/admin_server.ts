@@ -14,7 +14,7 @@ import type { DevelopmentState } from "./state.ts";
 
 const AUDIENCE = "felix-controlplane";
 
-/** What `dev.json` says about the admin API, under the names that a cluster has for it. */
+/** The admin API fields of `dev.json`, named as for a cluster. */
 export interface AdminAccess {
   readonly controlplanes: readonly string[];
   readonly operatorTokenFile: string;

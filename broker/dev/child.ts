@@ -1,6 +1,6 @@
-// The broker process that the development launcher runs: which settings and which permissions it
-// gets. It may read and write its state directory and nothing else, and sees `FELIX_*` variables
-// and nothing else of the environment; native code only where the QUIC engine is native code.
+// Settings and permissions of the broker process that the development launcher runs. It may access
+// only its state directory and `FELIX_*` variables, and load native code only if the QUIC engine
+// needs it.
 
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "@std/path";
@@ -17,9 +17,9 @@ export interface ChildPlan {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Variables that libraries of the broker look at; unset, and without them they would fail. */
+/** Variables that the broker's libraries read; they are unset, but denying access would throw. */
 const LIBRARY_VARIABLES = ["LOG_STREAM", "LOG_TOKENS"];
-/** Who sets one of these decides about the second listener too, which does not go with all. */
+/** If any of these is set, no ALPN listener is added, because it conflicts with some values. */
 const LISTENER_VARIABLES = [
   "FELIX_QUIC_ALPN_BIND",
   "FELIX_QUIC_ENGINE",
@@ -30,7 +30,7 @@ const LISTENER_VARIABLES = [
   "FELIX_BROKER_CONFIG",
 ];
 const LOOPBACK_ORIGINS = "http://localhost:*,http://127.0.0.1:*,http://[::1]:*";
-/** Linux starts no process with a variable of 128 KiB or more. */
+/** Linux refuses to start a process with a variable of 128 KiB or more. */
 const MAX_NAMES_BYTES = 120 * 1024;
 const FIRST_NAMES = 100;
 const DEFAULT_CONFIG = "/usr/local/felix/config.yml";
@@ -51,7 +51,7 @@ export function planChild(
   const settings = { ...Object.fromEntries(passed), ...own };
   const config = configDirectories(settings);
   const quiche = settings["FELIX_QUIC_ENGINE"] === "quiche";
-  // Further workers load their code by themselves.
+  // Additional workers load their own code, so they need to read it.
   const several = ![undefined, "", "1"].includes(settings["FELIX_BROKER_WORKERS"]);
   const code = several ? [codeDirectory()] : [];
   const clientCa = settings["FELIX_TLS_CLIENT_CA"];
@@ -62,7 +62,7 @@ export function planChild(
   };
 }
 
-/** Arguments of `deno` that run a broker which may use these directories alone. */
+/** The `deno` arguments for a broker that may access only these directories. */
 export function brokerArguments(
   read: readonly string[],
   write: readonly string[],
@@ -126,7 +126,7 @@ function listedNames({ streams, caches }: DevelopmentState): object {
   return { streams: streams.slice(0, count), caches: caches.slice(0, count) };
 }
 
-/** Settings that let pages on this machine connect without a certificate, unless `env` objects. */
+/** Settings that let local web pages connect without TLS, unless `env` may conflict with them. */
 export function webSettings(env: Readonly<Record<string, string>>): Record<string, string> {
   const mayConflict = env["FELIX_TLS_CLIENT_CA"] || env["FELIX_TCP_LISTENER"] === "off" ||
     env["FELIX_TLS_CIPHER_SUITES"] || env["FELIX_BROKER_CONFIG"] || existsSync(DEFAULT_CONFIG);
@@ -136,7 +136,7 @@ export function webSettings(env: Readonly<Record<string, string>>): Record<strin
   };
 }
 
-/** Directories of files that the environment names beside the state directory. */
+/** Directories of configuration files outside the state directory. */
 export function configDirectories(settings: Readonly<Record<string, string>>): string[] {
   const paths = [settings["FELIX_BROKER_CONFIG"] || DEFAULT_CONFIG];
   return paths.map((path) => dirname(resolve(path)));

@@ -1,6 +1,6 @@
-// `deno task dev --cluster`: a whole cluster on this machine, three control planes and three
-// brokers, each a process of its own, with the streams and caches of the development broker and a
-// stream that every broker has a copy of.
+// `deno task dev --cluster`: a local cluster of three control planes and three brokers, each in its
+// own process. It has the development broker's streams and caches, plus a stream replicated on
+// every broker.
 
 import { serveLocalConsole } from "@felix/console";
 import { onSignals, Supervisor } from "@felix/service";
@@ -19,25 +19,25 @@ import { NAMESPACE, TENANT } from "./state.ts";
 
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
 
-/** What the control planes say of themselves once they serve. */
+/** The file that the control planes write once they are serving. */
 export interface ControlPlaneFile {
   readonly members: readonly { readonly api: string }[];
   readonly tokenFile: string;
   readonly clientTokenFile: string;
 }
 
-/** Where the launcher writes for people. */
+/** The launcher's standard output and error. */
 export interface ClusterOutput {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
 }
 
-/** Runs until it is told to stop; resolves with the exit code. @throws {ClusterFailed} */
+/** Runs until a stop request; resolves to the exit code. @throws {ClusterFailed} */
 export async function runCluster(options: DevOptions, output: ClusterOutput): Promise<number> {
   const processes = new Supervisor();
   const ignore = onSignals({ SIGINT: () => processes.stop(), SIGTERM: () => processes.stop() });
   const devFile = join(options.state, "dev.json");
-  // One of an earlier run that was cut off names processes that are gone.
+  // A file left by a killed run would list processes that no longer exist.
   removeIfThere(devFile);
   try {
     await startCluster(options, output, devFile, processes);
@@ -113,7 +113,10 @@ async function startCluster(
   out(greeting(description, devFile, site.link()));
 }
 
-/** In the place where `felix` looks for them. @throws {ClusterFailed} they have ended */
+/**
+ * Starts the control planes in the directory where `felix` looks for them.
+ * @throws {ClusterFailed} if they exit
+ */
 async function startControlPlanes(
   directory: string,
   processes: Supervisor,
@@ -127,14 +130,14 @@ async function startControlPlanes(
     ["run", "--quiet", "--no-prompt", ...permissions, ...main, "--peers", "--state", state],
     { FELIX_LOG: "warn", FELIX_AUDIT_LOG_FILE: join(state, "audit.log") },
   );
-  // Nothing is placed without them.
+  // The cluster cannot place shards without them, so stop everything.
   void child.status.then(({ code }) => processes.stop(code));
   const planes = await child.read<ControlPlaneFile>(file);
   if (planes !== null) return planes;
   throw new ClusterFailed("the control planes did not start; their log says why");
 }
 
-/** How the brokers are started, and the file with the roots that clients have to trust. */
+/** Plans the broker processes, and returns the CA file that clients must trust. */
 export async function planBrokers(
   { state, port, metricsPort, memory }: Pick<
     DevOptions,
@@ -145,7 +148,7 @@ export async function planBrokers(
   const directory = join(state, "cluster");
   await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
   const { caFile, certFile, keyFile } = await ensureDevelopmentCertificates(state, []);
-  // What is in memory has one copy.
+  // In-memory data is not replicated, so no peer certificates are needed.
   const internal = memory ? null : await certifyBrokers(join(directory, "certificates"), BROKERS);
   const readable = [state, ...configDirectories(Deno.env.toObject())];
   const portOf = (first: number, at: number) => first === 0 ? 0 : first + at;
@@ -154,7 +157,7 @@ export async function planBrokers(
     const file = join(directory, `${id}.json`);
     const env = {
       FELIX_NODE_ID: id,
-      // Others are told the port that is listened on.
+      // The broker replaces this port with the one that it actually binds.
       FELIX_NODE_ADVERTISE_ADDR: `127.0.0.1:${own || at + 1}`,
       FELIX_NODE_TOKEN_FILE: tokenFile,
       FELIX_CONTROLPLANE_URL: members.map(({ api }) => api).join(","),

@@ -1,11 +1,11 @@
-// One broker of a development cluster. Rules: one that dies is started again, on the ports that it
-// had; one that has never served ends the whole launch with its exit code.
+// Supervises one broker of a development cluster. A broker that dies is restarted on the same
+// ports; one that never served ends the whole launch with its exit code.
 
 import type { Child, Supervisor } from "@felix/service";
 import { removeIfThere } from "../process/files.ts";
 import type { RunningBrokerInfo } from "./greeting.ts";
 
-/** How long a broker stays away: long enough to see what the others do without it. */
+/** Restart delay, long enough to observe how the cluster copes without the broker. */
 const AWAY_MS = 10_000;
 
 /** A part of the cluster exited before it was ready, or refused a request. */
@@ -20,7 +20,7 @@ export interface BrokerPlan {
   /** Arguments of the `deno` executable. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Where it says that it serves. */
+  /** The file that the broker writes once it is serving. */
   readonly file: string;
 }
 
@@ -36,20 +36,19 @@ export interface RunningBroker {
   readonly pid: number;
 }
 
-/** What is done about the later lives of a broker. */
+/** Callbacks and options for broker restarts. */
 export interface BrokerWatch {
-  /** Takes a line for the person who watches. */
+  /** Prints a status line for the user. */
   readonly say: (line: string) => void;
-  /** It serves again. */
+  /** Called when a restarted broker is serving again. */
   readonly isBack: (broker: RunningBroker) => void;
-  /** Default 10 s. */
+  /** Restart delay; default 10 s. */
   readonly awayMs?: number;
 }
 
 /**
- * Starts a broker, answers once it serves, and from then on starts it again whenever it has ended,
- * until all are to stop.
- * @throws {ClusterFailed} it has ended without ever serving: the others are stopped
+ * Starts a broker and resolves once it serves; then restarts it on every exit until shutdown.
+ * @throws {ClusterFailed} if it exits without ever serving, which also stops the others
  */
 export async function keepBroker(
   plan: BrokerPlan,
@@ -89,12 +88,12 @@ async function restartBroker(
 }
 
 function startBroker({ args, env, file }: BrokerPlan, processes: Supervisor): Child {
-  // One of an earlier life that was cut off names a process that is gone.
+  // A file left by a killed broker would name a process that no longer exists.
   removeIfThere(file);
   return processes.start(args, env);
 }
 
-/** `null`: it has ended before it served. */
+/** Waits until the broker serves; `null` if it exits first. */
 async function servingBroker(
   { id, file }: BrokerPlan,
   child: Child,
@@ -111,7 +110,7 @@ async function servingBroker(
   };
 }
 
-/** Settings that keep a broker where it is. */
+/** Settings that pin a broker to its current ports. */
 function portsOf({ addr, metrics }: RunningBroker): Record<string, string> {
   return { FELIX_QUIC_BIND: addr, FELIX_BROKER_METRICS_BIND: new URL(metrics).host };
 }

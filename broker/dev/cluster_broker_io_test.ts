@@ -1,5 +1,4 @@
-// A broker of a development cluster, played by a process of a few lines: what becomes of the others
-// when it dies.
+// Supervision of a development cluster's brokers, tested with a small fake broker process.
 
 import { assertEquals, assertNotEquals, assertRejects } from "@std/assert";
 import { Supervisor } from "@felix/service";
@@ -10,7 +9,7 @@ import type { BrokerPlan, RunningBroker } from "./cluster_broker.ts";
 const directory = Deno.makeTempDirSync();
 Deno.test.afterAll(() => Deno.removeSync(directory, { recursive: true }));
 
-/** Serves where it is told to, or at port 7, and ends when its input does. */
+/** Reports its configured port, or port 7, and exits when its input ends. */
 const SERVES = `
   const broker = Deno.env.get("FELIX_QUIC_BIND") ?? "127.0.0.1:7";
   const metrics = "http://" + (Deno.env.get("FELIX_BROKER_METRICS_BIND") ?? "127.0.0.1:8");
@@ -25,7 +24,7 @@ function plan(id: string, code: string): BrokerPlan {
 
 const unwatched = { say: () => {}, isBack: () => {} };
 
-Deno.test("a broker that dies is back where it was, and the others go on", async () => {
+Deno.test("a dead broker restarts on its ports while the others keep running", async () => {
   const processes = new Supervisor();
   const said: string[] = [];
   const back: RunningBroker[] = [];
@@ -48,7 +47,7 @@ Deno.test("a broker that dies is back where it was, and the others go on", async
   assertEquals(await processes.ended, 0);
 });
 
-Deno.test("nothing is started again once all are to stop", async () => {
+Deno.test("no broker is restarted during shutdown", async () => {
   const processes = new Supervisor();
   const said: string[] = [];
   const watch = { ...unwatched, say: (line: string) => void said.push(line) };

@@ -5,15 +5,13 @@ import { builtInCatalog, NAMESPACE, TENANT } from "./state.ts";
 
 const POLL_MS = 50;
 
-/** Every broker has a copy, and a write is acknowledged once two of them have it. */
+/** Replicated on every broker; a write is acknowledged once two of them have it. */
 const COPIED = { consistency: "Quorum", replication_factor: 3 };
 const LEDGER = { name: "ledger", shards: 4, ...COPIED };
-/** The cache that has copies, too. */
+/** The cache that is replicated too. */
 const COPIED_CACHE = "sessions";
 
-/**
- * Makes what is not there yet, once `brokers` of them are there to share it; answers the names.
- */
+/** Waits for `brokers` live brokers, creates the missing resources, and returns all names. */
 export async function createCatalog(
   url: string,
   token: string,
@@ -28,7 +26,7 @@ export async function createCatalog(
       body: JSON.stringify(body),
     });
     const text = await response.text();
-    // What is there already may have been changed since.
+    // 409: it already exists, possibly with settings that were changed since.
     if (!response.ok && response.status !== 409) {
       throw new ClusterFailed(`the control plane refused ${path}: ${text}`);
     }
@@ -42,7 +40,7 @@ export async function createCatalog(
   const alone = { consistency: "Leader", replication_factor: 1 };
   const streams = [
     ...builtIn.map(({ name, shards }) => ({ name, shards, ...alone })),
-    // Only what is on disk is copied.
+    // Only durable streams can be replicated.
     ...(durable ? [LEDGER] : []),
   ];
   await post("", { namespace: NAMESPACE, display_name: "" });

@@ -1,13 +1,13 @@
-// What the brokers of a development cluster show each other. Rule: each has a key of its own, so
-// that none can answer at an address that another one had before it.
+// Peer certificates of a development cluster. Each broker has its own key, so that it cannot be
+// mistaken for another broker that previously had its address.
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import { join } from "@std/path";
 import { replaceFile } from "../process/files.ts";
 
 /**
- * Makes sure that each of `nodes` has a certificate for its id, in a directory of its own below
- * `directory`; answers the settings that name them, by node.
+ * Ensures that each of `nodes` has a certificate for its id, in its own subdirectory of
+ * `directory`; returns the TLS settings by node.
  */
 export async function certifyBrokers(
   directory: string,

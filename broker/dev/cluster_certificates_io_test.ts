@@ -17,7 +17,7 @@ async function identityOf(node: string) {
   return readPeerFiles(node, { cert: cert!, key: key!, ca: ca! });
 }
 
-Deno.test("each broker is known by its own id, and stays who it is", async () => {
+Deno.test("each broker has a certificate for its own id, reused across runs", async () => {
   const first = await identityOf("broker-1");
   const second = await identityOf("broker-2");
   assertEquals(await identityOf("broker-2"), second);

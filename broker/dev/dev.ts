@@ -1,6 +1,6 @@
-// `deno task dev`: a broker on this machine that a published client can use at once. It prepares
-// the state directory, runs the production entry as a child process with narrow permissions, says
-// how to reach it, passes signals on and exits as it does. The child ends when this process ends.
+// `deno task dev`: a local broker that a published client can use immediately. Prepares the state
+// directory, runs the production entry point as a child with narrow permissions, prints how to
+// connect, forwards signals and exits with the child's code. The child never outlives the launcher.
 
 import { Child, ConfigError, lineWriter, onSignals, unknownVariables } from "@felix/service";
 import { join, resolve } from "@std/path";
@@ -132,8 +132,8 @@ async function runChild(
 }
 
 /**
- * The lock of a state directory; `null` when another launcher holds it.
- * @throws {ConfigError} nothing can be written there
+ * Locks a state directory; `null` if another launcher holds the lock.
+ * @throws {ConfigError} if the directory is not writable
  */
 async function lockState(directory: string): Promise<Deno.FsFile | null> {
   const file = await inState(directory, async () => {
@@ -145,13 +145,13 @@ async function lockState(directory: string): Promise<Deno.FsFile | null> {
   return null;
 }
 
-/** Makes a state directory, then writes something there. @throws {ConfigError} */
+/** Creates the state directory, then runs `write`. @throws {ConfigError} */
 async function inState<Result>(directory: string, write: () => Promise<Result>): Promise<Result> {
   try {
     await makeStateDirectory(directory);
     return await write();
   } catch (error) {
-    // The runtime says "run again with --allow-all" of some places that nobody may write to.
+    // For protected system paths the runtime misleadingly suggests `--allow-all`.
     const why = error instanceof Deno.errors.NotCapable ? "it is a protected system path" : error;
     throw new ConfigError(
       "bad_argument",
@@ -161,7 +161,7 @@ async function inState<Result>(directory: string, write: () => Promise<Result>):
   }
 }
 
-/** Applies what the `--catalog` file says now. */
+/** Reloads the `--catalog` file and applies it to the broker. */
 async function refreshCatalog(catalog: DevCatalog): Promise<void> {
   try {
     await catalog.write();

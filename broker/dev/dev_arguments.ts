@@ -2,7 +2,7 @@
 
 import { ConfigError, readArguments } from "@felix/service";
 
-/** What was asked for. */
+/** A parsed command line. */
 export type DevCommand =
   | { readonly kind: "run"; readonly options: DevOptions }
   | { readonly kind: "token"; readonly options: TokenOptions }
@@ -18,7 +18,7 @@ export interface DevOptions {
   readonly metricsPort: number | null;
   /** Nothing is kept on disk but keys and certificates. */
   readonly memory: boolean;
-  /** Further streams and caches; `null`: none. */
+  /** A catalog file with additional streams and caches; `null` if none. */
   readonly catalog: string | null;
   /** Three control planes and three brokers instead of one broker. */
   readonly cluster: boolean;
@@ -28,12 +28,12 @@ export interface TokenOptions {
   readonly state: string;
   readonly tenant: string;
   readonly principal: string;
-  /** Empty: everything that the development token may. */
+  /** If empty, the token gets all permissions of the development token. */
   readonly permissions: readonly string[];
   readonly ttlSeconds: number;
 }
 
-/** What `--help` prints. */
+/** The output of `--help`. */
 export const DEV_USAGE = `deno task dev: a Felix broker for development, on this machine only
 
 Usage: deno task dev [options]

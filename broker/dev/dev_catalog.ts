@@ -31,7 +31,7 @@ export type CatalogDocument = {
   tenants: { readonly id: string; namespaces?: NamespaceEntry[] | null }[];
 };
 
-/** Names of a namespace. */
+/** Identifies a namespace. */
 export interface Scope {
   readonly tenant: string;
   readonly namespace: string;
@@ -52,7 +52,7 @@ export function namespaceIn(
 
 /** The catalog in one state directory. */
 export class DevCatalog {
-  /** What the admin API has created; stored unless the broker runs in memory. */
+  /** Entries created through the admin API; persisted unless the broker runs in memory. */
   created: CatalogDocument = { tenants: [] };
   /** Makes the broker read its catalog file; resolves when it has. */
   reloadBroker: () => Promise<void> = () => Promise.resolve();
@@ -98,7 +98,7 @@ export class DevCatalog {
     await writeCatalog(this.#directory, this.#extra, this.isInMemory, created);
   }
 
-  /** Changes what was created in one namespace, which is added if need be. Call it `inTurn`. */
+  /** Edits the created entries of a namespace, adding it if needed. Call it within `inTurn`. */
   async change(scope: Scope, edit: (namespace: NamespaceEntry) => void): Promise<void> {
     const created = structuredClone(this.created);
     if (!created.tenants.some(({ id }) => id === scope.tenant)) {

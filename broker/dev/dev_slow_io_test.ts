@@ -1,4 +1,4 @@
-// The development launcher: its parts, and the whole of it as a process.
+// The development launcher, in parts and as a whole process.
 
 import { ConfigError, silentLog } from "@felix/service";
 import { assertEquals, assertNotEquals, assertStringIncludes, assertThrows } from "@std/assert";
@@ -25,7 +25,7 @@ const OPTIONS: DevOptions = {
 };
 const FREE = ["--port", "0", "--metrics-port=0"];
 
-Deno.test("the command line", () => {
+Deno.test("the command line is parsed and validated", () => {
   assertEquals(parseDevArguments([]), { kind: "run", options: { ...OPTIONS, state: ".felix" } });
   assertEquals(parseDevArguments(["--state=x", "--port", "1", "--memory", "--catalog", "c"]), {
     kind: "run",
@@ -79,7 +79,7 @@ Deno.test("the broker gets its state directory, FELIX_* and no more", async () =
   assertEquals(flagged.env["FELIX_QUIC_BIND"], "127.0.0.1:7");
 });
 
-Deno.test("secrets are for their owner only, and keys stay", async () => {
+Deno.test("secrets are readable only by their owner, and keys are reused", async () => {
   const state = await prepareState(OPTIONS.state, null, true);
   for (const name of ["token", "signing_key.json", "ca_key.pem", "server_key.pem"]) {
     assertEquals(Deno.statSync(`${state.directory}/${name}`).mode! & 0o777, 0o600, name);
@@ -94,7 +94,7 @@ Deno.test("secrets are for their owner only, and keys stay", async () => {
   assertNotEquals(read()[2], before[2], "a broken key is replaced");
 });
 
-Deno.test("a further catalog is added to the built-in one", async () => {
+Deno.test("an extra catalog is merged into the built-in one", async () => {
   const extra = `${directory}/extra.yml`;
   Deno.writeTextFileSync(
     extra,
@@ -114,7 +114,7 @@ Deno.test("a further catalog is added to the built-in one", async () => {
   assertStringIncludes(text, "name: other");
 });
 
-Deno.test("a state directory that cannot be written is named", async () => {
+Deno.test("an unwritable state directory is named in the error", async () => {
   const file = `${directory}/file`;
   Deno.writeTextFileSync(file, "");
   for (const args of [[], ["--cluster"], ["token"]]) {
@@ -125,7 +125,7 @@ Deno.test("a state directory that cannot be written is named", async () => {
   }
 });
 
-Deno.test("a token of the key verifies with the key set", async () => {
+Deno.test("a development token verifies against the key set", async () => {
   const state = `${directory}/plan`;
   const { code, stdout } = await run(DEV, [
     ...["token", "--state", state, "--principal", "p:x", "--perm", "cache.read:cache:t1/n/c"],
@@ -221,7 +221,7 @@ Deno.test({
   },
 });
 
-Deno.test("what cannot start says why in one line", async () => {
+Deno.test("a failed start is explained in one line", async () => {
   const bad = await run(DEV, ["--state", `${directory}/bad`, "--catalog", `${directory}/none`]);
   assertEquals(bad.code, 2);
   assertEquals(bad.stderr, `dev: --catalog ${directory}/none: cannot be read\n`);

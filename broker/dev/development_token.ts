@@ -1,6 +1,6 @@
-// Signing keys and tokens for development: an Ed25519 key kept in the state directory (mode 0600)
-// and the JWKS file with its public half, which is all that the broker ever reads.
-// Tokens follow spec/auth.md §2; whoever can read the key can be anybody, so it is for one machine.
+// Development signing keys and tokens: an Ed25519 key in the state directory (mode 0600), and a
+// JWKS file with its public half, which is all that the broker reads. Tokens follow spec/auth.md
+// §2. The key can impersonate any principal, so it is for local use only.
 
 import { SignJWT } from "jose";
 import { join } from "@std/path";
@@ -19,10 +19,10 @@ export interface DevelopmentKey {
   readonly jwksFile: string;
 }
 
-/** What a token is to say. */
+/** The claims of a token to sign. */
 export interface DevelopmentTokenRequest {
   readonly tenant: string;
-  /** Principal, as `p:dev`. */
+  /** Principal, such as `p:dev`. */
   readonly principal: string;
   /** `action:object` pairs. */
   readonly permissions: readonly string[];
@@ -34,7 +34,7 @@ export interface DevelopmentTokenRequest {
   readonly audience?: string;
 }
 
-/** The key of a state directory; made, with its JWKS file, when it is not there. */
+/** Loads the key of a state directory, creating it and its JWKS file if missing. */
 export async function ensureDevelopmentKey(directory: string): Promise<DevelopmentKey> {
   const keyFile = join(directory, KEY_FILE);
   const jwksFile = join(directory, JWKS_FILE);
@@ -64,7 +64,7 @@ export function signDevelopmentToken(
     .sign(key.privateKey);
 }
 
-/** A token from the key of a state directory; the key is made when it is not there. */
+/** Signs a token with the key of a state directory, creating the key if missing. */
 export async function mintDevelopmentToken(
   directory: string,
   request: DevelopmentTokenRequest,
@@ -72,7 +72,7 @@ export async function mintDevelopmentToken(
   return await signDevelopmentToken(await ensureDevelopmentKey(directory), request);
 }
 
-/** Puts `text` at `path` with `mode` in one step. */
+/** Writes `text` to `path` atomically, with file mode `mode`. */
 export async function writeWhole(path: string, text: string, mode: number): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID()}.tmp`;
   await Deno.writeTextFile(temporary, text, { mode, createNew: true });
@@ -99,7 +99,7 @@ async function readKey(path: string): Promise<StoredKey | null> {
     await crypto.subtle.importKey("jwk", toPrivate(stored), "Ed25519", false, ["sign"]);
     return stored;
   } catch {
-    // Broken: a new one replaces it, and old tokens with it.
+    // A corrupt key is replaced, which invalidates its tokens.
     return null;
   }
 }

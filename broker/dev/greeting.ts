@@ -1,9 +1,9 @@
-// What the development launcher prints once the broker serves: where it is and what to paste.
+// The banner that the development launcher prints once the broker serves: addresses and examples.
 
 import { NAMESPACE, TENANT } from "./state.ts";
 import type { DevelopmentState } from "./state.ts";
 
-/** What a serving broker says of itself in `dev.json`. */
+/** The fields that a running broker writes to `dev.json`. */
 export interface RunningBrokerInfo {
   /** Client address as `host:port`. */
   readonly broker: string;
@@ -19,18 +19,18 @@ export interface RunningBrokerInfo {
 
 const FROM_CHECKOUT = "deno task felix";
 
-/** How the user runs the command line here. npm's launcher knows how it was installed. */
+/** The command that runs the CLI here; the npm launcher supplies it in `NPM_FELIX_COMMAND`. */
 export function felixCommand(): string {
   if (import.meta.url.endsWith(".ts")) return FROM_CHECKOUT;
   return Deno.env.get("NPM_FELIX_COMMAND") ?? "felix";
 }
 
-/** What is printed when the console's one-time link was used. */
+/** The line printed after the console's one-time link has been used. */
 export function nextLinkLine(link: string): string {
   return `A browser signed in to the console. For another one: ${link}\n`;
 }
 
-/** The text, with its line breaks. `consoleLink` signs a browser in once. */
+/** The banner text. `consoleLink` is a one-time sign-in link. */
 export function greeting(
   running: RunningBrokerInfo,
   state: DevelopmentState,

@@ -1,4 +1,4 @@
-// The greeting says where records are kept: a user decides by it what a restart costs.
+// The greeting shows where data is stored, so that a user knows what a restart loses.
 
 import { assertStringIncludes } from "@std/assert";
 import { greeting } from "./greeting.ts";
@@ -19,12 +19,12 @@ const STATE = {
   caches: ["sessions"],
 };
 
-Deno.test("the greeting says where data is kept", () => {
+Deno.test("the greeting shows where data is stored", () => {
   assertStringIncludes(greeting(RUNNING, STATE, LINK), "development, data in /state/data\n");
   const inMemory = greeting(RUNNING, { ...STATE, dataDirectory: null }, LINK);
   assertStringIncludes(inMemory, "development, data in memory\n");
 });
 
-Deno.test("the greeting's commands begin as the user runs felix", () => {
+Deno.test("the greeting's commands use the user's way of running felix", () => {
   assertStringIncludes(greeting(RUNNING, STATE, LINK, "npx felix"), "\n  npx felix pub events");
 });

@@ -1,21 +1,23 @@
-// Settings for a broker that was given none, beside a control plane that `deno task controlplane`
-// started in the same folder. It becomes the first broker of the development cluster that is not
-// running, on loopback addresses.
+// Settings for an unconfigured broker in a folder where `deno task controlplane` is running. The
+// broker takes the first free slot of the development cluster, on loopback addresses.
 
 import { ConfigError, readFileOrNull } from "@felix/service";
 import { join, resolve } from "@std/path";
 import { type ControlPlaneFile, planBrokers } from "./cluster.ts";
 import { NAMESPACE, TENANT } from "./state.ts";
 
-/** A place in the local cluster. */
+/** A broker slot in the local cluster. */
 export interface LocalMember {
   /** Settings, as environment variables. */
   readonly env: Readonly<Record<string, string>>;
-  /** The place is taken for as long as this file is open. */
+  /** The slot is held for as long as this file is open. */
   readonly lock: Deno.FsFile;
 }
 
-/** `null`: no control plane runs in this folder. @throws {ConfigError} `bad_file`, `conflict` */
+/**
+ * Claims a slot; `null` if no control plane runs here.
+ * @throws {ConfigError} `bad_file`, `conflict`
+ */
 export async function claimLocalMember(): Promise<LocalMember | null> {
   const state = resolve(".felix");
   const planes = readControlPlanes(join(state, "controlplane", "controlplane.json"));
@@ -52,7 +54,7 @@ function readControlPlanes(path: string): ControlPlaneFile | null {
     const texts = [file.tokenFile, file.clientTokenFile, ...file.members.map(({ api }) => api)];
     if (texts.every((value) => typeof value === "string")) return file;
   } catch (error) {
-    // A broker that may not read this folder is not meant to look there.
+    // Without permission to read this folder, the broker is not meant to join a local cluster.
     if (error instanceof Deno.errors.NotCapable) return null;
   }
   throw new ConfigError("bad_file", `${path} cannot be used: restart \`deno task controlplane\``);

@@ -1,6 +1,6 @@
-// Everything that a development broker needs on disk: certificates, signing key and key set,
-// catalog, token. All of it lives in one state directory; secrets are mode 0600. What is there and
-// still good is kept, so that clients of an earlier run go on working.
+// A development broker's state directory: certificates, signing key and key set, catalog and token.
+// Secrets have mode 0600. Valid existing files are reused, so that clients of an earlier run keep
+// working.
 
 import { ensureDevelopmentCertificates } from "@felix/transport/certificates";
 import type { DevelopmentCertificates } from "@felix/transport/certificates";
@@ -22,7 +22,7 @@ const CATALOG = "catalog.yml";
 /** Lifetime of the tokens in a state directory. */
 export const TOKEN_TTL_SECONDS = 7 * 24 * 3600;
 
-/** The streams and caches that are always there. */
+/** The built-in streams and caches. */
 export function builtInCatalog(durable: boolean) {
   return {
     streams: [{ name: "events", shards: 1, durable }, { name: "wide", shards: 8, durable }],
@@ -30,7 +30,7 @@ export function builtInCatalog(durable: boolean) {
   };
 }
 
-/** The same as a catalog file; `memory`: no stream is durable. */
+/** The built-in catalog as a document; with `memory`, no stream is durable. */
 function builtIn(memory: boolean) {
   const namespaces = [{ name: NAMESPACE, ...builtInCatalog(!memory) }];
   return { tenants: [{ id: TENANT, namespaces }] };
@@ -45,17 +45,17 @@ export interface DevelopmentState {
   readonly jwksFile: string;
   readonly catalogFile: string;
   readonly tokenFile: string;
-  /** Where durable streams are kept; `null`: in memory. */
+  /** Directory of durable streams; `null` if they are in memory. */
   readonly dataDirectory: string | null;
-  /** The file that says that a broker serves. */
+  /** The file that a serving broker writes. */
   readonly devFile: string;
   /** Streams of tenant `t1`, namespace `default`. */
   readonly streams: readonly string[];
-  /** Caches there. */
+  /** Caches of tenant `t1`, namespace `default`. */
   readonly caches: readonly string[];
 }
 
-/** Permissions of a development token over everything of `tenant`. */
+/** The development token's permissions on all resources of `tenant`. */
 export function developmentPermissions(tenant: string): string[] {
   const streams = ["stream.publish", "stream.subscribe", "stream.manage"];
   const groups = ["group.consume", "group.manage"];
@@ -80,9 +80,9 @@ export async function makeStateDirectory(directory: string): Promise<void> {
 type CertificateFiles = Pick<DevelopmentCertificates, "caFile" | "certFile" | "keyFile">;
 
 /**
- * Makes or completes the state directory. `extraCatalog`: a catalog file to add. `certify`: puts
- * certificates into the directory. `created`: what the admin API has added to the catalog.
- * @throws {CatalogError} when that file cannot be used
+ * Creates or completes the state directory. `extraCatalog` is a catalog file to add, `certify`
+ * writes the certificates, and `created` holds the entries added through the admin API.
+ * @throws {CatalogError} if `extraCatalog` is unusable
  */
 export async function prepareState(
   directory: string,
@@ -122,8 +122,8 @@ export async function prepareState(
 }
 
 /**
- * Writes the catalog of a state directory: the built-in one, `created` and `extra`'s.
- * @throws {CatalogError} when that file cannot be used
+ * Writes the catalog file of a state directory, merging the built-in one, `created` and `extra`.
+ * @throws {CatalogError} if `extra` is unusable
  */
 export async function writeCatalog(
   directory: string,
@@ -171,7 +171,7 @@ async function readExtra(path: string): Promise<string> {
 
 type Named = Record<string, unknown>;
 
-/** Merges lists of named things; one that both have is merged in turn, the second one's wins. */
+/** Merges documents, matching list entries by name recursively; `extra` wins on conflicts. */
 function merge(base: Named, extra: Named): Named {
   const merged: Named = { ...base, ...extra };
   for (const [key, value] of Object.entries(base)) {

@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { temporaryFolder } from "../../tests/support/temporary_folder.ts";
 import { prepareState } from "./state.ts";
 
-Deno.test("a state directory ignores itself for git, unless it was the user's", async () => {
+Deno.test("a state directory is git-ignored unless it already existed", async () => {
   await using folder = await temporaryFolder();
   await Deno.mkdir(`${folder.path}/.felix`);
   for (const name of ["new", ".felix"]) {
