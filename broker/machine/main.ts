@@ -29,7 +29,7 @@ async function machineOf([given, ...rest]: readonly string[]): Promise<Machine> 
     throw new ConfigError("bad_argument", "name the machine's directory first; see --help");
   }
   const flags = readArguments(rest, { data: { type: "string" }, bind: { type: "string" } });
-  // A task runs in the project's directory, and says here where it was called.
+  // `deno task` runs in the project root and passes the caller's directory in INIT_CWD.
   const here = Deno.env.get("INIT_CWD") ?? ".";
   const directory = resolve(here, given);
   const cluster = parseClusterFile(given, readFileOrNull(join(directory, "cluster.json")));

@@ -34,12 +34,12 @@ const ClusterFile = z.object({
 /** `cluster.json` of a machine. */
 export type ClusterFile = z.infer<typeof ClusterFile>;
 
-/** One machine, about to start. */
+/** The startup configuration of one machine. */
 export interface Machine {
   readonly cluster: ClusterFile;
   readonly directory: string;
   readonly dataDirectory: string;
-  /** The IP address that its host has for the others. */
+  /** The IP address at which other machines reach this one. */
   readonly address: string;
   /** The IP address to listen on. */
   readonly bind: string;
@@ -51,7 +51,7 @@ export interface Machine {
 
 type Variables = Record<string, string>;
 
-/** Permits the founding of the cluster, and holds its first tenant. Removed once that is done. */
+/** Allows the cluster to be created and holds its first tenant; removed after the first start. */
 export const FOUNDING_FILE = "founding.json";
 
 /** Parses `cluster.json`; `text` is `null` if there is none. @throws {ConfigError} `bad_file` */
@@ -89,14 +89,14 @@ function tls(prefix: string, directory: string): Variables {
   };
 }
 
-/** The variables of the control-plane member; `env`: those of `felix server`. */
+/** The control-plane member's environment, derived from `env`, that of `felix server`. */
 export function memberVariables(machine: Machine, env: Readonly<Variables>): Variables {
   const { cluster: { id, clusterId, ports, machines }, directory, bind, mayFound } = machine;
   return {
     FELIX_DEFAULT_REPLICATION_FACTOR: "3",
     FELIX_CONTROLPLANE_METRICS_BIND: at(bind, ports.controlPlaneMetrics),
     ...env,
-    // Its broker has drained by then, and clients try the other members.
+    // No predrain: the local broker has already drained, and clients try the other members.
     FELIX_SHUTDOWN_PREDRAIN_MS: "0",
     FELIX_CONTROLPLANE_BIND: at(bind, ports.api),
     ...tls("FELIX_CONTROLPLANE_TLS", directory),
@@ -116,7 +116,7 @@ export function memberVariables(machine: Machine, env: Readonly<Variables>): Var
   };
 }
 
-/** The variables of the broker; `env`: those of `felix server`. */
+/** The broker's environment, derived from `env`, that of `felix server`. */
 export function brokerVariables(machine: Machine, env: Readonly<Variables>): Variables {
   const { cluster, directory, address, bind } = machine;
   const { id, ports, machines } = cluster;

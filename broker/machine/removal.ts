@@ -1,6 +1,6 @@
-// Finds out whether this machine was removed from its cluster, by `felix cluster remove` or by the
-// recovery of another machine (spec/operations.md §16.1). Rule: only a server with a certificate of
-// the cluster's CA is believed, and one that does not answer proves nothing.
+// Detects whether this machine was removed from its cluster, by `felix cluster remove` or by
+// another machine's recovery (spec/operations.md §16.1). Only servers with a certificate from the
+// cluster's CA are trusted, and a missing response proves nothing.
 
 import { formatAddress, readFileOrNull } from "@felix/service";
 import { get } from "node:https";
@@ -11,7 +11,7 @@ import type { Machine } from "./plan.ts";
 const TIMEOUT_MS = 1000;
 const Group = z.object({ cluster_id: z.string(), removed: z.array(z.number()) });
 
-/** Why this machine must not run, if another one says so; otherwise `null`. */
+/** An error message if another machine reports this one as removed; otherwise `null`. */
 export async function whyRemoved(
   { cluster, directory }: Machine,
   signal: AbortSignal,

@@ -1,6 +1,6 @@
-// Runs a machine's control-plane member and broker as child processes (spec/operations.md §16).
-// Rules: the broker stops first, because it needs the control plane to hand over its shards; if
-// either ends by itself the other is stopped, and restarting is left to the service manager.
+// Runs a machine's control-plane member and broker as child processes (spec/operations.md §16). The
+// broker stops first, because it needs the control plane to hand over its shards. If either exits
+// unexpectedly the other is stopped; restarting is left to the service manager.
 
 import { BUILD_PERMISSIONS } from "@felix/console";
 import { EXIT, ProcessRequests, Supervisor } from "@felix/service";
@@ -52,7 +52,7 @@ export async function supervise(
   const ready = (bind: string, waiting: string) => untilReady(bind, stopping, () => say(waiting));
   const others = machine.cluster.machines.map(({ host }) => host)
     .filter((host) => host !== ownHost(machine.cluster)).join(", ");
-  // Later starts do not wait: a broker serves what it knows without a control plane.
+  // Later starts do not wait: a broker can serve from cached metadata without a control plane.
   if (machine.mayFound) {
     const waiting = `waiting for ${
       others || "the control plane"
