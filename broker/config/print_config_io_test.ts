@@ -75,7 +75,7 @@ const GENERATED: readonly [string, string][] = [
 ];
 
 for (const [file, text] of GENERATED) {
-  Deno.test(`${file} says what the tables say`, () => {
+  Deno.test(`${file} matches the settings tables`, () => {
     const path = new URL(`../../${file}`, import.meta.url);
     if (Deno.env.get("FELIX_REGENERATE_DOCS") === "1") Deno.writeTextFileSync(path, text);
     assertEquals(Deno.readTextFileSync(path), text, "stale: run it with FELIX_REGENERATE_DOCS=1");

@@ -12,7 +12,7 @@ const { tenant, namespace, name, shard } = SHARD;
 const ref = { tenant, namespace, name, shard, generation: 1 };
 const fence: PeerMessage = { kind: Kind.fence, shard: ref, log: "stream" };
 
-clusterTest("who proved who it is gets an answer frame by frame [PT3]", async (cluster) => {
+clusterTest("an authenticated peer gets a response to each frame [PT3]", async (cluster) => {
   const b = await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   assertEquals(await raw.prove("broker-r", "broker-b"), { kind: Kind.proven });
@@ -40,7 +40,7 @@ clusterTest("who proved who it is gets an answer frame by frame [PT3]", async (c
   assertEquals((await raw.connection.closed).applicationCode, 3);
 });
 
-clusterTest("a proof that was meant for another broker proves nothing", async (cluster) => {
+clusterTest("a proof meant for another broker is rejected", async (cluster) => {
   const b = await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   assertEquals(await raw.prove("broker-r", "broker-c"), null);
@@ -75,7 +75,7 @@ const UNPROVEN: Readonly<Record<string, readonly [PeerMessage, number]>> = {
 };
 
 for (const [who, [message, code]] of Object.entries(UNPROVEN)) {
-  clusterTest(`who ${who} before any proof is turned away`, async (cluster) => {
+  clusterTest(`a peer that ${who} before authenticating is rejected`, async (cluster) => {
     const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
     await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
     raw.open().send(message);
@@ -85,14 +85,14 @@ for (const [who, [message, code]] of Object.entries(UNPROVEN)) {
   });
 }
 
-clusterTest("who says nothing is turned away in time", async (cluster) => {
+clusterTest("a silent peer is rejected at the handshake timeout", async (cluster) => {
   const b = await cluster.start("broker-b", { settings: { handshakeTimeoutMs: 100 } });
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   assertEquals((await raw.connection.closed).applicationCode, 3);
   assertEquals(b.peers.counters.rejected.unproven, 1);
 });
 
-clusterTest("a ticket that nobody issued is refused, and tells nothing else", async (cluster) => {
+clusterTest("an unknown ticket is refused without revealing anything", async (cluster) => {
   await cluster.start("broker-b");
   await using raw = await RawBroker.dial(cluster, "broker-r", "broker-b");
   const [ticket, challenge] = [new Uint8Array(16), new Uint8Array(32)];
@@ -100,7 +100,7 @@ clusterTest("a ticket that nobody issued is refused, and tells nothing else", as
   assertEquals(answer, { kind: 3, code: "unauthorized", detail: "unknown or expired ticket" });
 });
 
-clusterTest("who names no protocol, or another one, gets no connection [PT1]", async (cluster) => {
+clusterTest("a missing or wrong ALPN protocol is refused [PT1]", async (cluster) => {
   const b = await cluster.start("broker-b");
   const port = Number(b.peers.address.split(":")[1]);
   for (const alpn of [[], ["felix/1"]]) {

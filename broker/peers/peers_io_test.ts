@@ -13,7 +13,7 @@ import { partitionFile } from "./mod.ts";
 import { assertNoneAsked, authority, clusterTest, fence, SHARD } from "./testing/peers_fixture.ts";
 
 clusterTest(
-  "every request arrives as it was asked, with who asked, and so does its answer",
+  "requests and responses arrive intact, with the sender's identity",
   async (cluster) => {
     const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
     const batch = {
@@ -47,7 +47,7 @@ clusterTest(
 );
 
 clusterTest(
-  "brokers that turn to each other at the same moment all get through",
+  "brokers that dial each other simultaneously all connect",
   async (cluster) => {
     const nodes = ["broker-a", "broker-b", "broker-c"];
     for (let round = 0; round < 10; round++) {
@@ -66,7 +66,7 @@ clusterTest(
 );
 
 clusterTest(
-  "a broker of another name, or of another authority, is not spoken to [PT2]",
+  "a peer with the wrong name or CA is refused [PT2]",
   async (cluster) => {
     const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
     const other = await createCertificateAuthority("Other CA");
@@ -86,7 +86,7 @@ clusterTest(
   },
 );
 
-clusterTest("a broker whose certificate has expired is not spoken with [PT2]", async (cluster) => {
+clusterTest("a peer with an expired certificate is refused [PT2]", async (cluster) => {
   const past = { validFrom: new Date("2020-01-01"), validUntil: new Date("2020-02-01") };
   const expired = await issueCertificate(authority, { names: ["broker-b"], ...past });
   const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b", expired)];
@@ -97,7 +97,7 @@ clusterTest("a broker whose certificate has expired is not spoken with [PT2]", a
   assert(await poll(() => fence(b, "broker-a")));
 });
 
-clusterTest("a broker that takes the name of another one is turned away", async (cluster) => {
+clusterTest("a broker that claims another broker's id is rejected", async (cluster) => {
   const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
   const { address } = a.peers;
   const impostor = await cluster.start("broker-a");
@@ -107,7 +107,7 @@ clusterTest("a broker that takes the name of another one is turned away", async 
   assertEquals(await fence(a, "broker-b"), { kind: "stored", durable: 7 });
 });
 
-clusterTest("who waits for a broker that goes away is told at once [PT4]", async (cluster) => {
+clusterTest("pending requests fail at once when the peer goes away [PT4]", async (cluster) => {
   const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
   b.answer = () => new Promise(() => {});
   const waiting = Array.from({ length: 100 }, () => fence(a, "broker-b"));
@@ -120,7 +120,7 @@ clusterTest("who waits for a broker that goes away is told at once [PT4]", async
   await poll(() => fence(a, "broker-b"), { what: "an answer of the broker that came back" });
 });
 
-clusterTest("a broker that died without a word is heard again once it is back", async (cluster) => {
+clusterTest("a broker that died silently is reachable after a restart", async (cluster) => {
   let [dialled, isSilent] = [0, false];
   const transport: Transport = {
     ...nativeTransport,
@@ -161,7 +161,7 @@ clusterTest("a broker that cannot be reached is not tried at every request", asy
 });
 
 clusterTest(
-  "an answer that does not come is not waited for, and the rest goes on",
+  "an unanswered request times out without affecting others",
   async (cluster) => {
     const [a, b] = [
       await cluster.start("broker-a", { settings: { requestTimeoutMs: 2000 } }),
@@ -191,7 +191,7 @@ clusterTest("requests above the cap are shed [PT5]", async (cluster) => {
 });
 
 for (const [setting, cap] of [["maxInbound", "total"], ["maxInboundPerSource", "per_source"]]) {
-  clusterTest("connections are closed until one goes [PT6], above " + setting, async (cluster) => {
+  clusterTest("excess connections are closed [PT6], above " + setting, async (cluster) => {
     const [a, c] = [await cluster.start("broker-a"), await cluster.start("broker-c")];
     const b = await cluster.start("broker-b", { settings: { [setting!]: 1 } });
     assert(await fence(a, "broker-b") !== null);
@@ -221,7 +221,7 @@ clusterTest("the partition file cuts both ways, and heals when it is emptied", a
 });
 
 clusterTest(
-  "another certificate is for new connections, open ones go on [PT2]",
+  "a new certificate applies to new connections only [PT2]",
   async (cluster) => {
     const [a, b] = [await cluster.start("broker-a"), await cluster.start("broker-b")];
     assert(await fence(a, "broker-b") !== null);
@@ -238,7 +238,7 @@ clusterTest(
 );
 
 clusterTest(
-  "a connection that nobody uses is closed, and made again when it is needed",
+  "an idle connection is closed and reopened on demand",
   async (cluster) => {
     const a = await cluster.start("broker-a", { settings: { idleTimeoutMs: 50 } });
     await cluster.start("broker-b");

@@ -181,7 +181,7 @@ Deno.test("raft bug 31: a member without its volume is not ready at once", async
 });
 
 for (const [by, writes] of [["entries", 20], ["a snapshot", 150]] as const) {
-  Deno.test(`raft member: one from an older copy is not ready while it lacks ${by}`, async () => {
+  Deno.test(`raft member: not ready on an older volume while it lacks ${by}`, async () => {
     await using group = await TestGroup.of(3, { readyMaxLag: 0 });
     const members = await group.startAll();
     await ready(members);

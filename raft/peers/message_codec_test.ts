@@ -99,7 +99,7 @@ function tryDecode(bytes: Uint8Array): void {
 }
 
 for (const [kind, content] of Object.entries(CONTENTS)) {
-  Deno.test(`a ${kind} comes back as it was`, () => {
+  Deno.test(`a ${kind} round-trips`, () => {
     fc.assert(fc.property(messageOf(content), (message) => {
       assertEquals(decodeMessage(encode(message)), message);
     }));

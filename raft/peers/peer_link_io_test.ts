@@ -88,7 +88,7 @@ Deno.test("without a listener, messages are reported lost and requests fail fast
 });
 
 Deno.test({
-  name: "who sends again as soon as it hears of a loss does not keep the process busy",
+  name: "resending immediately after each loss does not cause a busy loop",
   fn: async () => {
     const listener = await new Hearer().listen();
     const { port } = listener;
@@ -123,7 +123,7 @@ Deno.test("a link reconnects when the peer returns", async () => {
 });
 
 Deno.test({
-  name: "a link that is closed while it connects leaves nothing, and sends nothing more",
+  name: "a link closed while connecting leaks nothing and sends nothing",
   fn: async () => {
     const hearer = new Hearer();
     const listener = await hearer.listen();

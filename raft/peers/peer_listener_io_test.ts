@@ -219,7 +219,7 @@ test("plain HTTP: routes, unknown paths, bodies beyond the limit", async (hearer
 });
 
 Deno.test({
-  name: "with certificates only members with one of the group's authority get in",
+  name: "with TLS only certificates from the group's CA are accepted",
   fn: async () => {
     const hearer = new Hearer();
     const listener = await hearer.listen(0, MEMBER_TLS);
@@ -263,7 +263,7 @@ Deno.test({
 
 for (const tls of [null, MEMBER_TLS]) {
   const how = tls === null ? "plain" : "with certificates";
-  Deno.test(`who proves nothing in time is closed, and nobody else: ${how}`, async () => {
+  Deno.test(`only unauthenticated connections time out: ${how}`, async () => {
     await using ends = new AsyncDisposableStack();
     const hearer = new Hearer();
     const listener = await hearer.listen(0, tls, { proofMs: 2000 });

@@ -7,7 +7,7 @@ import { Peers } from "./peers.ts";
 import { Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
 
 Deno.test({
-  name: "a member is reached where it is, and not at all after the end",
+  name: "messages follow a member's address and stop after close",
   fn: async () => {
     const [before, after] = [new Hearer(), new Hearer()];
     const listeners = [await before.listen(), await after.listen()];

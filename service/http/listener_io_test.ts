@@ -66,7 +66,7 @@ Deno.test("an idle connection stays reusable and does not delay shutdown", async
 });
 
 for (const isSecure of [false, true]) {
-  Deno.test(`${isSecure ? "https" : "http"}: who asks nothing goes, who waits stays`, async () => {
+  Deno.test(`${isSecure ? "https" : "http"}: idle connections close, busy ones stay`, async () => {
     const { ca, cert, key } = await testCertificates();
     const slow = Promise.withResolvers<void>();
     const answer = async ({ url }: Request) => {

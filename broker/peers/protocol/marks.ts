@@ -24,7 +24,7 @@ const KINDS = [
   RecordKind.batchContinuation,
   RecordKind.generationStart,
   RecordKind.commit,
-  undefined, // Another implementation's.
+  undefined, // Reserved by another implementation.
   RecordKind.trim,
 ];
 const NOBODY: Publishers = new Map();

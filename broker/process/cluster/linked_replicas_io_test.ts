@@ -77,7 +77,7 @@ const WRITES = {
 };
 
 for (const log of ["stream", "cache", "counters"] as const) {
-  Deno.test(`a leader that stops ships what it acknowledged alone: ${log} [SD4]`, async () => {
+  Deno.test(`a stopping leader ships its unreplicated records: ${log} [SD4]`, async () => {
     const { all, a, b, c } = await three("Leader");
     await using _ = all;
     const releases = [holdUp(b), holdUp(c)];
