@@ -89,7 +89,7 @@ Deno.test("replicas: the next leader serves every acknowledged record [FE7]", as
   await brokers.close();
 });
 
-Deno.test("replicas: an uncommitted record that is shipped back is served [SH7]", async () => {
+Deno.test("replicas: a re-shipped uncommitted record blocks no publish [SH7]", async () => {
   const { brokers, a, b } = await three();
   await brokers.tell({ replicas: ["b", "c"] });
   await poll(() => shardOf(a).active, { what: "a leader" });
