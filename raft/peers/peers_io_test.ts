@@ -1,5 +1,5 @@
-// The links of one member: each message goes to its receiver, wherever that is now, and after the
-// end nothing goes anywhere.
+// A member's links: each message reaches its recipient's current address, and nothing is sent after
+// closing.
 
 import { assertEquals } from "@std/assert";
 import { poll } from "../../tests/support/poll.ts";
@@ -7,7 +7,7 @@ import { Peers } from "./peers.ts";
 import { Hearer, identityOf, messageOf } from "./testing/peers_fixture.ts";
 
 Deno.test({
-  name: "a member is reached where it is, and not at all after the end",
+  name: "messages follow a member's address and stop after close",
   fn: async () => {
     const [before, after] = [new Hearer(), new Hearer()];
     const listeners = [await before.listen(), await after.listen()];
