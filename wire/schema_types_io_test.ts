@@ -14,6 +14,7 @@ const FILES = [
   "messages_cache.ts",
   "messages_group.ts",
   "messages_job.ts",
+  "messages_job_steps.ts",
   "messages_job_wait.ts",
   "messages_backup.ts",
   "messages_stats.ts",
@@ -104,7 +105,7 @@ Deno.test("every shared object shape has an interface with the same members", ()
     assert(declared !== undefined, `no interface ${name}`);
     assertEquals(declared, shape.members.map(memberText), name);
   }
-  assertEquals(objects, 28);
+  assertEquals(objects, 29);
 });
 
 Deno.test("every message is in the union and every interface of a message has a table", () => {

@@ -11,6 +11,7 @@ import { configureGroup, manageGroup } from "./queues/manage_group.ts";
 import type { RequestRow, RequestTable } from "./request_types.ts";
 import { answerRead, readBytes } from "./streams/read_requests.ts";
 import { answerWrite, writeBytes } from "./streams/write_requests.ts";
+import * as steps from "./queues/step_requests.ts";
 
 const READ_KEY = { owner: "key", permission: "cache.read" } as const;
 const WRITE_KEY = { owner: "key", permission: "cache.write" } as const;
@@ -36,6 +37,7 @@ const PRODUCE = {
   feature: "deno_jobs",
 } as const;
 const CHANGE_JOB = { ...PRODUCE, permissions: ["stream.publish", "group.consume"] } as const;
+const RUN_STEPS = { ...CONSUME, feature: "deno_job_records" } as const;
 const LIST = { ...INSPECT, bytes: () => 1024 * 1024 } as const;
 
 const REQUESTS: RequestTable = {
@@ -75,6 +77,11 @@ const REQUESTS: RequestTable = {
   "deno.job_get": { ...LIST, bytes: jobs.getBytes, waits: true, handle: jobs.get },
   "deno.job_list": { ...LIST, handle: jobs.list },
   "deno.job_wait": { ...INSPECT, bytes: waitBytes, waits: true, handle: waitForJobs },
+  "deno.job_save": { ...RUN_STEPS, bytes: steps.saveBytes, handle: steps.save },
+  "deno.job_park": { ...RUN_STEPS, handle: steps.park },
+  "deno.job_wake": { ...RUN_STEPS, createsNoGroup: true, handle: steps.wake },
+  "deno.job_hold": { ...PRODUCE, createsNoGroup: true, bytes: LIST.bytes, handle: steps.hold },
+  "deno.queue_events": { ...LIST, waits: true, handle: steps.events },
   "deno.queue_configure": { ...MANAGE, feature: "deno_jobs", handle: jobs.configure },
   "deno.queue_drain": { ...MANAGE, feature: "deno_job_records", handle: jobs.drain },
   "deno.queue_describe": { ...INSPECT, handle: jobs.describe },
@@ -86,6 +93,12 @@ const REQUESTS: RequestTable = {
   },
   "deno.schedule_put": {
     ...PRODUCE,
+    bytes: ({ job }) => jobs.bytesOf([job]),
+    handle: jobs.putSchedule,
+  },
+  "deno.schedule_set": {
+    ...PRODUCE,
+    feature: "deno_job_records",
     bytes: ({ job }) => jobs.bytesOf([job]),
     handle: jobs.putSchedule,
   },

@@ -8,6 +8,7 @@ import type {
   GroupExtendedMessage,
   GroupRecordsMessage,
   JobAddedMessage,
+  JobSavedMessage,
   Message,
 } from "@felix/wire";
 import { ProtocolError } from "../errors/classes.ts";
@@ -43,7 +44,8 @@ export type GroupAnswer =
   | CacheOkMessage
   | GroupExtendedMessage
   | GroupRecordsMessage
-  | JobAddedMessage;
+  | JobAddedMessage
+  | JobSavedMessage;
 
 /** What a request was sent as. */
 export interface SentAs {
@@ -156,6 +158,7 @@ export class GroupStream implements ChannelUser {
       case "group_extended":
       case "group_records":
       case "deno.job_added":
+      case "deno.job_saved":
         return this.#answer(message);
       case "not_leader": {
         const call = this.#pending.takeOldest(message.type);

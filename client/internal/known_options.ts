@@ -93,7 +93,15 @@ export const CONSUME = {
 export const ACK = { ...CALL, result: true } as const;
 export const KEYS = { ...MIRROR, after: true, limit: true } as const;
 export const QUEUE = { ...HANDLE, group: true, schema: true, codec: true } as const;
-const JOB_FIELDS = { key: true, priority: true, attempts: true, headers: true } as const;
+export const JOB_FIELDS = {
+  key: true,
+  priority: true,
+  attempts: true,
+  headers: true,
+  name: true,
+  attemptTimeoutMs: true,
+  backoff: { baseMs: true, maxMs: true },
+} as const;
 const JOB = {
   ...JOB_FIELDS,
   id: true,
@@ -104,7 +112,10 @@ const JOB = {
 } as const;
 export const ADD = { ...CALL, ...JOB } as const;
 export const NEW_JOB = { ...JOB, data: true } as const;
-export const JOBS = { ...CALL, newestFirst: true } as const;
+export const JOBS = { ...CALL, newestFirst: true, previewBytes: true } as const;
+export const JOB_INFO = { ...CALL, steps: true } as const;
+export const CANCEL_JOB = { ...CALL, force: true } as const;
+export const RETRY_AFTER = { wholeKey: true } as const;
 export const DRAIN_JOBS = { ...CALL, delayed: true } as const;
 export const SCHEDULE = { ...CALL, ...JOB_FIELDS } as const;
 export const CONNECT = {

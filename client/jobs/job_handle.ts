@@ -2,6 +2,7 @@
 // a reference asks every shard. Rule: once it has found its job, it names that one, even if the id
 // is used again.
 
+import type { JobChangedMessage, JobGetMessage } from "@felix/wire";
 import { decodeRecordBlock, type JobEntry, POSITION_ID } from "@felix/wire";
 import { fromUtf8 } from "../internal/bytes.ts";
 import { CallGuard } from "../call/call_guard.ts";
@@ -12,11 +13,16 @@ import type { CallOptions } from "../types.ts";
 import { decoded } from "./job_content.ts";
 import type { PlacedJob } from "./jobs.ts";
 import type { QueueLink } from "./queue_link.ts";
-import type { AddedJob, JobCodec, JobInfo } from "./queue_types.ts";
+import type { AddedJob, JobCodec, JobInfo, JobStep } from "./queue_types.ts";
 import type { JobReference } from "./result_waits.ts";
+import { cancelChildrenIn } from "./child_requests.ts";
+import { META_HEADER, parseMeta } from "./job_meta.ts";
+import { childId, decodeProgress, decodeSteps, logLinesOf, type StepEntry } from "./step_format.ts";
 
 /** The pause after a failed wait. */
 const RETRY_MS = 250;
+/** `follow` sees progress and the end at once, and other changes of state within this time. */
+const FOLLOW_MS = 1000;
 /** The `ref` of a job that has no offset: shard, nonce and id. */
 const TIMER_REF = /^(\d{1,4})@~([0-9a-f]{8})~(.+)$/s;
 const NO_RESULT = {
@@ -37,8 +43,12 @@ export function infoOf<Data, Result>(
   shard: number,
   entry: JobEntry,
 ): JobInfo<Data, Result> {
-  const { id, state, offset, nonce, superseded, priority, attempts, errors = [] } = entry;
-  const key = entry.block && decodeRecordBlock(entry.block).key;
+  const { id, offset, nonce, superseded, priority, attempts, errors = [], truncated } = entry;
+  const state = entry.parked ? "parked" : entry.state;
+  const { key, headers = [] } = entry.block ? decodeRecordBlock(entry.block) : {};
+  const meta = headers.findLast(({ name }) => name === META_HEADER);
+  const { name, parent } = parseMeta(meta && fromUtf8(meta.value));
+  const progress = decodeProgress(entry.progress);
   const ref = offset !== undefined
     ? positionId(shard, offset)
     : nonce === undefined
@@ -56,6 +66,17 @@ export function infoOf<Data, Result>(
     ...superseded && { formerId: id! },
     state,
     ...decoded(codec, "data", entry.payload),
+    ...truncated && { preview: fromUtf8(entry.payload ?? new Uint8Array(0)) },
+    ...name !== undefined && { name },
+    ...parent && {
+      parent: {
+        ...{ namespace: parent.namespace, queue: parent.queue, group: parent.group },
+        id: positionId(parent.shard, BigInt(parent.offset)),
+      },
+    },
+    ..."progress" in progress && { progress: progress.progress },
+    ...progress.logs.length > 0 && { logs: logLinesOf(progress) },
+    ...entry.steps && { steps: stepsOf(codec, decodeSteps(entry.steps)) },
     ...key && { key: fromUtf8(key) },
     priority,
     attempts,
@@ -68,6 +89,34 @@ export function infoOf<Data, Result>(
     ...error !== undefined && { error },
     ...failures.length > 0 && { errors: failures },
   };
+}
+
+/** One item for each name, in the order in which they were first stored. */
+function stepsOf(codec: JobCodec, entries: readonly StepEntry[]): JobStep[] {
+  const steps = new Map<string, JobStep>();
+  for (const { kind, name, at: atMs, until, children, data } of entries) {
+    if (steps.has(name)) continue;
+    const at = new Date(atMs);
+    if (kind === "step") steps.set(name, { kind, name, at, ...decoded(codec, "result", data) });
+    else if (kind === "sleep") steps.set(name, { kind, name, at, until: new Date(until!) });
+    else if (children !== undefined) {
+      const { namespace, queue, group, count } = children;
+      const done = entries.some((other) => other.name === name && other.kind === "results");
+      const idPrefix = childId(children, 0).slice(0, -1);
+      steps.set(name, {
+        kind: "children",
+        name,
+        at,
+        namespace,
+        queue,
+        group,
+        count,
+        idPrefix,
+        done,
+      });
+    }
+  }
+  return [...steps.values()];
 }
 
 /** The job's record was lost in a failover, or its queue was recreated: the job is unknown. */
@@ -110,9 +159,39 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     else this.#pin(receipt, !followsId);
   }
 
-  async info(options: CallOptions = {}): Promise<JobInfo<Data, Result> | null> {
-    const entry = await this.#get({}, options);
+  async info(
+    options: CallOptions & { readonly steps?: boolean } = {},
+  ): Promise<JobInfo<Data, Result> | null> {
+    this.#link.jobs.groups.context.core.hooks.optionNames.check("job.get", options, known.JOB_INFO);
+    const { steps, ...call } = options;
+    const entry = await this.#get(steps ? { with_steps: true } : {}, call);
     return entry ? infoOf(this.#link.codec, this.#shard!, { id: this.id, ...entry }) : null;
+  }
+
+  async *follow(
+    options: Pick<CallOptions, "signal"> = {},
+  ): AsyncGenerator<JobInfo<Data, Result>> {
+    const guard = new CallGuard("job.follow", options, Infinity);
+    const call = { signal: guard.signal, timeoutMs: FOLLOW_MS + 10_000 };
+    try {
+      let entry = await this.#outlasting(guard, () => this.#get({}, call));
+      const { payload, block, priority = 0, added_ms } = entry ?? {};
+      const content = { priority, ...payload && { payload }, ...block && { block } };
+      for (let seen = ""; entry !== undefined;) {
+        const { state, parked, attempts, progress_version = 0n } = entry;
+        const current = [state, parked, attempts, progress_version].join();
+        const job = { id: this.id, ...added_ms && { added_ms }, ...entry, ...content };
+        if (current !== seen) yield infoOf(this.#link.codec, this.#shard!, job);
+        if (state === "completed" || state in NO_RESULT) return;
+        seen = current;
+        const wait = { wait_ms: FOLLOW_MS, progress_version };
+        entry = await this.#outlasting(guard, () => this.#get(wait, call));
+      }
+      const message = `job ${this.id} ${NO_RESULT.unknown}`;
+      throw new JobError("unknown", { message, operation: "job.follow" });
+    } finally {
+      guard.dispose();
+    }
   }
 
   async result(options: CallOptions = {}): Promise<Result> {
@@ -140,12 +219,17 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     }
   }
 
-  async cancel(options: CallOptions = {}): Promise<boolean> {
-    return await this.#change("deno.job_cancel", options);
+  async cancel(options: CallOptions & { readonly force?: boolean } = {}): Promise<boolean> {
+    const { jobs } = this.#link;
+    jobs.groups.context.core.hooks.optionNames.check("job.cancel", options, known.CANCEL_JOB);
+    const { force, ...call } = options;
+    const answer = await this.#change("deno.job_cancel", force ? { force: true } : {}, call);
+    await cancelChildrenIn(jobs, answer?.steps, call);
+    return answer?.found ?? false;
   }
 
   async promote(options: CallOptions = {}): Promise<boolean> {
-    return await this.#change("deno.job_promote", options);
+    return (await this.#change("deno.job_promote", {}, options))?.found ?? false;
   }
 
   async retry(options: CallOptions = {}): Promise<boolean> {
@@ -157,11 +241,12 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
 
   async #change(
     type: "deno.job_cancel" | "deno.job_promote",
+    members: { force?: boolean },
     options: CallOptions,
-  ): Promise<boolean> {
-    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return false;
-    const answer = await this.#link.ask(this.#shard!, type, this.#reference, options).catch(ifGone);
-    return answer?.found ?? false;
+  ): Promise<JobChangedMessage | undefined> {
+    if (this.#shard === undefined && !await this.#get({ wait_ms: 0 }, options)) return undefined;
+    const body = { ...this.#reference, ...members };
+    return await this.#link.ask(this.#shard!, type, body, options).catch(ifGone);
   }
 
   /** From now on it names the job that a broker has described. */
@@ -171,13 +256,17 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     else if (nonce !== undefined && evenIfDelayed) this.#reference = { id: this.id, nonce };
   }
 
-  /** One answered wait; outages are waited out. */
-  async #wait(guard: CallGuard): Promise<JobEntry | undefined> {
+  #wait(guard: CallGuard): Promise<JobEntry | undefined> {
     const [link, job] = [this.#link, this.#reference];
     const ask = (shard: number) => link.jobs.results.wait(link, shard, job, guard.signal);
+    return this.#outlasting(guard, () => this.#find(ask, { signal: guard.signal }));
+  }
+
+  /** Repeats `ask` until a broker responds. */
+  async #outlasting<Answer>(guard: CallGuard, ask: () => Promise<Answer>): Promise<Answer> {
     for (;;) {
       try {
-        return await guard.wait(this.#find(ask, { signal: guard.signal }));
+        return await guard.wait(ask());
       } catch (error) {
         guard.check();
         if (error instanceof NotFoundError || !isPassing(error)) throw error;
@@ -186,8 +275,11 @@ export class FelixJob<Data, Result> implements AddedJob<Data, Result> {
     }
   }
 
-  #get(wait: { wait_ms?: number }, options: CallOptions): Promise<JobEntry | undefined> {
-    const body = { ...this.#reference, ...wait };
+  #get(
+    members: Pick<JobGetMessage, "wait_ms" | "with_steps" | "progress_version">,
+    options: CallOptions,
+  ): Promise<JobEntry | undefined> {
+    const body = { ...this.#reference, ...members };
     const ask = async (shard: number) =>
       (await this.#link.ask(shard, "deno.job_get", body, options)).jobs[0];
     return this.#find(ask, options);

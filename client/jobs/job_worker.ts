@@ -1,60 +1,140 @@
-// Runs a job handler on a group's worker. Rules: a job whose data is unusable becomes a dead letter
-// at once, because another attempt would end the same way; work that succeeded is never failed.
+// Runs a job handler on a group's worker. Rules: a job becomes a dead letter at once if another
+// attempt would end the same way; work that succeeded is never failed.
 
 import { JOB_LIMITS } from "@felix/wire";
-import { fromUtf8 } from "../internal/bytes.ts";
-import type { FelixClaim } from "../groups/claim.ts";
+import { ClosedError, TimeoutError } from "../errors/classes.ts";
+import { FelixError } from "../errors/felix_error.ts";
 import type { Claim } from "../groups/claim_types.ts";
 import { describeError } from "../groups/worker/describe_error.ts";
-import type { GroupWorker, HandlerContext, Verdict } from "../groups/worker/worker_types.ts";
-import { AckWith, isVerdict } from "../groups/worker/worker_verdict.ts";
-import { encode, outputOf, refuse } from "./job_content.ts";
-import { positionId } from "./job_handle.ts";
+import type { WorkerJob } from "../groups/worker/worker_job.ts";
+import type { GroupWorker, Verdict } from "../groups/worker/worker_types.ts";
+import { AckWith, isVerdict, Park, redeliveryDelayMs } from "../groups/worker/worker_verdict.ts";
+import { startTimeout } from "../internal/timeout.ts";
+import { monotonicMs } from "../runtime/runtime.ts";
+import { ALL_WAKES, ParentWakes } from "./child_requests.ts";
+import { encode, outputOf, refuse, whole } from "./job_content.ts";
+import { checkBackoff, type ParentPlace } from "./job_meta.ts";
 import type { QueueLink } from "./queue_link.ts";
-import type { Job, JobSchema, WorkOptions } from "./queue_types.ts";
+import type { Job, JobBackoff, JobSchema, WorkOptions } from "./queue_types.ts";
+import { RunningJob } from "./running_job.ts";
 
 const OPERATION = "queue.work";
-
-class RunningJob<Data> implements Job<Data> {
-  readonly id: string;
-  data!: Data;
-  readonly key: string | undefined;
-  readonly attempts: number;
-  readonly schedule: Job["schedule"];
-  readonly #claim: FelixClaim;
-  readonly #context: HandlerContext;
-
-  constructor(claim: FelixClaim, context: HandlerContext) {
-    const { recordKey, record: { job_id, schedule: name, tick_ms } } = claim;
-    this.id = job_id ?? positionId(claim.shard, claim.offset);
-    this.key = recordKey && fromUtf8(recordKey);
-    this.attempts = claim.attempts;
-    this.schedule = name === undefined ? undefined : { name, at: new Date(Number(tick_ms)) };
-    this.#claim = claim;
-    this.#context = context;
-  }
-
-  get signal(): AbortSignal {
-    return this.#context.signal;
-  }
-
-  header(name: string): string | undefined {
-    return this.#claim.header(name);
-  }
-}
+/** How long a worker uses the queue's back-off before it asks again, and waits for the response. */
+const BACKOFF = { maxAgeMs: 5000, timeoutMs: 1000 };
 
 /** Starts a worker. */
 export function work<Data>(
-  { group, codec, jobs }: QueueLink,
+  link: QueueLink,
   schema: JobSchema<Data> | undefined,
   handler: (job: Job<Data>) => unknown,
   options: WorkOptions<Data>,
 ): GroupWorker {
   if (typeof handler !== "function") refuse("the handler must be a function", OPERATION);
-  const { settings: { tracing }, hooks } = jobs.groups.context.core;
-  const failures = new WeakMap<Claim, { job: Job<Data>; isPermanent: boolean }>();
+  const { timeoutMs, ...rest } = options;
+  if (timeoutMs !== undefined) whole(timeoutMs, "timeoutMs", 1, JOB_LIMITS.timeMs, OPERATION);
+  const runner = new JobRunner(link, schema, handler, options);
+  const onError = runner.onError as unknown as () => Verdict;
+  return link.group.startWorker(OPERATION, runner.run, { ...rest, onError }, true);
+}
 
-  const ackWith = ({ id }: Job<Data>, value: unknown): AckWith => {
+class JobRunner<Data> {
+  readonly #link: QueueLink;
+  readonly #schema: JobSchema<Data> | undefined;
+  readonly #handler: (job: Job<Data>) => unknown;
+  readonly #options: WorkOptions<Data>;
+  readonly #wakes: ParentWakes;
+  readonly #failures = new WeakMap<Claim, { job: RunningJob<Data>; isPermanent: boolean }>();
+  #queueBackoff = { askedMs: -Infinity, value: Promise.resolve<JobBackoff | undefined>(undefined) };
+
+  constructor(
+    link: QueueLink,
+    schema: JobSchema<Data> | undefined,
+    handler: (job: Job<Data>) => unknown,
+    options: WorkOptions<Data>,
+  ) {
+    this.#link = link;
+    this.#schema = schema;
+    this.#handler = handler;
+    this.#options = options;
+    this.#wakes = new ParentWakes(link.jobs);
+  }
+
+  readonly run = async (claim: Claim, context: WorkerJob): Promise<AckWith | Park | undefined> => {
+    const [link, schema] = [this.#link, this.#schema];
+    let interrupt: (park: Park) => void;
+    const job = new RunningJob<Data>(link, context, (park) => interrupt(park));
+    const { parent, timeoutMs = this.#options.timeoutMs } = job.meta;
+    if (parent !== undefined) context.onSettled = (done) => this.#wake(parent, claim, done);
+    let isPermanent = true;
+    let timedOut: TimeoutError | undefined;
+    let stopTimer: (() => void) | undefined;
+    try {
+      const data = link.codec.decode(claim.payload) as Data;
+      // A validator that throws has not judged the data, so the job is retried.
+      isPermanent = false;
+      const checked = schema && await schema["~standard"].validate(data);
+      isPermanent = true;
+      job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
+      isPermanent = false;
+      const value = await new Promise((resolve, reject) => {
+        interrupt = resolve;
+        if (timeoutMs !== undefined) {
+          const init = { message: `the job timed out after ${timeoutMs} ms`, operation: OPERATION };
+          const expire = (): void => reject(timedOut = new TimeoutError(timeoutMs, init));
+          stopTimer = startTimeout(expire, timeoutMs);
+        }
+        const { tracing } = link.jobs.groups.context.core.settings;
+        const result = tracing ? claim.traced(() => this.#handler(job)) : this.#handler(job);
+        if (typeof (result as PromiseLike<unknown>)?.then !== "function") resolve(result);
+        else (result as PromiseLike<unknown>).then(resolve, reject);
+      });
+      const isParked = value instanceof Park;
+      const reason = isParked ? new ClosedError(PARKED) : undefined;
+      const stored = job.end(false, reason);
+      if (stored !== null) await stored;
+      return isParked || value === undefined ? value : this.#ackWith(job, value);
+    } catch (error) {
+      isPermanent ||= job.isChildFailure(error) ||
+        (error instanceof FelixError && error.detail?.reason === "step_limit");
+      await job.end(true, timedOut);
+      this.#failures.set(claim, { job, isPermanent });
+      throw error;
+    } finally {
+      stopTimer?.();
+    }
+  };
+
+  readonly onError = async (error: unknown, claim: Claim): Promise<Verdict | undefined> => {
+    const { job, job: { id, attempts }, isPermanent } = this.#failures.get(claim)!;
+    const { group, jobs: { groups: { context: { core } } } } = this.#link;
+    const { reason } = describeError(error);
+    core.hooks.log("warn", "job failed", { queue: group.stream, id, attempts, reason });
+    const verdict = await this.#options.onError?.(error, job);
+    if (isPermanent && !isVerdict(verdict)) return "deadLetter";
+    const { baseMs, maxMs, maxAttempts = Infinity } = this.#options.retry ?? {};
+    if (isVerdict(verdict) ? verdict !== "nack" : attempts >= maxAttempts) return verdict!;
+    const backoff = job.meta.backoff ??
+      ((baseMs ?? maxMs) === undefined ? await this.#backoffOfQueue(claim.shard) : undefined);
+    if (backoff === undefined) return "nack";
+    const retry = { ...checkBackoff(backoff, OPERATION), maxAttempts };
+    return { nack: { delayMs: redeliveryDelayMs(retry, attempts, core.random()) } };
+  };
+
+  #backoffOfQueue(shard: number): Promise<JobBackoff | undefined> {
+    const { askedMs, value: before } = this.#queueBackoff;
+    if (monotonicMs() - askedMs < BACKOFF.maxAgeMs) return before;
+    const options = { timeoutMs: BACKOFF.timeoutMs };
+    const value = this.#link.ask(shard, "deno.queue_describe", {}, options).then(
+      ({ settings: { backoff_ms: baseMs, max_backoff_ms: maxMs } }) =>
+        baseMs === undefined ? undefined : { baseMs, ...maxMs !== undefined && { maxMs } },
+      () => before,
+    );
+    this.#queueBackoff = { askedMs: monotonicMs(), value };
+    return value;
+  }
+
+  #ackWith({ id }: Job<Data>, value: unknown): AckWith {
+    const { codec, group, jobs: { groups: { context: { core: { hooks } } } } } = this.#link;
     let reason = "it is larger than 64 KiB";
     try {
       const result = encode(codec, value, OPERATION);
@@ -64,34 +144,18 @@ export function work<Data>(
     }
     hooks.log("warn", "job completed without its result", { queue: group.stream, id, reason });
     return new AckWith(undefined, reason);
-  };
+  }
 
-  const run = async (claim: Claim, context: HandlerContext): Promise<AckWith | undefined> => {
-    const job = new RunningJob<Data>(claim as FelixClaim, context);
-    let isPermanent = true;
-    try {
-      const data = codec.decode(claim.payload) as Data;
-      // A validator that throws has not judged the data, so the job is retried.
-      isPermanent = false;
-      const checked = schema && await schema["~standard"].validate(data);
-      isPermanent = true;
-      job.data = schema === undefined ? data : outputOf(checked!, OPERATION);
-      isPermanent = false;
-      const value = await (tracing ? claim.traced(() => handler(job)) : handler(job));
-      return value === undefined ? undefined : ackWith(job, value);
-    } catch (error) {
-      failures.set(claim, { job, isPermanent });
-      throw error;
+  /** Wakes the parent of a child that has completed or died. */
+  async #wake(parent: ParentPlace, { shard, offset }: Claim, done: string): Promise<void> {
+    if (done === "ack") return await this.#wakes.wake(parent, 1);
+    // Only the broker knows whether a nack was that of the last attempt.
+    const page = done !== "nack" ? null : await this.#link
+      .ask(shard, "deno.job_get", { offset, wait_ms: 0 }, {}).catch(() => null);
+    if (done === "deadLetter" || page?.jobs[0]?.state === "dead") {
+      await this.#wakes.wake(parent, ALL_WAKES);
     }
-  };
-
-  const onError = (error: unknown, claim: Claim): Verdict | undefined => {
-    const { job, job: { id, attempts }, isPermanent } = failures.get(claim)!;
-    const { reason } = describeError(error);
-    hooks.log("warn", "job failed", { queue: group.stream, id, attempts, reason });
-    const verdict = options.onError?.(error, job);
-    return isPermanent && !isVerdict(verdict) ? "deadLetter" : verdict as Verdict | undefined;
-  };
-
-  return group.startWorker(OPERATION, run, { ...options, onError }, true);
+  }
 }
+
+const PARKED = { message: "the job is waiting, and will run again", operation: OPERATION };

@@ -1,6 +1,7 @@
 // A job queue as the application holds it. Handles are cheap: they hold no connection, and a stream
 // that does not exist shows at the first call.
 
+import type { JobState as WireJobState, ScheduleEntry } from "@felix/wire";
 import { cronProblem, JOB_LIMITS, jobProblem, nameProblem } from "@felix/wire";
 import { requireKey, requireText, routingKey } from "../internal/bytes.ts";
 import { NotFoundError } from "../errors/classes.ts";
@@ -26,6 +27,10 @@ import type { Jobs, RoutedJob } from "./jobs.ts";
 import { QueueLink } from "./queue_link.ts";
 import { configure, limitsOf, settingsOf, tooOld } from "./queue_settings.ts";
 import type * as types from "./queue_types.ts";
+import { whole } from "./job_content.ts";
+import { META_HEADER, metaText, type ParentPlace } from "./job_meta.ts";
+import { followQueue } from "./queue_events.ts";
+import { batching } from "./work_batch.ts";
 
 /** Every state of a job. */
 export const JOB_STATES: readonly types.JobState[] = [
@@ -33,6 +38,7 @@ export const JOB_STATES: readonly types.JobState[] = [
   "waiting",
   "active",
   "retrying",
+  "parked",
   "completed",
   "dead",
   "cancelled",
@@ -87,13 +93,48 @@ export class FelixQueue<Data, Result, Input = Data>
     return work(this.#link, this.#schema, handler, options);
   }
 
+  workBatch(
+    handler: types.BatchHandler<Data, Result>,
+    options: types.BatchOptions<Data> = {},
+  ): GroupWorker {
+    return work(this.#link, this.#schema, ...batching(handler, options));
+  }
+
+  events(options: Pick<CallOptions, "signal"> = {}): Promise<types.QueueEvents> {
+    return followQueue(this.#link, options.signal);
+  }
+
+  /** For `job.children`. Asynchronous, so that a handle with `create` creates its queue first. */
+  link(): Promise<QueueLink> {
+    return Promise.resolve(this.#link);
+  }
+
+  /** Encodes and validates the children of a job. @throws {InvalidArgumentError} */
+  async childJobs(
+    items: readonly Input[],
+    options: types.ChildOptions<Input>,
+    parent: ParentPlace,
+  ): Promise<RoutedJob[]> {
+    const [operation, schema] = ["job.children", this.#schema];
+    const jobs: RoutedJob[] = [];
+    for (const [index, data] of items.entries()) {
+      const fields = typeof options === "function" ? options(data, index) : options;
+      this.#core.hooks.optionNames.check(operation, fields, known.JOB_FIELDS);
+      const job = { ...fieldsOf(fields), data };
+      jobs.push(this.#routed(job, this.#core.settings.tracing, operation, parent));
+      const { payload } = jobs[index]!.job;
+      if (schema) await validateStored(schema, this.#link.codec, data, payload, operation);
+    }
+    return jobs;
+  }
+
   job(id: types.JobName): types.JobHandle<Data, Result> {
     return new FelixJob(this.#link, requireKey(textOf(id, "id", "queue.job")!, "id", "queue.job"));
   }
 
   async *jobs(
     state: types.JobState,
-    options: CallOptions & { readonly newestFirst?: boolean } = {},
+    options: types.JobListOptions = {},
   ): AsyncGenerator<types.JobInfo<Data, Result>> {
     this.#core.hooks.optionNames.check("job.list", options, known.JOBS);
     if (!JOB_STATES.includes(state)) {
@@ -107,12 +148,14 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async counts(options: CallOptions = {}): Promise<types.JobCounts> {
     const counts = { delayed: 0, waiting: 0, active: 0, retrying: 0, dead: 0 };
+    let parked = 0;
     for (const shard of await this.#link.askAll("deno.queue_describe", {}, options)) {
+      parked += Number(shard.parked ?? 0);
       for (const state of Object.keys(counts) as (keyof typeof counts)[]) {
         counts[state] += Number(shard[state]);
       }
     }
-    return counts;
+    return parked > 0 ? { ...counts, parked } : counts;
   }
 
   async drain(options: CallOptions & { readonly delayed?: boolean } = {}): Promise<number> {
@@ -149,29 +192,42 @@ export class FelixQueue<Data, Result, Input = Data>
     this.#core.hooks.optionNames.check(operation, options, known.SCHEDULE);
     refuse(nameProblem("a schedule's name", name), operation);
     refuse(when && typeof when === "object" ? null : "give { cron } or { everyMs }", operation);
-    const { cron, timeZone, everyMs, missed, ...rest } = when;
+    const { cron, timeZone, everyMs, missed, startAt, endAt, count, overlap, ...rest } = when;
     // A misspelled time zone would run the job at the wrong hour.
     for (const other in rest) {
-      refuse(`a rule has cron, timeZone, everyMs and missed, not ${other}`, operation);
+      const members = "cron, timeZone, everyMs, missed, startAt, endAt, count and overlap";
+      refuse(`a rule has ${members}, not ${other}`, operation);
     }
     if (![undefined, "one", "none", "all"].includes(missed)) {
       refuse("missed is one, none or all", operation);
     }
+    if (![undefined, "allow", "skip"].includes(overlap)) {
+      refuse("overlap is allow or skip", operation);
+    }
+    const bounds = {
+      ...startAt !== undefined &&
+        { start_ms: milliseconds(startAt?.valueOf(), "startAt", operation) },
+      ...endAt !== undefined && { end_ms: milliseconds(endAt?.valueOf(), "endAt", operation) },
+      ...count !== undefined && { count: whole(count, "count", 1, 2 ** 32 - 1, operation) },
+      ...overlap === "skip" && { skip_overlap: true },
+    };
     const rule = {
+      ...bounds,
       ...cron !== undefined && { cron: requireText(cron, "cron", operation) },
       ...timeZone !== undefined && { time_zone: requireText(timeZone, "timeZone", operation) },
       ...everyMs !== undefined && { every_ms: milliseconds(everyMs, "everyMs", operation) },
       ...missed !== undefined && { missed },
     };
     refuse(cronProblem(rule.cron), operation);
-    const { key, priority, attempts, headers } = options;
-    const { job } = this.#routed({ data, key, priority, attempts, headers }, false, operation);
+    const { key } = options;
+    const { job } = this.#routed({ ...fieldsOf(options), data }, false, operation);
     refuse(jobProblem(job, JOB_LIMITS.scheduledBytes), operation);
     if (this.#schema) await validateStored(this.#schema, link.codec, data, job.payload, operation);
     const shards = await link.shards(options);
     const own =
       link.scope.route.shardOf(routingKey(textOf(key, "key", operation) ?? name, operation)!) ?? 0;
-    await link.ask(own, "deno.schedule_put", { name, rule, job }, options);
+    const type = Object.keys(bounds).length > 0 ? "deno.schedule_set" : "deno.schedule_put";
+    await link.ask(own, type, { name, rule, job }, options);
     // With another key it may have been on another shard.
     const others = shards.filter((shard) => shard !== own);
     await Promise.all(others.map((at) => link.ask(at, "deno.schedule_delete", { name }, options)));
@@ -185,26 +241,40 @@ export class FelixQueue<Data, Result, Input = Data>
 
   async schedules(options: CallOptions = {}): Promise<types.ScheduleInfo<Data>[]> {
     const all: types.ScheduleInfo<Data>[] = [];
-    for (const shard of await this.#link.shards(options)) {
-      for (let after: string | undefined = ""; after !== undefined;) {
-        const body: { after: string } = { after };
-        const page = await this.#link.ask(shard, "deno.schedule_list", body, options);
-        for (
-          const { name, rule: { time_zone, every_ms, ...rule }, payload, next_ms } of page.schedules
-        ) {
-          all.push({
-            name,
-            ...rule,
-            ...time_zone !== undefined && { timeZone: time_zone },
-            ...every_ms !== undefined && { everyMs: Number(every_ms) },
-            ...decoded(this.#link.codec, "data", payload),
-            nextAt: next_ms === undefined ? null : new Date(Number(next_ms)),
-          });
-        }
-        after = page.next;
-      }
+    const date = (ms: bigint): Date => new Date(Number(ms));
+    for await (const [, { name, rule, payload, next_ms, fired }] of this.#schedules(options)) {
+      const { time_zone, every_ms, start_ms, end_ms, skip_overlap, ...rest } = rule;
+      all.push({
+        name,
+        ...rest,
+        ...time_zone !== undefined && { timeZone: time_zone },
+        ...every_ms !== undefined && { everyMs: Number(every_ms) },
+        ...start_ms !== undefined && { startAt: date(start_ms) },
+        ...end_ms !== undefined && { endAt: date(end_ms) },
+        ...skip_overlap && { overlap: "skip" as const },
+        ...fired !== undefined && { fired },
+        ...decoded(this.#link.codec, "data", payload),
+        nextAt: next_ms === undefined ? null : date(next_ms),
+      });
     }
     return all.sort((one, other) => one.name < other.name ? -1 : 1);
+  }
+
+  async runSchedule(
+    name: string,
+    options: CallOptions = {},
+  ): Promise<types.AddedJob<Data, Result>> {
+    const [operation, link] = ["queue.runSchedule", this.#link];
+    for await (const [shard, schedule] of this.#schedules(options)) {
+      if (schedule.name !== name) continue;
+      const { payload, block, priority = 0, attempts = 0 } = schedule;
+      const job = { payload, priority, attempts, ...block && { block } };
+      const [placed] = await link.jobs.add(link.scope, [{ job, to: shard }], operation, options);
+      return new FelixJob(link, undefined, placed);
+    }
+    const { resource } = link.scope.route;
+    const message = `${this.name} has no schedule ${name}`;
+    throw new NotFoundError({ message, operation, resource, retryable: false });
   }
 
   async configure(
@@ -236,18 +306,38 @@ export class FelixQueue<Data, Result, Input = Data>
     await this.configure({ paused: false }, options);
   }
 
+  async *#schedules(options: CallOptions): AsyncGenerator<[shard: number, ScheduleEntry]> {
+    for (const shard of await this.#link.shards(options)) {
+      for (let after: string | undefined = ""; after !== undefined;) {
+        const body: { after: string } = { after };
+        const page = await this.#link.ask(shard, "deno.schedule_list", body, options);
+        for (const schedule of page.schedules) yield [shard, schedule];
+        after = page.next;
+      }
+    }
+  }
+
   async *#jobsOf(
     shard: number,
     state: types.JobState,
-    options: CallOptions & { readonly newestFirst?: boolean },
+    options: types.JobListOptions,
   ): AsyncGenerator<types.JobInfo<Data, Result>> {
     const order = options.newestFirst && { descending: true };
+    const { previewBytes: bytes } = options;
+    const wanted = {
+      ...state === "parked" ? { state: "retrying" as const, parked: true } : { state },
+      ...bytes !== undefined &&
+        { preview_bytes: whole(bytes, "previewBytes", 0, 2 ** 24, "job.list") },
+    };
     for (let from: { after?: string } | null = {}; from !== null;) {
-      const body: { state: types.JobState } = { state, ...from, ...order };
+      const body: { state: WireJobState } = { ...wanted, ...from, ...order };
       const page = await this.#link.ask(shard, "deno.job_list", body, options);
       const { jobs, next } = page;
       if (order && !page.descending) throw tooOld("newestFirst", "job.list");
-      for (const job of jobs) yield infoOf(this.#link.codec, shard, job);
+      for (const job of jobs) {
+        // An older broker lists retrying jobs instead of parked ones.
+        if (state !== "parked" || job.parked) yield infoOf(this.#link.codec, shard, job);
+      }
       from = next === undefined ? null : { after: next };
     }
   }
@@ -280,16 +370,29 @@ export class FelixQueue<Data, Result, Input = Data>
     });
   }
 
-  #routed(job: NewJob<Input>, tracing: boolean, operation: string): RoutedJob {
+  #routed(
+    job: NewJob<Input>,
+    tracing: boolean,
+    operation: string,
+    parent?: ParentPlace,
+  ): RoutedJob {
     const { data, headers } = job;
     const [key, id] = [textOf(job.key, "key", operation), textOf(job.id, "id", operation)];
     const payload = encode(this.#link.codec, data, operation);
-    const block = blocksOf([payload], { recordKey: key, headers }, tracing, operation)?.each[0];
+    const meta = metaText(job, parent, operation);
+    const record = meta === null ? payload : { payload, headers: { [META_HEADER]: meta } };
+    const block = blocksOf([record], { recordKey: key, headers }, tracing, operation)?.each[0];
     return {
       job: contentOf(payload, block, job, this.#link.jobs.newId, operation),
       to: routingKey(key ?? id, operation),
     };
   }
+}
+
+/** Only the members of `JobFields`: an id or a delay has no place in a schedule or a child. */
+function fieldsOf(fields: types.JobFields<types.JobName>): types.JobFields<types.JobName> {
+  const { key, priority, attempts, headers, name, attemptTimeoutMs, backoff } = fields;
+  return { key, priority, attempts, headers, name, attemptTimeoutMs, backoff };
 }
 
 /** Merges lists that each start at their newest job. A removed record has no `addedAt`. */

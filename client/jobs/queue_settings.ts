@@ -8,6 +8,7 @@ import type { CallOptions } from "../types.ts";
 import { refuse, whole } from "./job_content.ts";
 import type { QueueLink } from "./queue_link.ts";
 import type { QueueRetention, QueueSettings } from "./queue_types.ts";
+import { checkBackoff } from "./job_meta.ts";
 
 const OPERATION = "queue.configure";
 
@@ -43,6 +44,8 @@ export async function configure(
     for (const name of ["retention_ms", "dead_retention_ms"] as const) {
       if (asked[name] && !settings[name]) throw tooOld("a queue's retention", OPERATION);
     }
+    if (asked.key_rate_max && !settings.key_rate_max) throw tooOld("keyRate", OPERATION);
+    if (asked.backoff_ms && !settings.backoff_ms) throw tooOld("backoff", OPERATION);
     return settings;
   }));
   return settingsOf(answers);
@@ -58,6 +61,8 @@ export function limitsOf(
     concurrency,
     keyConcurrency,
     rate,
+    keyRate,
+    backoff,
     attempts,
     resultTtlMs,
     retentionMs,
@@ -100,12 +105,21 @@ export function limitsOf(
       rate_max: share(rate && rate.max, "rate.max"),
       rate_per_ms: count(rate && rate.perMs, "rate.perMs"),
     },
+    ...keyRate !== undefined && {
+      key_rate_max: count(keyRate && keyRate.max, "keyRate.max"),
+      key_rate_per_ms: count(keyRate && keyRate.perMs, "keyRate.perMs"),
+    },
+    ...backoff !== undefined && {
+      backoff_ms: backoff === null ? 0 : checkBackoff(backoff, OPERATION).baseMs,
+      max_backoff_ms: backoff === null ? 0 : checkBackoff(backoff, OPERATION).maxMs,
+    },
   };
 }
 
 /** The settings that the shards have together. */
 export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
   const { key_concurrency, rate_per_ms: perMs, attempts, result_ttl_ms, claims } = shards[0]!;
+  const { key_rate_max, key_rate_per_ms, backoff_ms, max_backoff_ms } = shards[0]!;
   const total = (name: "concurrency" | "rate_max"): number | null =>
     shards.reduce((sum, limits) => sum + (limits[name] ?? NaN), 0) || null;
   const [concurrency, max] = [total("concurrency"), total("rate_max")];
@@ -113,11 +127,13 @@ export function settingsOf(shards: readonly GroupLimits[]): QueueSettings {
     concurrency,
     keyConcurrency: key_concurrency ?? null,
     rate: max === null ? null : { max, perMs: perMs! },
+    keyRate: key_rate_max === undefined ? null : { max: key_rate_max, perMs: key_rate_per_ms! },
+    backoff: backoff_ms === undefined ? null : { baseMs: backoff_ms, maxMs: max_backoff_ms! },
     attempts: attempts ?? null,
     resultTtlMs: result_ttl_ms ?? null,
     retentionMs: Number(shards[0]!.retention_ms) || null,
     deadRetentionMs: Number(shards[0]!.dead_retention_ms) || null,
-    claims: concurrency ?? key_concurrency ?? max ? "durable" : claims ?? "leader",
+    claims: concurrency ?? key_concurrency ?? key_rate_max ?? max ? "durable" : claims ?? "leader",
     keep: shards.some(({ keep }) => keep),
     paused: shards.some(({ paused }) => paused),
   };

@@ -4,12 +4,16 @@ import type { GroupWorker, GroupWorkerOptions, Verdict } from "../groups/worker/
 import type { HeadersLike } from "../publish/record_blocks.ts";
 import type { BytesLike, CallOptions } from "../types.ts";
 
-/** The state of a job; `expired`: it has finished, and its outcome is no longer stored. */
+/**
+ * The state of a job. `parked`: it waits for children or the end of a sleep. `expired`: it has
+ * finished, and its outcome is no longer stored.
+ */
 export type JobState =
   | "delayed"
   | "waiting"
   | "active"
   | "retrying"
+  | "parked"
   | "completed"
   | "dead"
   | "cancelled"
@@ -75,6 +79,14 @@ export interface QueueOptions<Data = unknown> {
   readonly codec?: JobCodec;
 }
 
+/** Delays between attempts: random, below a bound that doubles after each attempt. */
+export interface JobBackoff {
+  /** The first bound, in milliseconds. */
+  readonly baseMs: number;
+  /** The highest bound; default five minutes, or `baseMs` if that is more. */
+  readonly maxMs?: number;
+}
+
 /** What a job carries besides its data. */
 export interface JobFields<Name extends JobName = string> {
   /** Jobs with one key go to one shard, and share `keyConcurrency`. */
@@ -85,6 +97,65 @@ export interface JobFields<Name extends JobName = string> {
   readonly attempts?: number | undefined;
   /** Passed to the handler. */
   readonly headers?: HeadersLike | undefined;
+  /** The kind of job, for the handler and the console. At most 128 characters. */
+  readonly name?: string | undefined;
+  /** Fails an attempt whose handler runs longer; replaces the worker's `timeoutMs`. */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** Replaces the back-off of the worker and the queue. */
+  readonly backoff?: JobBackoff | undefined;
+}
+
+/** Options of all children of a call, or a function that returns those of each. */
+export type ChildOptions<Input> =
+  | JobFields<JobName>
+  | ((item: Input, index: number) => JobFields<JobName>);
+
+/** A line that a handler has logged. */
+export interface JobLogLine {
+  /** When it was logged. */
+  readonly at: Date;
+  /** The attempt that logged it, from 1. */
+  readonly attempt: number;
+  /** Its text. */
+  readonly text: string;
+}
+
+/** A stored step, sleep or `children` call. Child number n has the id `idPrefix + n`, from 0. */
+export type JobStep =
+  & { readonly name: string; readonly at: Date }
+  & (
+    | { readonly kind: "step"; readonly result?: unknown }
+    | { readonly kind: "sleep"; readonly until: Date }
+    | {
+      readonly kind: "children";
+      readonly namespace: string;
+      readonly queue: string;
+      readonly group: string;
+      readonly count: number;
+      readonly idPrefix: string;
+      readonly done: boolean;
+    }
+  );
+
+/** A job's new state or progress, or a `gap`: changes were missed, so fetch what you need again. */
+export type QueueEvent = { readonly type: "gap" } | {
+  readonly type: Exclude<JobState, "expired"> | "progress";
+  readonly id: string;
+  readonly at: Date;
+};
+
+/** The state changes of a queue's jobs. Iterate it once. */
+export interface QueueEvents extends AsyncIterable<QueueEvent>, Disposable {
+  /** Ends the iteration. */
+  close(): void;
+}
+
+/** Options of `queue.jobs`. */
+export interface JobListOptions extends CallOptions {
+  /** Reverses the order, and merges the shards. */
+  readonly newestFirst?: boolean;
+  /** Fetches at most this many bytes of each job's data and result; see `JobInfo.preview`. */
+  readonly previewBytes?: number;
 }
 
 /** Options of one job. */
@@ -125,13 +196,25 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly state: JobState;
   /** Absent if it is no longer stored or cannot be decoded. */
   readonly data?: Data;
+  /** The start of its encoded data, if `previewBytes` has cut its data or result. */
+  readonly preview?: string;
   /** Its key. */
   readonly key?: string;
+  /** The name that it was added with. */
+  readonly name?: string;
+  /** The job that it is a child of. */
+  readonly parent?: Readonly<Record<"namespace" | "queue" | "group" | "id", string>>;
+  /** The last value of `job.progress`. Lists leave it out. */
+  readonly progress?: unknown;
+  /** The last 100 lines of `job.log`. Lists leave them out. */
+  readonly logs?: readonly JobLogLine[];
+  /** Its stored steps, with `info({ steps: true })`. */
+  readonly steps?: readonly JobStep[];
   /** 0 to 7. */
   readonly priority: number;
   /** Attempts so far, the running one included. */
   readonly attempts: number;
-  /** When a delayed or retrying job is due. */
+  /** When a delayed or retrying job is due, or a parked one runs again at the latest. */
   readonly dueAt?: Date;
   /** What the handler of a completed job returned. */
   readonly result?: Result;
@@ -154,14 +237,22 @@ export interface JobHandle<Data = unknown, Result = unknown> {
   /** The id that it was given, or a generated one. */
   readonly id: string;
   /** Fetches it; `null` if it is unknown. */
-  info(options?: CallOptions): Promise<JobInfo<Data, Result> | null>;
+  info(options?: CallOptions & { readonly steps?: boolean }): Promise<JobInfo<Data, Result> | null>;
+  /**
+   * Yields it now and after changes of its state, progress or log, until it has finished or died.
+   * @throws {JobError} it is unknown
+   */
+  follow(options?: Pick<CallOptions, "signal">): AsyncGenerator<JobInfo<Data, Result>>;
   /**
    * Waits for what its handler returns, by default without a time limit.
    * @throws {JobError} it is dead, cancelled, expired or unknown, or its result was unusable
    */
   result(options?: CallOptions): Promise<Result>;
-  /** Cancels it unless it is active or completed, and frees its id; true if it is cancelled. */
-  cancel(options?: CallOptions): Promise<boolean>;
+  /**
+   * Cancels it and its children, and frees its id; resolves to whether it is cancelled. An active
+   * job is cancelled only with `force`, which fires its handler's signal.
+   */
+  cancel(options?: CallOptions & { readonly force?: boolean }): Promise<boolean>;
   /** Makes a delayed or retrying job due now; resolves to whether it was one. */
   promote(options?: CallOptions): Promise<boolean>;
   /** Gives a dead job all its attempts again; resolves to whether it was dead. */
@@ -182,18 +273,73 @@ export interface Job<Data = unknown> {
   readonly data: Data;
   /** Its key. */
   readonly key: string | undefined;
-  /** Deliveries so far, this one included. */
+  /** The name that it was added with. */
+  readonly name: string | undefined;
+  /** Attempts so far, this one included. Waits do not count. */
   readonly attempts: number;
   /** The schedule that added it, and the time of the tick. */
   readonly schedule: { readonly name: string; readonly at: Date } | undefined;
-  /** Fires when another worker may get the job, or a stopping worker gives up waiting. */
+  /**
+   * Fires when the job times out or is cancelled, when another worker may get it, or when a
+   * stopping worker gives up waiting.
+   */
   readonly signal: AbortSignal;
   /** The value of a header as text. */
   header(name: string): string | undefined;
+  /**
+   * Runs `run` and stores its result; when the handler runs again, returns the stored result
+   * instead. The result passes through the queue's codec. `name` must be unique within the job.
+   */
+  step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value>;
+  /** Parks the job for this long. The handler then runs again from the top, and passes this call. */
+  sleep(name: string, delayMs: number): Promise<void>;
+  /**
+   * Adds one job for each item, once, and parks this job until all have completed. The handler then
+   * runs again from the top, and this call returns their results in order.
+   * @throws {JobError} a child is dead or was cancelled
+   */
+  children<Input, Result>(
+    name: string,
+    queue: Pick<QueueHandle<unknown, Result, Input>, "add">,
+    items: readonly NoInfer<Input>[],
+    options?: ChildOptions<NoInfer<Input>>,
+  ): Promise<Result[]>;
+  /**
+   * Ends the handler without using an attempt; the job runs again after the delay. With `wholeKey`,
+   * no other job of its key starts before that. Await it: it never resolves.
+   */
+  retryAfter(delayMs: number, options?: { readonly wholeKey?: boolean }): Promise<never>;
+  /** Stores a JSON value of up to 4,096 characters for `info` and `follow`. Awaiting is optional. */
+  progress(value: unknown): Promise<void>;
+  /** Stores a line of up to 1,000 characters for `info` and `follow`. Awaiting is optional. */
+  log(line: string): Promise<void>;
+}
+
+/** A job in a batch, which cannot have steps or wait. */
+export type BatchJob<Data = unknown> = Omit<
+  Job<Data>,
+  "step" | "sleep" | "children" | "retryAfter"
+>;
+
+/** Returns nothing, or for each job its result or an `Error`. If it throws, all jobs fail. */
+export type BatchHandler<Data, Result> = (
+  jobs: BatchJob<Data>[],
+) => void | readonly (Result | Error)[] | Promise<void | readonly (Result | Error)[]>;
+
+/** Options of `queue.workBatch`. */
+export interface BatchOptions<Data = unknown> extends WorkOptions<Data> {
+  /** Maximum jobs in a batch; default 100. */
+  readonly size?: number;
+  /** Milliseconds that a batch waits to fill; default 20. */
+  readonly lingerMs?: number;
+  /** Batches at once; default 1. */
+  readonly concurrency?: number;
 }
 
 /** Options of `queue.work`. */
 export interface WorkOptions<Data = unknown> extends Omit<GroupWorkerOptions, "onError"> {
+  /** Fails an attempt whose handler runs longer, and fires `job.signal`; default: no limit. */
+  readonly timeoutMs?: number;
   /** Called when a job fails. Return `"deadLetter"` to skip its remaining attempts. */
   readonly onError?: (error: unknown, job: Job<Data | undefined>) => Verdict | void;
 }
@@ -208,6 +354,14 @@ export interface ScheduleRule {
   readonly everyMs?: number | undefined;
   /** Ticks that are made up after an outage; default `one`. `all` is at most 1,000. */
   readonly missed?: "one" | "none" | "all" | undefined;
+  /** No tick is before this time. */
+  readonly startAt?: Date | number | undefined;
+  /** No tick is after this time. */
+  readonly endAt?: Date | number | undefined;
+  /** Ends after this many jobs. A changed rule counts from 0. */
+  readonly count?: number | undefined;
+  /** `skip`: a tick adds nothing while the previous job is unfinished. Default `allow`. */
+  readonly overlap?: "allow" | "skip" | undefined;
 }
 
 /** A stored schedule. */
@@ -216,7 +370,9 @@ export interface ScheduleInfo<Data = unknown> extends ScheduleRule {
   readonly name: string;
   /** Absent if it cannot be decoded. */
   readonly data?: Data;
-  /** `null`: the pattern matches no later time. */
+  /** With `count`: the jobs that it has added. */
+  readonly fired?: number;
+  /** `null`: it has no further tick. */
   readonly nextAt: Date | null;
 }
 
@@ -228,6 +384,10 @@ export interface QueueSettings extends QueueRetention {
   readonly keyConcurrency: number | null;
   /** Deliveries within any `perMs` milliseconds. Divided among the shards. */
   readonly rate: { readonly max: number; readonly perMs: number } | null;
+  /** Deliveries of each key within any `perMs` milliseconds. */
+  readonly keyRate?: { readonly max: number; readonly perMs: number } | null;
+  /** Delays between attempts, unless the job has its own or the worker sets them in `retry`. */
+  readonly backoff?: JobBackoff | null;
   /** Deliveries before a job becomes a dead letter; default: the broker's, 5. */
   readonly attempts: number | null;
   /** How long a finished job's state and result are known; default `retentionMs`, or an hour. */
@@ -240,8 +400,10 @@ export interface QueueSettings extends QueueRetention {
   readonly paused: boolean;
 }
 
-/** Unfinished and dead jobs by state. */
-export type JobCounts = Record<"delayed" | "waiting" | "active" | "retrying" | "dead", number>;
+/** Unfinished and dead jobs by state; `parked` is absent if there are none. */
+export type JobCounts =
+  & Record<"delayed" | "waiting" | "active" | "retrying" | "dead", number>
+  & { parked?: number };
 
 /** A queue as `client.queues` lists it. */
 export interface QueueSummary {
@@ -273,16 +435,14 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     handler: (job: Job<Data>) => Result | Promise<Result>,
     options?: WorkOptions<Data>,
   ): GroupWorker;
+  /** Like `work`, for up to `size` jobs at a time. Each job has its own outcome and attempts. */
+  workBatch(handler: BatchHandler<Data, Result>, options?: BatchOptions<Data>): GroupWorker;
+  /** Follows the state changes of all jobs, from when it resolves. */
+  events(options?: Pick<CallOptions, "signal">): Promise<QueueEvents>;
   /** A job by its id; nothing is asked of a broker yet. */
   job(id: JobName): JobHandle<Data, Result>;
-  /**
-   * The jobs in one state, shard by shard, in the order in which they were added. `newestFirst`
-   * reverses the order and merges the shards.
-   */
-  jobs(
-    state: JobState,
-    options?: CallOptions & { readonly newestFirst?: boolean },
-  ): AsyncGenerator<JobInfo<Data, Result>>;
+  /** The jobs in one state, shard by shard, in the order in which they were added. */
+  jobs(state: JobState, options?: JobListOptions): AsyncGenerator<JobInfo<Data, Result>>;
   /** Cancels all waiting and retrying jobs, on request delayed ones too, and counts them. */
   drain(options?: CallOptions & { readonly delayed?: boolean }): Promise<number>;
   /** Counts unfinished and dead jobs. */
@@ -296,6 +456,11 @@ export interface QueueHandle<Data = unknown, Result = unknown, Input = Data> {
     data: Input,
     options?: JobFields<JobName> & CallOptions,
   ): Promise<void>;
+  /**
+   * Adds a schedule's job now, without changing its ticks.
+   * @throws {NotFoundError} there is no such schedule
+   */
+  runSchedule(name: string, options?: CallOptions): Promise<AddedJob<Data, Result>>;
   /** Deletes a schedule; resolves to whether it existed. */
   unschedule(name: string, options?: CallOptions): Promise<boolean>;
   /** All schedules, by name. */

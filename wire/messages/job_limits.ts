@@ -16,6 +16,11 @@ export const JOB_LIMITS = {
   /** Payload, key and headers of a schedule's job, which the broker holds in memory. */
   scheduledBytes: 65_536,
   resultBytes: 65_536,
+  /** Stored steps of one job, and their bytes. */
+  steps: 1000,
+  stepBytes: 4 * 1024 * 1024,
+  /** A job's progress with its log lines. */
+  progressBytes: 65_536,
   /** Stored length of an error with its stack and causes, in UTF-16 units. */
   errorLength: 4096,
   /** A delay, a de-duplication window or a Unix time: about 1,100 years. */
@@ -27,6 +32,9 @@ export const POSITION_ID: RegExp = /^(\d{1,4})@(\d{1,15})$/;
 
 /** The first header of a job's record, which the broker adds. */
 export const JOB_STAMP_HEADER = "felix.deno.job";
+
+/** Starts the id of a child job, whose outcome is retained for as long as its id is. */
+export const CHILD_ID_PREFIX = "felix.child.";
 
 /** Describes why an id or name is invalid; `null` if it is valid. */
 export function nameProblem(what: string, name: string): string | null {

@@ -118,6 +118,16 @@ import type {
   SchedulePageMessage,
   SchedulePutMessage,
 } from "./messages_job.ts";
+import type {
+  JobHoldMessage,
+  JobParkMessage,
+  JobSavedMessage,
+  JobSaveMessage,
+  JobWakeMessage,
+  QueueEventPageMessage,
+  QueueEventsMessage,
+  ScheduleSetMessage,
+} from "./messages_job_steps.ts";
 import type { JobWaitedMessage, JobWaitMessage } from "./messages_job_wait.ts";
 import type {
   BackupCatalogMessage,
@@ -236,6 +246,14 @@ export type Message =
   | JobChangedMessage
   | JobGetMessage
   | JobWaitMessage
+  | JobSaveMessage
+  | JobSavedMessage
+  | JobParkMessage
+  | JobWakeMessage
+  | JobHoldMessage
+  | QueueEventsMessage
+  | QueueEventPageMessage
+  | ScheduleSetMessage
   | JobWaitedMessage
   | JobListMessage
   | JobPageMessage

@@ -92,6 +92,16 @@ export interface JobEntry {
   readonly finished_ms?: bigint;
   /** Its most recent failed attempts, oldest first. */
   readonly errors?: readonly JobFailure[];
+  /** With the state `retrying`: it has not failed, but is parked. */
+  readonly parked?: boolean;
+  /** Its steps, oldest first, if they were asked for. */
+  readonly steps?: readonly Uint8Array[];
+  /** Its progress entry; not in lists. */
+  readonly progress?: Uint8Array;
+  /** Changes with `progress`. */
+  readonly progress_version?: bigint;
+  /** `payload` or `result` was cut to `preview_bytes`. */
+  readonly truncated?: boolean;
 }
 
 /** When a schedule adds its job: exactly one of `cron` and `every_ms`. */
@@ -104,6 +114,14 @@ export interface ScheduleRule {
   readonly every_ms?: bigint;
   /** Which missed ticks run after an outage; default `one`. */
   readonly missed?: "one" | "none" | "all";
+  /** No tick is before this Unix time. */
+  readonly start_ms?: bigint;
+  /** No tick is after this Unix time. */
+  readonly end_ms?: bigint;
+  /** Maximum number of jobs that it adds. */
+  readonly count?: number;
+  /** Skips a tick while the previous job is unfinished. */
+  readonly skip_overlap?: boolean;
 }
 
 /** A stored schedule. */
@@ -116,6 +134,14 @@ export interface ScheduleEntry {
   readonly payload: Uint8Array;
   /** Unix time of its next tick, if it has one. */
   readonly next_ms?: bigint;
+  /** Key and headers of its jobs. */
+  readonly block?: Uint8Array;
+  /** Priority of its jobs. */
+  readonly priority?: number;
+  /** Delivery limit of its jobs. */
+  readonly attempts?: number;
+  /** With `count`: the jobs that it has added. */
+  readonly fired?: number;
 }
 
 /** Settings of a group on one shard. In a request, absent = unchanged and 0 = the default. */
@@ -142,6 +168,14 @@ export interface GroupLimits {
   readonly retention_ms?: bigint;
   /** How long a job stays dead before it is discarded. */
   readonly dead_retention_ms?: bigint;
+  /** Maximum deliveries per key within `key_rate_per_ms`. */
+  readonly key_rate_max?: number;
+  /** The window of `key_rate_max`. */
+  readonly key_rate_per_ms?: number;
+  /** Bound of the first retry delay, which workers apply. */
+  readonly backoff_ms?: number;
+  /** Bound of all retry delays. */
+  readonly max_backoff_ms?: number;
 }
 
 /** Adds jobs to one shard; answered by `deno.job_added`. */
@@ -244,6 +278,8 @@ export interface JobCancelMessage {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** Also cancels a job that is running. */
+  readonly force?: boolean;
 }
 
 /** Makes a delayed or retrying job due now; answered by `deno.job_changed`. */
@@ -314,6 +350,8 @@ export interface JobChangedMessage {
   readonly request_id: bigint;
   /** The job is cancelled now or was promoted, or the schedule existed before. */
   readonly found: boolean;
+  /** The steps of a cancelled job, which name its children. */
+  readonly steps?: readonly Uint8Array[];
 }
 
 /** Asks for one job; answered by `deno.job_page`. */
@@ -342,6 +380,10 @@ export interface JobGetMessage {
   readonly nonce?: number;
   /** With `offset`: id of the log that the job was added to. A mismatch is `stale_claim`. */
   readonly log_id?: string;
+  /** Adds the job's steps to the response. */
+  readonly with_steps?: boolean;
+  /** With `wait_ms`: the wait also ends when the job's progress has another version. */
+  readonly progress_version?: bigint;
 }
 
 /** Asks for the jobs in one state; answered by `deno.job_page`. */
@@ -366,6 +408,10 @@ export interface JobListMessage {
   readonly after?: string;
   /** Lists from the highest offset or due time down. Echoed in the response. */
   readonly descending?: boolean;
+  /** With the state `retrying`: lists parked jobs instead. */
+  readonly parked?: boolean;
+  /** Cuts each payload and result to this length. */
+  readonly preview_bytes?: number;
 }
 
 /** Jobs, by offset or due time. */
@@ -440,6 +486,8 @@ export interface QueueInfoMessage {
   readonly retrying: bigint;
   /** Dead letters. */
   readonly dead: bigint;
+  /** Waiting for children or the end of a sleep; absent: 0. */
+  readonly parked?: bigint;
 }
 
 /** Creates or updates a schedule; answered by `deno.job_changed`. */

@@ -256,6 +256,11 @@ export const JOB_ENTRY: JsonShape = object(
   optional("started_ms", U64),
   optional("finished_ms", U64),
   optional("errors", list(JOB_FAILURE)),
+  optional("parked", BOOL),
+  optional("steps", list(BYTES)),
+  optional("progress", BYTES),
+  optional("progress_version", U64),
+  optional("truncated", BOOL),
 );
 /** JSON shape of `ScheduleRule`. */
 export const SCHEDULE_RULE: JsonShape = object(
@@ -263,6 +268,10 @@ export const SCHEDULE_RULE: JsonShape = object(
   optional("time_zone", TEXT),
   optional("every_ms", U64),
   optional("missed", word("one", "none", "all")),
+  optional("start_ms", U64),
+  optional("end_ms", U64),
+  optional("count", U32),
+  optional("skip_overlap", BOOL),
 );
 /** JSON shape of `ScheduleEntry`. */
 export const SCHEDULE_ENTRY: JsonShape = object(
@@ -270,6 +279,10 @@ export const SCHEDULE_ENTRY: JsonShape = object(
   required("rule", SCHEDULE_RULE),
   required("payload", BYTES),
   optional("next_ms", U64),
+  optional("block", BYTES),
+  optional("priority", U16),
+  optional("attempts", U16),
+  optional("fired", U32),
 );
 /** JSON shape of `GroupLimits`. */
 export const GROUP_LIMITS: JsonShape = object(
@@ -284,6 +297,10 @@ export const GROUP_LIMITS: JsonShape = object(
   optional("result_ttl_ms", U32),
   optional("retention_ms", U64),
   optional("dead_retention_ms", U64),
+  optional("key_rate_max", U32),
+  optional("key_rate_per_ms", U32),
+  optional("backoff_ms", U32),
+  optional("max_backoff_ms", U32),
 );
 
 /** The name of a queue. */
@@ -318,4 +335,11 @@ export const HELD_LOG: JsonShape = object(
   LOG_NAME,
   required("next", U64),
   required("fingerprint", U32),
+);
+/** JSON shape of `JobChange`. */
+export const JOB_CHANGE: JsonShape = object(
+  required("state", TEXT),
+  required("at_ms", U64),
+  optional("offset", U64),
+  optional("id", TEXT),
 );

@@ -1,6 +1,17 @@
 // Jobs, schedules and group settings (spec/jobs.md §6), members in the order they are written.
 
-import { BOOL, list, message, optional, required, TEXT, U32, U64, word } from "./json_schema.ts";
+import {
+  BOOL,
+  BYTES,
+  list,
+  message,
+  optional,
+  required,
+  TEXT,
+  U32,
+  U64,
+  word,
+} from "./json_schema.ts";
 import type { MessageSchema } from "./json_schema.ts";
 import {
   GROUP_LIMITS,
@@ -60,6 +71,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("offset", U64),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("force", BOOL),
   ),
   message(
     "deno.job_promote",
@@ -95,6 +107,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     "deno.job_changed",
     required("request_id", U64),
     required("found", BOOL),
+    optional("steps", list(BYTES)),
   ),
   message(
     "deno.job_get",
@@ -109,6 +122,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     optional("wait_ms", U32),
     optional("nonce", U32),
     optional("log_id", TEXT),
+    optional("with_steps", BOOL),
+    optional("progress_version", U64),
   ),
   message(
     "deno.job_list",
@@ -121,6 +136,8 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("state", JOB_STATE),
     optional("after", TEXT),
     optional("descending", BOOL),
+    optional("parked", BOOL),
+    optional("preview_bytes", U32),
   ),
   message(
     "deno.job_page",
@@ -158,6 +175,7 @@ export const JOB_MESSAGES: readonly MessageSchema[] = [
     required("active", U64),
     required("retrying", U64),
     required("dead", U64),
+    optional("parked", U64),
   ),
   message(
     "deno.schedule_put",

@@ -19,6 +19,7 @@ import type { GroupJournal } from "./journal/group_journal.ts";
 import { pageOf } from "./journal/journal_format.ts";
 import { RecordPages } from "./shared/record_pages.ts";
 import { Watchers } from "./shared/watchers.ts";
+import { JobChanges } from "./shared/job_changes.ts";
 
 /** A group that was not asked for anything for this long is dropped. */
 const IDLE_MS = 10 * 60_000;
@@ -36,7 +37,10 @@ const MAX_MEASURED = 256;
 /** One queue on one shard, for metrics. */
 export interface QueueReading {
   readonly group: string;
-  readonly counts: Record<"waiting" | "active" | "retrying" | "delayed" | "dead", number>;
+  readonly counts: Record<
+    "waiting" | "active" | "retrying" | "parked" | "delayed" | "dead",
+    number
+  >;
   /** Age of its oldest waiting job, as of the last second; 0: none waits, or it is paused. */
   readonly oldestWaitingMs: number;
 }
@@ -61,8 +65,9 @@ export class ShardGroups {
   /** The oldest waiting job and its Unix time, by queue; paused queues have none. */
   #oldest = new Map<string, { readonly offset: number; readonly timeMs: number }>();
 
-  private constructor(on: GroupShard) {
-    this.#on = on;
+  private constructor(parts: Omit<GroupShard, "steps">) {
+    const ended = (owner: string, offset: number): void => this.jobs.steps.ended(owner, offset);
+    const on = this.#on = { ...parts, steps: { ended } };
     this.jobs = new ShardJobs(on, async () => {
       await this.#expireDead();
       await this.#findOldest();
@@ -73,6 +78,7 @@ export class ShardGroups {
     this.#sweptMs = on.environment.nowMs();
     on.shard.onPublished = (): void => {
       for (const group of on.waiting) group.appended();
+      on.changes.appended();
     };
   }
 
@@ -90,7 +96,8 @@ export class ShardGroups {
     await clamp(log, journal, environment);
     const pages = new RecordPages(shard, log, journal);
     const watchers = new Watchers(environment.after);
-    const on = { shard, log, pages, journal, environment, watchers, secureStream };
+    const changes = new JobChanges(shard, watchers, environment);
+    const on = { shard, log, pages, journal, environment, watchers, changes, secureStream };
     const groups = new ShardGroups({ ...on, history: new JobHistory(journal), waiting: new Set() });
     const { jobs } = groups;
     await jobs.recover().catch((error) => {
@@ -257,7 +264,7 @@ export class ShardGroups {
     // All groups are read before the first await, after which the shard may have another leader.
     const firsts = this.#measured().flatMap((name) => {
       if (journal.jobs.settings.get(name)?.paused) return [];
-      const [offset] = this.group(name).jobs.candidates("waiting", 0);
+      const offset = this.group(name).jobs.firstWaiting;
       return offset === undefined ? [] : [{ name, offset }];
     });
     const oldest = new Map<string, { offset: number; timeMs: number }>();

@@ -31,8 +31,8 @@ export function bytesOf(jobs: readonly wire.JobContent[]): number {
 }
 
 /** Bytes charged for a pending response to `deno.job_get`. */
-export function getBytes({ wait_ms }: wire.JobGetMessage): number {
-  return wait_ms === undefined ? 1024 * 1024 : 0;
+export function getBytes({ wait_ms, with_steps }: wire.JobGetMessage): number {
+  return wait_ms === undefined || with_steps ? 1024 * 1024 : 0;
 }
 
 /** Answers `deno.job_add`. */
@@ -59,8 +59,12 @@ export async function add(request: wire.JobAddMessage, call: JournalCall): Reply
 
 /** Answers `deno.job_cancel`. */
 export async function cancel(request: wire.JobCancelMessage, { groups }: JournalCall): Reply {
-  const group = groups.group(request.group);
-  return changed(request, await groups.actions.cancel(group, referenceOf(request)));
+  const [group, job] = [groups.group(request.group), referenceOf(request)];
+  const place = groups.jobs.steps.isEmpty ? null : await groups.queries.locate(job);
+  const found = await groups.actions.cancel(group, job, request.force);
+  if (!found || typeof place !== "number") return changed(request, found);
+  const { steps } = await groups.jobs.steps.read(group.stepOwner, place, true);
+  return { ...changed(request, found), ...steps.length > 0 && { steps } };
 }
 
 /** Answers `deno.job_promote`. */
@@ -83,21 +87,32 @@ export async function drain(request: wire.QueueDrainMessage, call: JournalCall):
 
 /** Answers `deno.job_get`. */
 export async function get(request: wire.JobGetMessage, call: JournalCall): Reply {
-  const { wait_ms, request_id } = request;
-  const { groups, groups: { queries }, hurry } = call;
+  const { wait_ms, with_steps = false, progress_version: seen, request_id } = request;
+  const { groups, groups: { queries, jobs: { steps } }, hurry } = call;
   const [group, reference] = [groups.group(request.group), referenceOf(request)];
+  const versionOf = (offset: number): bigint =>
+    BigInt(steps.progressVersion(group.stepOwner, offset));
+  const hasChanged = seen === undefined ? undefined : (at: number) => versionOf(at) !== seen;
   const job = wait_ms === undefined
     ? await queries.get(group, reference)
-    : await queries.wait(group, reference, wait_ms, hurry);
+    : await queries.wait(group, reference, wait_ms, hurry, hasChanged);
+  const entry = job && entryOf(job);
+  if (job?.offset !== undefined && (wait_ms === undefined || with_steps || seen !== undefined)) {
+    const progress_version = versionOf(job.offset);
+    const { steps: all, progress } = await steps.read(group.stepOwner, job.offset, with_steps);
+    Object.assign(entry!, with_steps && { steps: all }, progress && { progress, progress_version });
+  }
   await call.shard.log!.confirm();
-  return { type: "deno.job_page", request_id, jobs: job === null ? [] : [entryOf(job)] };
+  return { type: "deno.job_page", request_id, jobs: entry === null ? [] : [entry] };
 }
 
 /** Answers `deno.job_list`. */
 export async function list(request: wire.JobListMessage, { groups }: JournalCall): Reply {
-  const { group, state, after, descending, request_id } = request;
+  const { group, parked, after, descending, preview_bytes = Infinity, request_id } = request;
+  const state = parked && request.state === "retrying" ? "parked" : request.state;
   const { items, next } = await groups.queries.list(groups.group(group), state, after, descending);
-  const page = { jobs: items.map(entryOf), ...next !== null && { next } };
+  const jobs = items.map((job) => previewOf(entryOf(job), preview_bytes));
+  const page = { jobs, ...next !== null && { next } };
   return { type: "deno.job_page", request_id, ...page, ...descending && { descending } };
 }
 
@@ -105,7 +120,7 @@ export async function list(request: wire.JobListMessage, { groups }: JournalCall
 export async function configure(request: wire.QueueConfigureMessage, call: JournalCall): Reply {
   const { tenant_id, namespace, stream, settings, if_unset } = request;
   const { retention_ms, dead_retention_ms, ...rest } = settings;
-  if (retention_ms || dead_retention_ms) {
+  if (retention_ms || dead_retention_ms || rest.key_rate_max) {
     const refusal = featureRefusal(call.context, "deno_job_records");
     if (refusal !== null) return refusal;
   }
@@ -133,7 +148,7 @@ export function describe(
 ): Reply {
   const { jobs, policy } = groups.group(group);
   const { retention_ms, dead_retention_ms, ...settings } = policy.settings;
-  const { waiting, active, retrying, dead } = jobs.counts();
+  const { waiting, active, retrying, parked, dead } = jobs.counts();
   return Promise.resolve({
     type: "deno.queue_info",
     request_id,
@@ -147,19 +162,27 @@ export function describe(
     active: BigInt(active),
     retrying: BigInt(retrying),
     dead: BigInt(dead),
+    ...parked > 0 && { parked: BigInt(parked) },
   });
 }
 
-/** Answers `deno.schedule_put`. */
-export async function putSchedule(request: wire.SchedulePutMessage, call: JournalCall): Reply {
-  const { name, job, rule: { every_ms, ...rest } } = request;
+/** Answers `deno.schedule_put` and `deno.schedule_set`. */
+export async function putSchedule(
+  request: wire.SchedulePutMessage | wire.ScheduleSetMessage,
+  call: JournalCall,
+): Reply {
+  const { type, name, job, rule: { every_ms, start_ms, end_ms, ...rest } } = request;
+  const isBounded = (start_ms ?? end_ms ?? rest.count ?? rest.skip_overlap) !== undefined;
+  check(isBounded && type === "deno.schedule_put" ? "this rule needs deno.schedule_set" : null);
+  const isTooLate = [start_ms, end_ms].some((ms = 0n) => ms > JOB_LIMITS.timeMs);
+  check(isTooLate ? "a time is too large" : null);
   check(nameProblem("a schedule's name", name));
   check(cronProblem(rest.cron));
   check(job.id === undefined ? null : "a schedule's job cannot have an id or a due time");
   const [body] = jobsOf([job], JOB_LIMITS.scheduledBytes, call);
   const overQuota = chargeJobs([body!], call);
   if (overQuota !== null) return overQuota;
-  const rule: TickRule = { ...rest, ...every_ms !== undefined && { every_ms: Number(every_ms) } };
+  const rule: TickRule = { ...rest, ...converted({ every_ms, start_ms, end_ms }, Number) };
   return changed(
     request,
     await call.groups.jobs.putSchedule(name, rule, body!, retainedGroup(request)),
@@ -180,12 +203,20 @@ export function listSchedules(request: wire.ScheduleListMessage, { groups }: Jou
   return Promise.resolve({
     type: "deno.schedule_page",
     request_id: request.request_id,
-    schedules: items.map(([name, { rule: { every_ms, ...rule }, nextMs, body: { payload } }]) => ({
-      name,
-      rule: { ...rule, ...every_ms !== undefined && { every_ms: BigInt(every_ms) } },
-      payload,
-      ...nextMs !== NEVER_MS && { next_ms: BigInt(nextMs) },
-    })),
+    schedules: items.map(([name, { rule, nextMs, body, fired }]) => {
+      const { every_ms, start_ms, end_ms, ...rest } = rule;
+      const { payload, block, priority, attempts } = body;
+      return {
+        name,
+        rule: { ...rest, ...converted({ every_ms, start_ms, end_ms }, BigInt) },
+        payload,
+        ...nextMs !== NEVER_MS && { next_ms: BigInt(nextMs) },
+        ...block.length > 0 && { block },
+        ...priority > 0 && { priority },
+        ...attempts > 0 && { attempts },
+        ...rule.count !== undefined && { fired: fired?.count ?? 0 },
+      };
+    }),
     ...next !== null && { next },
   });
 }
@@ -240,9 +271,11 @@ function referenceOf(
 
 function entryOf(job: JobView): wire.JobEntry {
   const { offset, request, isSuperseded, errors, priority = 0, attempts = 0, ...timed } = job;
-  const { dueMs, addedMs, startedMs, finishedMs, resultError, ...rest } = timed;
+  const { dueMs, addedMs, startedMs, finishedMs, resultError, state, ...rest } = timed;
   return {
     ...rest,
+    // Older clients refuse a state that they do not know.
+    ...state === "parked" ? { state: "retrying", parked: true } : { state },
     priority,
     attempts,
     ...offset !== undefined && { offset: BigInt(offset) },
@@ -257,7 +290,28 @@ function entryOf(job: JobView): wire.JobEntry {
   };
 }
 
-function changed({ request_id }: { readonly request_id: bigint }, found: boolean): wire.Message {
+function previewOf(entry: wire.JobEntry, maxBytes: number): wire.JobEntry {
+  for (const name of ["payload", "result"] as const) {
+    if ((entry[name]?.length ?? 0) <= maxBytes) continue;
+    entry = { ...entry, [name]: entry[name]!.subarray(0, maxBytes), truncated: true };
+  }
+  return entry;
+}
+
+/** Converts the members that are present. */
+function converted<Name extends string, From, To>(
+  members: Record<Name, From | undefined>,
+  convert: (value: From) => To,
+): Partial<Record<Name, To>> {
+  const present = Object.entries(members).filter(([, value]) => value !== undefined);
+  const entries = present.map(([name, value]) => [name, convert(value as From)]);
+  return Object.fromEntries(entries);
+}
+
+function changed(
+  { request_id }: { readonly request_id: bigint },
+  found: boolean,
+): wire.JobChangedMessage {
   return { type: "deno.job_changed", request_id, found };
 }
 

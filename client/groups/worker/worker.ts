@@ -12,14 +12,8 @@ import { WorkerJob } from "./worker_job.ts";
 import type { WorkerSettings } from "./worker_options.ts";
 import { WorkerPlan } from "./worker_plan.ts";
 import type { PollOrder } from "./worker_plan.ts";
-import type {
-  GroupWorker,
-  GroupWorkerOptions,
-  HandlerContext,
-  Verdict,
-  WorkerStats,
-} from "./worker_types.ts";
-import { AckWith, isVerdict, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
+import type { GroupWorker, GroupWorkerOptions, Verdict, WorkerStats } from "./worker_types.ts";
+import { AckWith, isVerdict, Park, settlementOf, verdictOfFailure } from "./worker_verdict.ts";
 import type { Settlement } from "./worker_verdict.ts";
 
 /** Milliseconds between two looks at what is due. */
@@ -33,8 +27,8 @@ const RESERVE_MS = 200;
 
 const RELEASE: Settlement = { kind: "release" };
 
-/** A `ClaimHandler` that may also return an `AckWith`. */
-export type WorkerHandler = (claim: Claim, context: HandlerContext) => unknown;
+/** A `ClaimHandler` that may also return an `AckWith` or a `Park`. */
+export type WorkerHandler = (claim: Claim, context: WorkerJob) => unknown;
 
 /** Where a worker's records come from. */
 export interface WorkerSource {
@@ -282,6 +276,7 @@ export class ClaimWorker implements GroupWorker {
     let verdict: Verdict;
     try {
       const result = await this.#handler(claim, job);
+      if (result instanceof Park) return result;
       if (result instanceof AckWith) job.outcome = result;
       verdict = isVerdict(result) ? result : "ack";
       this.#counts.handled++;
@@ -317,6 +312,7 @@ export class ClaimWorker implements GroupWorker {
     if (done === "nack" || done === "release") this.#counts.nacked++;
     else if (done === "deadLetter") this.#counts.deadLettered++;
     else if (done === "stale" && !job.isRefused) this.#counts.staleClaims++;
+    if (job.onSettled !== undefined) await job.onSettled(done);
     this.#over(job);
   }
 

@@ -36,6 +36,8 @@ export class WorkerJob {
   failure: ErrorText | undefined;
   /** What its ack carries. */
   outcome: AckWith | undefined;
+  /** Called after its settle; a stopping worker waits for it. It must not reject. */
+  onSettled: ((done: Settlement["kind"] | "stale" | "lapsed") => Promise<void>) | undefined;
   /** The broker has said that the claim no longer stands. */
   isRefused = false;
   /** Made on demand: most handlers never look at their signal. */
@@ -115,6 +117,11 @@ export class WorkerJob {
     return this.state === "running" && (heartbeat || (this.isFenced && !this.#isConfirmed));
   }
 
+  /** Extends the claim if it may have lapsed. @throws {StaleClaimError} another worker has it */
+  async renewIfLapsed(): Promise<void> {
+    if (this.claim.lapsesMs <= monotonicMs()) await this.claim.extend(Math.max(1, this.#wantedMs));
+  }
+
   /** Extends the claim, or without `heartbeat` leaves it as long as it is. Never rejects. */
   async extend(nowMs: number, heartbeat: boolean): Promise<"extended" | "stale" | "failed"> {
     this.#extending = true;
@@ -173,6 +180,10 @@ export class WorkerJob {
 
   async #settleOnce(settlement: Settlement): Promise<Settlement["kind"]> {
     const { claim, failure } = this;
+    if (settlement.kind === "park") {
+      await settlement.send(claim);
+      return "park";
+    }
     if (settlement.kind === "ack" || settlement.kind === "release") {
       await (settlement.kind === "ack" ? claim.complete(this.outcome) : claim.release());
       return settlement.kind;

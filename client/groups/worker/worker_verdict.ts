@@ -3,6 +3,7 @@
 
 import { backoffDelayMs } from "../../call/retry_policy.ts";
 import type { Verdict, WorkerRetry } from "./worker_types.ts";
+import type { HeldClaim } from "../claim_types.ts";
 
 /** How failed records come again, with defaults filled in. */
 export type ResolvedRetry = Required<WorkerRetry>;
@@ -10,7 +11,16 @@ export type ResolvedRetry = Required<WorkerRetry>;
 /** What to do with a claim; `release` returns it without using an attempt. */
 export type Settlement =
   | { readonly kind: "ack" | "deadLetter" | "release" }
-  | { readonly kind: "nack"; readonly delayMs: number };
+  | { readonly kind: "nack"; readonly delayMs: number }
+  | Park;
+
+/** What a job's handler returns to end its claim without an outcome or an attempt. */
+export class Park {
+  readonly kind = "park";
+
+  /** `send` makes one attempt under the given claim. */
+  constructor(readonly send: (claim: HeldClaim) => Promise<unknown>) {}
+}
 
 /** What a job's handler returns to ack with a result, or with why it could not be encoded. */
 export class AckWith {

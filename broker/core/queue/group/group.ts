@@ -10,7 +10,7 @@ import { GroupPolicy } from "./group_policy.ts";
 import { GroupProgress, WORKER_LOST } from "./group_progress.ts";
 import type { GroupJournal } from "../journal/group_journal.ts";
 import { invalid, notHandedOut, removed, stale } from "../shared/group_refused.ts";
-import type { GroupTracker } from "./group_tracker.ts";
+import type { GroupTracker, Parking } from "./group_tracker.ts";
 import type { Claim, Claimed } from "../shared/claim.ts";
 import type {
   GroupRecord,
@@ -19,7 +19,7 @@ import type {
   GroupView,
   PollRequest,
 } from "../shared/group_types.ts";
-import type { Report, WorkerPoll } from "../shared/group_types.ts";
+import type { Report, WorkerClaim, WorkerPoll } from "../shared/group_types.ts";
 import type { Position } from "../journal/journal_format.ts";
 import { KnownWorkers } from "./known_workers.ts";
 import { readClaims } from "../shared/read_claims.ts";
@@ -79,6 +79,11 @@ export class Group {
     return this.inFlight === 0 && this.#operations === 0 && (this.#state?.isCommitted ?? true);
   }
 
+  /** The owner of its steps in the journal. */
+  get stepOwner(): string {
+    return this.#current().stepOwner;
+  }
+
   /** A token that identifies the claims of one poll of a worker; never 0. */
   nextToken(): number {
     return this.#lastToken = this.#lastToken % 0xffff_ffff + 1;
@@ -123,29 +128,30 @@ export class Group {
   }
 
   /**
-   * Finishes a job that is waiting, retrying or dead; resolves to whether it is cancelled now.
-   * Needs `ShardJobs.enable`. @throws {StorageError}
+   * Finishes a job that is not running, or with `force` any unfinished job; resolves to whether it
+   * is cancelled now. Needs `ShardJobs.enable`. @throws {StorageError}
    */
-  cancel(offset: number): Promise<boolean> {
+  cancel(offset: number, force = false): Promise<boolean> {
     return this.#operate(async () => {
       await this.#untilReturned(offset);
       const was = this.jobs.stateOf(offset);
       if (was === "finished") return (await this.jobs.statusOf(offset)).state === "cancelled";
-      if (was !== "dead") return (await this.cancelAll([offset])).length > 0;
+      if (was !== "dead") return (await this.cancelAll([offset], force)).length > 0;
       this.#current().record(EventKind.cancelled, offset, this.#letters.get(offset)!.attempts);
       await this.#discard(offset);
       return true;
     });
   }
 
-  /** Cancels those of `offsets` that are open and unclaimed, and resolves to them. */
-  cancelAll(offsets: readonly number[]): Promise<number[]> {
+  /** Cancels those of `offsets` that are open and, without `force`, unclaimed; returns them. */
+  cancelAll(offsets: readonly number[], force = false): Promise<number[]> {
     return this.#operate(async () => {
       const [state, { jobs }] = [this.#current(), this];
       const { tracker } = state;
       const idle = offsets.filter((offset) =>
-        ["waiting", "retrying"].includes(jobs.stateOf(offset)) &&
-        !tracker.held.get(offset)?.isPrefetched
+        tracker.held.get(offset)?.state === "claimed"
+          ? force
+          : ["waiting", "retrying", "parked"].includes(jobs.stateOf(offset))
       );
       const commits = new Set(idle.map((offset) => this.#cancel(state, offset)));
       await Promise.all(commits);
@@ -233,6 +239,46 @@ export class Group {
     return state.commit();
   }
 
+  /**
+   * Checks that a worker's claim is the job's latest; returns the owner of the job's steps.
+   * @throws {GroupRefused}
+   */
+  checkClaim({ offset, attempts, token }: WorkerClaim): string {
+    const { tracker, stepOwner, epochs: { epoch } } = this.#current();
+    // The steps of an epoch that the journal does not have would be deleted.
+    const isStored = this.#on.journal.groups.get(this.#name)?.position?.epoch === epoch;
+    if (!isStored || !tracker.isHeldBy(offset, attempts, token)) throw stale(offset, attempts);
+    return stepOwner;
+  }
+
+  /** Ends a worker's claim without using an attempt. @throws {GroupRefused | StorageError} */
+  async park({ offset, attempts, token }: WorkerClaim, parking: Parking): Promise<void> {
+    const state = this.#current();
+    const isHeld = state.tracker.isHeldBy(offset, attempts, token);
+    // The memory of a parked job is charged with its steps.
+    const hasSteps = this.#on.journal.jobs.steps.sizesOf(state.stepOwner, offset) !== undefined;
+    if (isHeld && parking.wakes !== undefined && !hasSteps) throw invalid("the job has no steps");
+    if (isHeld) state.tracker.park(offset, attempts, parking, this.#on.environment.nowMs());
+    this.#waiting.changed();
+    // A client that repeats the request takes a refusal to mean that the first one is committed.
+    await state.commit();
+    if (!isHeld) throw stale(offset, attempts);
+  }
+
+  /** Counts wake-ups for a job; resolves to whether they end its wait. @throws {StorageError} */
+  async wake(offset: number, count: number): Promise<boolean> {
+    const state = this.#current();
+    const isWoken = state.tracker.wake(offset, count);
+    this.#waiting.changed();
+    await state.commit();
+    return isWoken;
+  }
+
+  /** Resolves when every change so far is committed. @throws {StorageError} */
+  committed(): Promise<void> {
+    return this.#current().commit();
+  }
+
   /** How long the claims of a poll hold that asks for `wantedMs`; 0 asks for the default. */
   visibilityFor(wantedMs: number): number {
     const { visibilityMs, maxVisibilityMs } = this.#on.environment.settings;
@@ -313,6 +359,7 @@ export class Group {
       this.#checkDead(offset);
       await this.#current().setLetter(offset, REDRIVEN);
       if (isFinished()) this.#current().tracker.redrive(offset);
+      this.#on.changes.add(this.#name, "waiting", offset);
       this.#waiting.changed();
       await this.#on.journal.sync();
     });
@@ -606,6 +653,7 @@ export class Group {
         const startMs = nowMs();
         for (const { offset, attempts } of records) {
           tracker.extend(offset, attempts, visibilityMs, startMs);
+          this.#on.changes.add(this.#name, "active", offset);
         }
         if (worker !== undefined) this.#deliveredMs = startMs;
         if (!request.gone.aborted && !policy.settings.paused) return records;
@@ -700,7 +748,10 @@ export class Group {
       throw error;
     }
     this.#on.environment.counters.deadLetters += offsets.length;
-    for (const offset of offsets) tracker.finish(offset);
+    for (const offset of offsets) {
+      tracker.finish(offset);
+      this.#on.changes.add(this.#name, "dead", offset);
+    }
     this.#waiting.changed();
     await state.commit();
     await this.#on.journal.sync();

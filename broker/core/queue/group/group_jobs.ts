@@ -11,7 +11,7 @@ import type { FailedAttempt, GroupShard, JobState, JobStatus } from "../shared/g
 import { OffsetSet } from "../journal/offset_set.ts";
 
 /** The states of a record that need no read; `finished` is completed, cancelled or expired. */
-export type RecordState = "waiting" | "active" | "retrying" | "dead" | "finished";
+export type RecordState = "waiting" | "active" | "retrying" | "parked" | "dead" | "finished";
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -48,7 +48,8 @@ export class GroupJobs {
     if (open !== null) return { ...failuresOf(record), ...open };
     const { outcome } = record;
     if (outcome === undefined) return await this.#oldOutcomeOf(offset);
-    if (outcome.endedMs <= this.#horizonMs) return { state: "expired" };
+    const isHeld = this.#on.journal.jobs.children.has(offset);
+    if (outcome.endedMs <= this.#horizonMs && !isHeld) return { state: "expired" };
     const { kind, attempts, startedMs, endedMs: finishedMs, data } = outcome;
     return {
       ...failuresOf(record),
@@ -64,15 +65,21 @@ export class GroupJobs {
 
   /** Unfinished and dead jobs by state. */
   counts(): Record<Exclude<RecordState, "finished">, number> {
-    const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, dead: 0 };
+    const counts = { waiting: this.#unfinished().size, active: 0, retrying: 0, parked: 0, dead: 0 };
     for (const held of this.#progress.tracker.held.values()) {
       if (stateOfHeld(held) !== "waiting") counts[stateOfHeld(held)]++;
     }
-    counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying);
+    counts.waiting = Math.max(0, counts.waiting - counts.active - counts.retrying - counts.parked);
     for (const { state } of this.#on.journal.deadLetters(this.#name).values()) {
       if (state === "dead") counts.dead++;
     }
     return counts;
+  }
+
+  /** The lowest waiting offset. Parked jobs before it cost nothing. */
+  get firstWaiting(): number | undefined {
+    return this.#unfinished(this.#progress.tracker.firstUnparked).members(0)
+      .find((offset) => this.stateOf(offset) === "waiting");
   }
 
   /** Offsets from `from` on, among which are all jobs in `state`. Iterate without awaiting. */
@@ -110,7 +117,7 @@ export class GroupJobs {
       return { state, attempts, reason, ...sinceMs !== undefined && { finishedMs: sinceMs } };
     }
     const attempts = tracker.attemptsOf(offset) - (held?.isPrefetched ? 1 : 0);
-    if (state === "retrying") {
+    if (state === "retrying" || state === "parked") {
       return { state, attempts, dueMs: Math.ceil(wallMs() + held!.untilMs - nowMs()) };
     }
     const isRunning = state === "active" && held?.state === "claimed";
@@ -132,20 +139,23 @@ export class GroupJobs {
     return { state: isExpired ? "expired" : "completed" };
   }
 
-  /** The unfinished jobs that are still stored. */
-  #unfinished(): OffsetSet {
+  /** The unfinished jobs that are still stored, from `first` on, and the redriven ones. */
+  #unfinished(first = 0): OffsetSet {
     const { shard: { base, tail }, journal, log: { generations, landmarks } } = this.#on;
     const { tracker, tracker: { committed } } = this.#progress;
     const open = new OffsetSet();
-    if (base < tail) open.add(base, tail);
-    for (const [from, to] of tracker.finishedRuns(base, tail)) if (from < to) open.delete(from, to);
+    const start = Math.max(base, first);
+    if (start < tail) open.add(start, tail);
+    for (const [from, to] of tracker.finishedRuns(start, tail)) {
+      if (from < to) open.delete(from, to);
+    }
     const addIfOpen = (offset: number): void => {
       if (tracker.stateOf(offset) !== "finished" && this.#on.pages.has(offset)) open.add(offset);
     };
     for (const [offset, { state }] of journal.deadLetters(this.#name)) {
       if (state === "redriven") addIfOpen(offset);
     }
-    for (const offset of committed < base ? journal.jobs.moved.keys() : []) addIfOpen(offset);
+    if (Math.max(committed, first) < base) journal.jobs.moved.keys().forEach(addIfOpen);
     // These offsets hold a generation start or a trim instead of a job.
     for (const at of [...generations.history.map(({ start }) => start), landmarks.trim?.offset]) {
       if (at && !tracker.held.has(at)) open.delete(at);
@@ -179,7 +189,8 @@ export class GroupJobs {
   }
 }
 
-function stateOfHeld({ state, isPrefetched }: HeldView): "waiting" | "active" | "retrying" {
+function stateOfHeld({ state, isPrefetched }: HeldView): Exclude<RecordState, "dead" | "finished"> {
+  if (state === "parked") return state;
   if (state === "delayed") return "retrying";
   return state === "lost" || isPrefetched ? "waiting" : "active";
 }

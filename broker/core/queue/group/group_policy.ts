@@ -5,16 +5,27 @@ import type { QueueSettings } from "../journal/job_format.ts";
 import type { GroupTracker } from "./group_tracker.ts";
 import type { GroupShard } from "../shared/group_types.ts";
 import { type RateBucket, RateWindow } from "../journal/rate_window.ts";
+import { SEPARATOR } from "../journal/journal_format.ts";
+import { KeyRate } from "./key_rate.ts";
 
 const DEFAULTS: QueueSettings = {};
+/** A limit per key that is never reached, but makes lanes follow keys. */
+const NO_KEY_LIMIT = Number.MAX_SAFE_INTEGER;
+/** Stored deliveries outlast their window by more than the clocks of two leaders may differ. */
+const CLOCK_MARGIN_MS = 10_000;
 
 /** The policy of one group on one shard. */
 export class GroupPolicy {
   readonly #name: string;
   readonly #on: GroupShard;
   #rate: RateWindow | null = null;
+  #keyRate: KeyRate | null = null;
+  /** Makes the keys of the entries of `#keyRate` unique within a millisecond. */
+  #entries = 0;
   /** What `applyTo` last saw. */
-  #applied: { tracker: GroupTracker; settings: QueueSettings; isRanked: boolean } | null = null;
+  #applied:
+    | { tracker: GroupTracker; settings: QueueSettings; isRanked: boolean; needsKeys: boolean }
+    | null = null;
 
   constructor(name: string, on: GroupShard) {
     this.#name = name;
@@ -36,12 +47,12 @@ export class GroupPolicy {
 
   /** Whether prefetching could delay a job that has priority, or exceed a limit. */
   get isLimited(): boolean {
-    return this.#isRanked || hasLimits(this.settings);
+    return this.#isRanked || hasLimits(this.settings) || this.#applied?.needsKeys === true;
   }
 
   /** When the rate allows a delivery again, if it is used up; otherwise `Infinity`. */
   get opensMs(): number {
-    return this.#rate?.opensMs ?? Infinity;
+    return Math.min(this.#rate?.opensMs ?? Infinity, this.#keyRate?.opensMs ?? Infinity);
   }
 
   /** Lanes cost memory, so only groups with settings have priorities. */
@@ -54,13 +65,16 @@ export class GroupPolicy {
     const { settings } = this;
     const isRanked = this.#isRanked;
     const last = this.#applied;
-    if (last?.tracker === tracker && last.settings === settings && last.isRanked === isRanked) {
-      return;
-    }
-    this.#applied = { tracker, settings, isRanked };
+    const { needsKeys } = tracker;
+    const isCurrent = last?.tracker === tracker && last.settings === settings &&
+      last.isRanked === isRanked && last.needsKeys === needsKeys;
+    if (isCurrent) return;
+    this.#applied = { tracker, settings, isRanked, needsKeys };
     const { attempts, concurrency = Infinity, key_concurrency, rate_max, rate_per_ms } = settings;
-    const perKey = key_concurrency ?? (isRanked ? Infinity : null);
-    tracker.setRules({ attempts, concurrency, perKey });
+    const keyRate = this.#keyRate = this.#keyRateFor(settings);
+    const perKey = key_concurrency ??
+      (needsKeys || keyRate !== null ? NO_KEY_LIMIT : isRanked ? Infinity : null);
+    tracker.setRules({ attempts, concurrency, perKey, keyRate });
     const { journal, environment: { nowMs, wallMs } } = this.#on;
     const used = this.#rate?.store(nowMs(), wallMs()) ?? journal.jobs.rates.get(this.#name);
     this.#rate = rate_max === undefined ? null : new RateWindow(rate_max, rate_per_ms!);
@@ -69,8 +83,10 @@ export class GroupPolicy {
 
   /** Deliveries that the pause and the rate allow now. */
   allowance(): number {
-    const allowance = this.#rate?.allowance(this.#on.environment.nowMs()) ?? Infinity;
-    return this.settings.paused ? 0 : allowance;
+    const { nowMs } = this.#on.environment;
+    this.#keyRate?.advance(nowMs(), (key) => this.#applied!.tracker.lanes?.reopened(key));
+    const allowance = this.#rate?.allowance(nowMs()) ?? Infinity;
+    return this.settings.paused ? 0 : Math.min(allowance, this.#keyRate?.allowance ?? Infinity);
   }
 
   /** Counts deliveries against the rate, if there is one. */
@@ -80,8 +96,28 @@ export class GroupPolicy {
 
   /** Journals what was spent, so that a failover grants no new burst. @throws {StorageError} */
   storeRate(): Promise<unknown> | null {
-    if (this.#rate === null) return null;
+    const [rate, keyRate] = [this.#rate, this.#keyRate];
+    if (rate === null && keyRate === null) return null;
     const { journal, environment: { nowMs, wallMs } } = this.#on;
-    return journal.write(PREFIX.rate + this.#name, encodeJson(this.#rate.store(nowMs(), wallMs())));
+    const deliveries = keyRate?.takeEntry(wallMs());
+    const key = `${this.#deliveriesPrefix}${Math.floor(wallMs())}.${this.#entries++}`;
+    return Promise.all([
+      rate && journal.write(PREFIX.rate + this.#name, encodeJson(rate.store(nowMs(), wallMs()))),
+      deliveries && journal.writeFor(keyRate!.perMs + CLOCK_MARGIN_MS, key, deliveries),
+    ]);
+  }
+
+  get #deliveriesPrefix(): string {
+    return PREFIX.deliveries + this.#name + SEPARATOR;
+  }
+
+  #keyRateFor({ key_rate_max: max, key_rate_per_ms: perMs }: QueueSettings): KeyRate | null {
+    if (max === undefined) return null;
+    if (max === this.#keyRate?.max && perMs === this.#keyRate.perMs) return this.#keyRate;
+    const { journal: { jobs: { deliveries } }, environment: { nowMs, wallMs } } = this.#on;
+    const stored = [...deliveries].filter(([key]) => key.startsWith(this.#deliveriesPrefix));
+    const keyRate = new KeyRate(max, perMs!);
+    keyRate.restore(stored.map(([, entry]) => entry), nowMs(), wallMs());
+    return keyRate;
   }
 }

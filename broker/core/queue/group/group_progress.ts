@@ -13,6 +13,7 @@ import { pageOf } from "../journal/journal_format.ts";
 import type { Epochs, Letter, Position, Retry } from "../journal/journal_format.ts";
 import type { StoredGroup } from "../journal/journal_state.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
+import { stepOwner } from "../journal/stored_steps.ts";
 
 const COMMITTED = Promise.resolve();
 const encoder = new TextEncoder();
@@ -26,6 +27,8 @@ export class GroupProgress implements TrackerObserver {
   readonly epochs: Epochs;
   /** Names its job history. */
   readonly owner: string;
+  /** Names its steps. */
+  readonly stepOwner: string;
   readonly #name: string;
   readonly #on: GroupShard;
   /**
@@ -69,6 +72,7 @@ export class GroupProgress implements TrackerObserver {
     this.#on = on;
     this.epochs = start ?? journal.epochsOf(name);
     this.owner = ownerKey(name, this.epochs.created);
+    this.stepOwner = stepOwner(name, this.epochs.epoch);
     this.#hasPosition = (start?.cursor ?? stored?.position ?? null) !== null;
     const committed = this.#cursor = start?.cursor ?? stored?.position?.cursor ?? 0;
     const finished = this.#finished = stored?.finished() ?? new OffsetSet();
@@ -122,6 +126,13 @@ export class GroupProgress implements TrackerObserver {
     const endedMs = Math.floor(this.#on.environment.wallMs());
     const startedMs = claim?.state === "claimed" ? Math.min(this.wallOf(claim), endedMs) : 0;
     this.#events.push({ kind, offset, attempts, startedMs, endedMs, data });
+    if (kind === EventKind.failed) return;
+    this.#on.changes.add(
+      this.#name,
+      kind & EventKind.completed ? "completed" : "cancelled",
+      offset,
+    );
+    this.#on.steps.ended(this.stepOwner, offset);
   }
 
   /** Stores that a job is completed: with its result, or with why it has none. */
@@ -170,6 +181,9 @@ export class GroupProgress implements TrackerObserver {
 
   returned(offset: number, attempts: number, delayMs: number): void {
     this.#setRetry(offset, attempts, Math.ceil(delayMs), 0);
+    const isParked = this.tracker.held.get(offset)?.state === "parked";
+    const state = delayMs === 0 ? "waiting" : isParked ? "parked" : "retrying";
+    this.#on.changes.add(this.#name, state, offset);
   }
 
   /** Journals the claim on `offset`, unless it has ended or the journal has it as it is. */
@@ -216,7 +230,7 @@ export class GroupProgress implements TrackerObserver {
     const { journal, environment } = this.#on;
     const dueMs = delayMs === 0 ? 0 : Math.ceil(environment.wallMs() + delayMs);
     const limit = journal.jobs.checkpoint === null ? 0 : this.tracker.ownLimit(offset);
-    const retry = { epoch: this.epochs.epoch, attempts, dueMs, limit, claimMs };
+    const { epoch } = this.epochs;
     const held = journal.hasRecords ? this.tracker.held.get(offset) : undefined;
     const detail = held && {
       token: Math.max(0, held.token),
@@ -224,8 +238,13 @@ export class GroupProgress implements TrackerObserver {
       delayMs,
       started: held.started,
       wasLost: held.wasLost,
+      isParked: held.state === "parked",
+      blocksKey: this.tracker.blocksKey(offset),
     };
-    this.#retried.set(offset, detail ? { ...retry, detail } : retry);
+    const retry = detail
+      ? { epoch, attempts, dueMs, limit, claimMs, detail }
+      : { epoch, attempts, dueMs, limit, claimMs };
+    this.#retried.set(offset, retry);
     this.#dirtyRetries.add(offset);
   }
 
@@ -304,12 +323,10 @@ export class GroupProgress implements TrackerObserver {
       else {
         // The clock that set the due time may have been wrong.
         const maxMs = detail?.delayMs ?? settings.maxVisibilityMs;
-        this.tracker.schedule(
-          offset,
-          attempts,
-          Math.min(Math.max(retry.dueMs - wall, 0), maxMs),
-          now,
-        );
+        const delayMs = Math.min(Math.max(retry.dueMs - wall, 0), maxMs);
+        // The count of wake-ups is not stored, so the first one ends the wait.
+        const parking = { wakes: detail?.isParked ? 1 : undefined, blocksKey: detail?.blocksKey };
+        this.tracker.schedule(offset, attempts, delayMs, now, parking);
       }
     }
   }

@@ -7,16 +7,17 @@ import type { Claim, Claimed, ClaimRequest, Holder } from "../shared/claim.ts";
 import { Lanes } from "./priority_lanes.ts";
 import { LostJobs } from "./lost_jobs.ts";
 import { OffsetSet } from "../journal/offset_set.ts";
+import type { KeyRate } from "./key_rate.ts";
 
 /** A record that is not to be handed out now. */
 interface Held {
   /** Deliveries so far. */
   readonly attempts: number;
   /**
-   * `claimed`: a holder works on it; `delayed`: returned for later; `lost`: waits in `LostJobs`;
-   * `buried`: its dead letter is being written.
+   * `claimed`: a holder works on it; `delayed`: returned for later; `parked`: waits for wake-ups or
+   * the end of a sleep; `lost`: waits in `LostJobs`; `buried`: its dead letter is being written.
    */
-  readonly state: "claimed" | "delayed" | "lost" | "buried";
+  readonly state: "claimed" | "delayed" | "parked" | "lost" | "buried";
   readonly sinceMs: number;
   /** When it is owed again. */
   untilMs: number;
@@ -31,6 +32,17 @@ interface Held {
   isPrefetched: boolean;
   /** Its last worker was lost. */
   readonly wasLost: boolean;
+  /** While claimed: wake-ups received. While parked: wake-ups still awaited; 0: none ends it. */
+  wakes: number;
+}
+
+/** How a job waits after its worker has ended the claim without using an attempt. */
+export interface Parking {
+  readonly delayMs: number;
+  /** Wake-ups that end the delay; 0: none does. Absent: it is an ordinary back-off. */
+  readonly wakes?: number | undefined;
+  /** No other job of its key is delivered meanwhile. */
+  readonly blocksKey?: boolean | undefined;
 }
 
 /** What others may see of a `Held`. */
@@ -38,6 +50,8 @@ export type HeldView = Readonly<Omit<Held, "holder" | "reservedFor">>;
 
 /** The token of a restored claim whose journal had no room for one. It matches every token. */
 export const ANY_TOKEN = -1;
+
+const ALL_WAKES = 2 ** 30;
 
 /** Members whose last reclaim is remembered. */
 const MAX_RECLAIMS = 1024;
@@ -66,6 +80,7 @@ export interface TrackerRules {
   readonly concurrency: number;
   /** See `Lanes`; `null`: records are delivered in the order of their offsets. */
   readonly perKey: number | null;
+  readonly keyRate?: KeyRate | null;
 }
 
 /** The state of one group on one shard. */
@@ -98,6 +113,14 @@ export class GroupTracker {
   #reserved = 0;
   /** Delayed records in `#held`, which do not count against the in-flight limit. */
   #delayed = 0;
+  /** Parked records in `#held`, which count against no limit. */
+  #parked = 0;
+  /** Every offset from the cursor up to this one is finished or parked. */
+  #parkedBelow = 0;
+  /** Delayed records that block their key. */
+  readonly #blocking = new Set<number>();
+  /** Whether a job has blocked its key, so that lanes have to follow keys. */
+  needsKeys = false;
   readonly #lost = new LostJobs((offset) => this.attemptsOf(offset) + 1 >= this.#limitOf(offset));
   /** Open records below this offset were spared by `trim`. */
   #trimmedTo = 0;
@@ -206,9 +229,10 @@ export class GroupTracker {
     const before = this.#rules;
     this.#rules = rules;
     if (rules.attempts !== before.attempts) this.#nextSpentMs = this.#nextLapseMs;
-    if (rules.perKey === before.perKey) return;
+    if (rules.perKey === before.perKey && rules.keyRate === before.keyRate) return;
     this.#highWater = this.committed;
     const lanes = this.#lanes = rules.perKey === null ? null : new Lanes(rules.perKey);
+    if (lanes !== null) [lanes.blocking, lanes.keyRate] = [this.#blocking, rules.keyRate ?? null];
     for (const offset of this.#held.keys()) lanes?.held(offset);
     // The scan finds what is owed from the cursor and the start of the log on.
     this.#placedBelow = Math.max(this.committed, this.#trimmedTo);
@@ -230,10 +254,12 @@ export class GroupTracker {
     return this.#limits.get(offset) ?? 0;
   }
 
-  /** What has become of a record; `active` if it is held other than for a back-off. */
+  /** What has become of a record; `retrying` includes parked, and `active` any other hold. */
   stateOf(offset: number): "waiting" | "active" | "retrying" | "finished" {
     const held = this.#held.get(offset);
-    if (held !== undefined) return held.state === "delayed" ? "retrying" : "active";
+    if (held !== undefined) {
+      return held.state === "delayed" || held.state === "parked" ? "retrying" : "active";
+    }
     const isPassed = offset < this.committed || this.#finished.has(offset);
     return isPassed && !this.#owed.has(offset) ? "finished" : "waiting";
   }
@@ -248,6 +274,18 @@ export class GroupTracker {
     return this.#finished.gapFrom(Math.max(from, this.committed));
   }
 
+  /** The lowest offset from the cursor on that is neither finished nor parked. */
+  get firstUnparked(): number {
+    let offset = this.unfinishedFrom(this.#parkedBelow);
+    while (this.#held.get(offset)?.state === "parked") offset = this.unfinishedFrom(offset + 1);
+    return this.#parkedBelow = offset;
+  }
+
+  /** Whether a delayed record blocks its key. */
+  blocksKey(offset: number): boolean {
+    return this.#blocking.has(offset);
+  }
+
   /** Runs of offsets between `from` and `to` that have been finished, redriven ones included. */
   finishedRuns(from: number, to: number): [from: number, to: number][] {
     const runs = [[0, this.committed] as const, ...this.#finished.runs(from, to)];
@@ -255,10 +293,11 @@ export class GroupTracker {
   }
 
   /** Honours a claim that a predecessor journaled. */
-  restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched">): void {
+  restoreClaim(offset: number, claim: Omit<HeldView, "state" | "isPrefetched" | "wakes">): void {
     this.#drop(offset);
     const holder = { connection: -1, member: null };
-    this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder });
+    // The predecessor may have counted wake-ups, so the job's next wait for children ends at once.
+    this.#hold(offset, { ...unheld("claimed", 0), ...claim, holder, wakes: ALL_WAKES });
   }
 
   /** Queues an open record whose worker was lost after it had used `attempts`. */
@@ -269,7 +308,8 @@ export class GroupTracker {
   }
 
   get #freeSlots(): number {
-    return Math.min(this.#maxInFlight, this.#rules.concurrency) - this.inFlight + this.#delayed;
+    const busy = this.inFlight - this.#delayed - this.#parked;
+    return Math.min(this.#maxInFlight, this.#rules.concurrency) - busy;
   }
 
   #limitOf(offset: number): number {
@@ -351,6 +391,7 @@ export class GroupTracker {
         started: token === 0,
         isPrefetched: claims.length >= free,
         wasLost,
+        wakes: 0,
       });
       if (wasLost) this.#lost.delivered(offset, attempts, attempts + 1 >= this.#limitOf(offset));
       claims.push({ offset, attempts: attempts + 1 });
@@ -425,6 +466,36 @@ export class GroupTracker {
     if (held?.state !== "claimed" || held.started) return;
     [held.started, held.isPrefetched] = [true, false];
     this.#lost.started(offset, nowMs);
+  }
+
+  /** Whether a worker's claim is current, or has lapsed and the record was not delivered since. */
+  isHeldBy(offset: number, attempts: number, token: number): boolean {
+    const held = this.#held.get(offset);
+    return token !== 0 && (isCurrentClaim(held, attempts, token, 0) || wasLostBy(held, token));
+  }
+
+  /** Ends a claim for which `isHeldBy` is true, without using an attempt. */
+  park(offset: number, attempts: number, parking: Parking, nowMs: number): void {
+    const { state, wakes: received } = this.#held.get(offset)!;
+    const { wakes } = parking;
+    // A lost job's count of wake-ups is gone.
+    const isWoken = !!wakes && (state === "lost" || received >= wakes);
+    const delayMs = isWoken ? 0 : parking.delayMs;
+    this.schedule(offset, attempts - 1, delayMs, nowMs, {
+      ...parking,
+      wakes: wakes && wakes - received,
+    });
+    this.#observer?.returned(offset, attempts - 1, delayMs);
+  }
+
+  /** Counts wake-ups; returns whether they end a parked job's wait. */
+  wake(offset: number, count: number): boolean {
+    const held = this.#held.get(offset);
+    if (held?.state === "claimed") held.wakes = Math.min(held.wakes + count, ALL_WAKES);
+    if (held?.state !== "parked" || held.wakes === 0 || (held.wakes -= count) > 0) return false;
+    this.#owe(offset, held.attempts);
+    this.#observer?.returned(offset, held.attempts, 0);
+    return true;
   }
 
   /** Ends a back-off now; returns whether there was one. */
@@ -545,14 +616,22 @@ export class GroupTracker {
   }
 
   /** Makes an open record that has had `attempts` deliveries due after `delayMs`. */
-  schedule(offset: number, attempts: number, delayMs: number, nowMs: number): void {
+  schedule(
+    offset: number,
+    attempts: number,
+    delayMs: number,
+    nowMs: number,
+    { wakes, blocksKey }: Omit<Parking, "delayMs"> = {},
+  ): void {
     if (delayMs === 0) return this.#owe(offset, attempts);
     this.#drop(offset);
-    this.#hold(offset, {
-      ...unheld("delayed", attempts),
-      sinceMs: nowMs,
-      untilMs: nowMs + delayMs,
-    });
+    if (blocksKey) {
+      this.#blocking.add(offset);
+      this.needsKeys = true;
+    }
+    const held = unheld(wakes === undefined ? "delayed" : "parked", attempts);
+    [held.untilMs, held.wakes] = [nowMs + delayMs, wakes ?? 0];
+    this.#hold(offset, held);
   }
 
   /** Extends a current claim to `extendMs` from now; `false` if it is not current. */
@@ -586,13 +665,15 @@ export class GroupTracker {
   /** Requeues a finished record with its attempts reset. The cursor does not move back. */
   redrive(offset: number): void {
     this.#finished.delete(offset);
+    this.#parkedBelow = Math.min(this.#parkedBelow, offset);
     this.#owe(offset, 0);
     if (offset < this.#trimmedTo) this.#trimmedTo = 0;
   }
 
   /** Whether a predecessor may have made this delivery, and the record has had none since. */
   #isInherited(offset: number, attempts: number): boolean {
-    return offset < this.#inheritedBelow && this.#held.get(offset)?.state !== "claimed" &&
+    const state = this.#held.get(offset)?.state;
+    return offset < this.#inheritedBelow && state !== "claimed" && state !== "parked" &&
       attempts === this.attemptsOf(offset) + 1;
   }
 
@@ -612,6 +693,7 @@ export class GroupTracker {
   #hold(offset: number, held: Held): void {
     this.#held.set(offset, held);
     if (held.state === "delayed") this.#delayed++;
+    else if (held.state === "parked") this.#parked++;
     this.#lanes?.held(offset);
     this.#lapsesAt(offset, held);
   }
@@ -627,7 +709,13 @@ export class GroupTracker {
     if (held !== undefined) {
       this.#held.delete(offset);
       if (held.reservedFor >= 0) this.#reserved--;
-      if (held.state === "delayed") this.#delayed--;
+      if (held.state === "delayed") {
+        this.#delayed--;
+        this.#blocking.delete(offset);
+      } else if (held.state === "parked") {
+        this.#parked--;
+        this.#parkedBelow = Math.min(this.#parkedBelow, offset);
+      }
       if (held.wasLost) this.#lost.delete(offset);
       return;
     }
@@ -686,6 +774,7 @@ function unheld(state: Held["state"], attempts: number): Held {
     started: true,
     isPrefetched: false,
     wasLost: false,
+    wakes: 0,
   };
 }
 

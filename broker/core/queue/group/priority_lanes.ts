@@ -4,6 +4,7 @@
 
 import { Ring } from "../../ring.ts";
 import { type LaneJob, Lookahead } from "./lookahead.ts";
+import type { KeyRate } from "./key_rate.ts";
 
 const PRIORITIES = 8;
 
@@ -25,7 +26,15 @@ interface Lane {
   readonly waiting: number[];
   /** Jobs that are claimed or in their back-off. */
   held: number;
+  /** Of those, the ones that block the key. */
+  blocked: number;
   isReady: boolean;
+}
+
+interface HeldJob {
+  readonly lane: Lane;
+  readonly job: number;
+  blocks: boolean;
 }
 
 /** The lanes of one group. */
@@ -40,9 +49,12 @@ export class Lanes {
   hasPriorities = (): boolean => false;
   /** The order check of `ahead` that is in progress. */
   checking: Promise<void> | null = null;
+  /** Held offsets that block their key; the tracker maintains it. */
+  blocking: ReadonlySet<number> = new Set();
+  keyRate: KeyRate | null = null;
   readonly #limits: LaneLimits;
   readonly #lanes = new Map<number, Lane>();
-  readonly #held = new Map<number, { readonly lane: Lane; readonly job: number }>();
+  readonly #held = new Map<number, HeldJob>();
   /** Highest priority first. */
   readonly #ready = Array.from({ length: PRIORITIES }, () => new Ring<Lane>());
   #waiting = 0;
@@ -105,6 +117,7 @@ export class Lanes {
       if (2 * this.#waiting < waiting && 2 * this.#lanes.size < lanes) this.ahead.shrink();
       const isTaken = isWaiting(offset);
       if (isTaken) this.#hold(lane, offset, job);
+      if (isTaken && lane.id >= 0) this.keyRate?.spend(lane.id);
       this.#update(lane);
       if (isTaken) return offset;
     }
@@ -113,15 +126,25 @@ export class Lanes {
 
   /** The tracker holds a job, whether or not it came from `take`. */
   held(offset: number): void {
-    if (!this.#held.has(offset)) this.unplaced.add(offset);
+    const held = this.#held.get(offset);
+    if (held === undefined) this.unplaced.add(offset);
+    else if (held.blocks !== this.blocking.has(offset)) {
+      held.lane.blocked += (held.blocks = !held.blocks) ? 1 : -1;
+      this.#update(held.lane);
+    }
+  }
+
+  /** The rate of a key allows a delivery again. */
+  reopened(id: number): void {
+    const lane = this.#lanes.get(id);
+    if (lane !== undefined) this.#update(lane);
   }
 
   /** A job is to be delivered again. */
   owed(offset: number): void {
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.add(offset);
-    this.#held.delete(offset);
-    held.lane.held--;
+    this.#release(offset, held);
     this.#enqueue(held.lane, held.job);
   }
 
@@ -129,22 +152,29 @@ export class Lanes {
     this.ahead.finished(offset);
     const held = this.#held.get(offset);
     if (held === undefined) return void this.unplaced.delete(offset);
-    this.#held.delete(offset);
-    held.lane.held--;
+    this.#release(offset, held);
     this.#update(held.lane);
   }
 
   #laneOf(id: number): Lane {
     let lane = this.#lanes.get(id);
     if (lane === undefined) {
-      this.#lanes.set(id, lane = { id, waiting: [], held: 0, isReady: false });
+      this.#lanes.set(id, lane = { id, waiting: [], held: 0, blocked: 0, isReady: false });
     }
     return lane;
   }
 
   #hold(lane: Lane, offset: number, job: number): void {
-    this.#held.set(offset, { lane, job });
+    const blocks = this.blocking.has(offset);
+    this.#held.set(offset, { lane, job, blocks });
     lane.held++;
+    if (blocks) lane.blocked++;
+  }
+
+  #release(offset: number, { lane, blocks }: HeldJob): void {
+    this.#held.delete(offset);
+    lane.held--;
+    if (blocks) lane.blocked--;
   }
 
   #enqueue(lane: Lane, job: number): void {
@@ -153,8 +183,8 @@ export class Lanes {
     this.#update(lane);
   }
 
-  #hasCapacity({ id, held }: Lane): boolean {
-    return id < 0 || held < this.perKey;
+  #hasCapacity({ id, held, blocked }: Lane): boolean {
+    return id < 0 || (held < this.perKey && blocked === 0 && !this.keyRate?.isSpent(id));
   }
 
   #update(lane: Lane): void {

@@ -81,11 +81,18 @@ export class HistorySweeper {
     const { group, created } = parseOwner(page.owner);
     const isDeleted = journal.groups.get(group)?.position?.created !== created;
     const [parts, horizonMs] = [this.#partsOf(page), this.#horizonMs(group)];
+    const hasChild = ({ from, to, pinnedBy }: Part): boolean => {
+      const { children } = journal.jobs;
+      if (pinnedBy !== null) return pinnedBy.some((offset) => children.has(offset));
+      for (let at = from; at < to && children.size > 0; at++) if (children.has(at)) return true;
+      return false;
+    };
     const runs: Part[][] = [];
     let runBytes = Infinity;
     for (const part of parts) {
       if (!history.seal(page.owner, part)) break;
-      if (isDeleted || (part.newestMs <= horizonMs && !(part.kinds & EventKind.failed))) {
+      const mayBePinned = (part.kinds & EventKind.failed) !== 0 || hasChild(part);
+      if (isDeleted || (part.newestMs <= horizonMs && !mayBePinned)) {
         doomed.push(part);
         continue;
       }
@@ -113,7 +120,9 @@ export class HistorySweeper {
     const errors = new Map<number, number>();
     const isKept = ({ kind, offset, endedMs }: JobEvent): boolean => {
       if (offset >= tail) return false;
-      if (kind !== EventKind.failed) return endedMs > horizonMs;
+      if (kind !== EventKind.failed) {
+        return endedMs > horizonMs || journal.jobs.children.has(offset);
+      }
       errors.set(offset, (errors.get(offset) ?? 0) + 1);
       if (errors.get(offset)! > MAX_ERRORS) return false;
       return endedMs > horizonMs || this.#keepsErrors(owner, offset);
@@ -133,9 +142,10 @@ export class HistorySweeper {
     }
   }
 
-  /** Whether a job is unfinished or dead, or may have an outcome that has not expired. */
+  /** Whether a job is unfinished, dead or a held child, or may have an outcome that has not expired. */
   #keepsErrors(owner: string, offset: number): boolean {
     const { journal } = this.#on;
+    if (journal.jobs.children.has(offset)) return true;
     const { group } = parseOwner(owner);
     const stored = journal.groups.get(group);
     if (stored !== undefined && (stored.letters.has(offset) || !stored.isFinished(offset))) {

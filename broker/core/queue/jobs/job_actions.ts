@@ -31,14 +31,14 @@ export class JobActions {
     this.#queries = queries;
   }
 
-  /** Resolves to whether the job is cancelled now. */
-  async cancel(group: Group, job: JobReference): Promise<boolean> {
+  /** Resolves to whether the job is cancelled now; `force`: even if it is running. */
+  async cancel(group: Group, job: JobReference, force = false): Promise<boolean> {
     if (typeof job !== "number") await this.#jobs.cancelTimer(job.id, job.request);
     const place = await this.#queries.locate(job);
     if (typeof place !== "number") return place === "cancelled";
     await this.#jobs.enable();
     const ids = await this.#idsOf([place]);
-    const isCancelled = await group.cancel(place);
+    const isCancelled = await group.cancel(place, force);
     if (isCancelled) await this.#jobs.releaseIds(ids);
     return isCancelled;
   }

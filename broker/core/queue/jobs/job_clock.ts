@@ -9,6 +9,7 @@ import type { JobLedger } from "./job_ledger.ts";
 import { StampKind } from "../journal/job_stamp.ts";
 import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
+import { nextTickOf } from "./next_tick.ts";
 
 /** Bounds of one round. Finding a schedule's next tick takes a fraction of a millisecond. */
 const ROUND = { timers: 1024, schedules: 64, bytes: 4 * 1024 * 1024 };
@@ -138,8 +139,9 @@ export class JobClock {
       for (const key of keys) {
         const schedule = schedules.get(key);
         if (schedule === undefined || schedule.nextMs > nowMs) continue;
-        const nextMs = this.#tickAfter(key, schedule, nowMs);
-        const isSkipped = schedule.rule.missed === "none" && nowMs - schedule.nextMs > GRACE_MS;
+        const isSkipped = this.#isSkipped(schedule, nowMs);
+        const fired = (schedule.fired?.count ?? 0) + (isSkipped ? 0 : 1);
+        const nextMs = this.#tickAfter(key, schedule, nowMs, fired);
         if (isSkipped) skipped.push([key, { ...schedule, nextMs }]);
         else ticks.push(tickOf(key, schedule, nextMs));
       }
@@ -148,11 +150,24 @@ export class JobClock {
     this.reschedule();
   }
 
-  /** The tick that follows the one that is due. */
-  #tickAfter(key: string, { rule, nextMs }: Schedule, nowMs: number): number {
+  #isSkipped({ rule, nextMs, fired }: Schedule, nowMs: number): boolean {
+    if (rule.missed === "none" && nowMs - nextMs > GRACE_MS) return true;
+    const { journal, shard } = this.#on;
+    // After a restore the stream may end before the previous job.
+    return rule.skip_overlap === true && fired !== undefined && fired.offset < shard.tail &&
+      journal.isOpen(fired.offset);
+  }
+
+  /** The tick that follows the one that is due, once the schedule has added `fired` jobs. */
+  #tickAfter(key: string, { rule, nextMs }: Schedule, nowMs: number, fired: number): number {
     const missed = (this.#missed.get(key) ?? 0) + 1;
     const makesUp = rule.missed === "all" && missed < MAX_MISSED;
-    const followingMs = this.#on.environment.jobs.nextTick(rule, makesUp ? nextMs : nowMs);
+    const followingMs = nextTickOf(
+      this.#on.environment.jobs,
+      rule,
+      makesUp ? nextMs : nowMs,
+      fired,
+    );
     if (followingMs <= nowMs) this.#missed.set(key, missed);
     else this.#missed.delete(key);
     return followingMs;

@@ -80,9 +80,9 @@ export class JobLedger {
     if (checkpoint === null) return;
     const versions = journal.cache.versions!;
     timers.prune(({ hash, version }) => versions.hasVersion(hash, version));
-    this.#charge(timers.size * chargeOf());
+    this.charge(timers.size * chargeOf());
     this.#timerCount = timers.size;
-    for (const entry of entries.values()) this.#charge(chargeOf(entry));
+    for (const entry of entries.values()) this.charge(chargeOf(entry));
     for (let from = Math.max(this.#applied, log.base); from < log.tail;) {
       const { records, next } = await log.readSome(from, { until: log.tail });
       for (const record of records) {
@@ -120,8 +120,15 @@ export class JobLedger {
     const freeBytes = budgetBytes - usedBytes + this.#bytes;
     if (bytes === 0 || this.#bytes + bytes <= share * freeBytes) return;
     counters.refused++;
-    const message = "too many delayed jobs, ids and schedules; raise FELIX_JOB_MEMORY_BYTES";
+    const message = "too many delayed jobs, ids, steps and schedules; raise FELIX_JOB_MEMORY_BYTES";
     throw new GroupRefused("limit_exceeded", "fatal", message);
+  }
+
+  /** Counts memory of the shard against the budget; negative: returns it. */
+  charge(bytes: number): void {
+    if (this.#isClosed) return;
+    this.#bytes += bytes;
+    this.#on.environment.jobs.usedBytes += bytes;
   }
 
   /** Journals a timer, under the key's lock; `hadTimer`: it replaces one. @throws {StorageError} */
@@ -130,7 +137,8 @@ export class JobLedger {
     return this.#on.journal.write(key, encodeTimer(timer)).then(({ version }) => {
       this.#written(key, null, hadTimer);
       this.#timerCount++;
-      this.#charge(chargeOf());
+      this.#on.changes.add(null, "delayed", key.slice(PREFIX.id.length));
+      this.charge(chargeOf());
       const { timers } = this.#stored;
       timers.push({ dueMs, version: version!, hash: keyHash(key) });
       if (timers.size > 2 * this.#timerCount + 64) timers.prune((each) => !!this.entryOf(each));
@@ -198,7 +206,7 @@ export class JobLedger {
   /** Fails pending appends and returns the shard's memory to the budget. */
   close(): void {
     this.appender.close(new StorageError("stale_generation", "the shard is no longer served"));
-    this.#charge(-this.#bytes);
+    this.charge(-this.#bytes);
     this.#isClosed = true;
   }
 
@@ -244,8 +252,8 @@ export class JobLedger {
 
   #set(key: string, entry: Entry | null, hadTimer: boolean): void {
     const before = this.#stored.entries.get(key);
-    if (hadTimer || before !== undefined) this.#charge(-chargeOf(before));
-    if (entry !== null) this.#charge(chargeOf(entry));
+    if (hadTimer || before !== undefined) this.charge(-chargeOf(before));
+    if (entry !== null) this.charge(chargeOf(entry));
     // The handle of the id's previous job must still find it.
     if (before !== undefined && "request" in before && isReused(before, entry)) {
       this.archive.add({ ...before, id: key.slice(PREFIX.id.length) });
@@ -254,12 +262,6 @@ export class JobLedger {
     if (!hadTimer) return;
     this.#timerCount--;
     this.#on.watchers.notify(key);
-  }
-
-  #charge(bytes: number): void {
-    if (this.#isClosed) return;
-    this.#bytes += bytes;
-    this.#on.environment.jobs.usedBytes += bytes;
   }
 }
 
@@ -280,7 +282,10 @@ function entryAfter(before: Entry | undefined, stamp: Stamp, offset: number): En
   const { kind, request, timeMs, link } = stamp;
   if (kind === StampKind.schedule) {
     const isNew = before?.type === "schedule" && timeMs >= before.nextMs;
-    return isNew ? { ...before, lastMs: timeMs, nextMs: link } : null;
+    if (!isNew) return null;
+    const isCounted = before.rule.count !== undefined || before.rule.skip_overlap === true;
+    const fired = isCounted && { fired: { count: (before.fired?.count ?? 0) + 1, offset } };
+    return { ...before, lastMs: timeMs, nextMs: link, ...fired };
   }
   if (before !== undefined && offset < endOf(before)) return null;
   if (kind === StampKind.id) return { type: "placed", offset, request, takenUntilMs: timeMs };

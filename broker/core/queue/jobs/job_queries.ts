@@ -6,10 +6,17 @@ import { invalid } from "../shared/group_refused.ts";
 import type { GroupShard, JobState, JobStatus } from "../shared/group_types.ts";
 import { blockAt } from "../shared/record_pages.ts";
 import { Smallest } from "../../smallest.ts";
-import { decodeTimer, type IdEntry, PREFIX, type Schedule } from "../journal/job_format.ts";
+import {
+  bodyBytes,
+  decodeTimer,
+  type IdEntry,
+  PREFIX,
+  type Schedule,
+} from "../journal/job_format.ts";
 import type { JobLedger } from "./job_ledger.ts";
 import { stampIn, StampKind, withoutStamp } from "../journal/job_stamp.ts";
 import { compareTimers, type TimerSlot } from "../journal/timer_heap.ts";
+import type { ChangePage, JobChange } from "../shared/job_changes.ts";
 
 /** A job; what is absent does not apply or is no longer stored. */
 export interface JobView extends JobStatus {
@@ -81,12 +88,16 @@ export class JobQueries {
     }
   }
 
-  /** The status of a job once it has finished, `waitMs` have passed or `hurry` fires. */
+  /**
+   * The status of a job once it has finished, `hasChanged` is true for its offset, `waitMs` have
+   * passed or `hurry` fires.
+   */
   async wait(
     group: Group,
     job: JobReference,
     waitMs: number,
     hurry: AbortSignal,
+    hasChanged?: (offset: number) => boolean,
   ): Promise<JobView | null> {
     const { watchers, environment: { nowMs, settings } } = this.#on;
     const endMs = nowMs() + Math.min(waitMs, settings.maxWaitMs);
@@ -95,7 +106,7 @@ export class JobQueries {
       if (found === null) return null;
       if (!("id" in found)) {
         const offset = job = found.place;
-        if (!mayWait || FINAL.includes(group.jobs.stateOf(offset))) {
+        if (!mayWait || FINAL.includes(group.jobs.stateOf(offset)) || hasChanged?.(offset)) {
           return { ...await group.jobs.statusOf(offset), offset };
         }
         mayWait = await watchers.wait(offset, endMs - nowMs(), hurry);
@@ -137,6 +148,34 @@ export class JobQueries {
     return { items, next: null };
   }
 
+  /** A group's committed state changes after a cursor; see `JobChanges.read`. */
+  async changes(
+    name: string,
+    group: Group,
+    after: string | undefined,
+    waitMs: number,
+    hurry: AbortSignal,
+  ): Promise<Omit<ChangePage, "changes"> & { changes: (JobChange & { id?: string })[] }> {
+    const { changes: recent, pages, environment: { settings } } = this.#on;
+    const page = await recent.read(after, MAX_LOOKS, Math.min(waitMs, settings.maxWaitMs), hurry);
+    await group.committed();
+    const changes: (JobChange & { id?: string })[] = [];
+    for (const change of page.changes) {
+      if ((change.group ?? name) !== name) continue;
+      const { job } = change;
+      try {
+        const record = typeof job === "number" && pages.has(job) ? await pages.at(job) : null;
+        if (record !== null && !record.payloads[Number(job) - record.first]) continue;
+        const stamp = record && stampIn(blockAt(record, Number(job)));
+        changes.push(stamp?.kind === StampKind.id ? { ...change, id: stamp.name } : change);
+      } catch (error) {
+        if (!(error instanceof TrimmedError)) throw error;
+        changes.push(change);
+      }
+    }
+    return { ...page, changes };
+  }
+
   /** Schedules by name. */
   schedules(after = ""): ListPage<readonly [name: string, Schedule]> {
     const { schedules } = this.#on.journal.jobs;
@@ -147,7 +186,7 @@ export class JobQueries {
       const isFull = items.length === PAGE.items || bytes >= PAGE.bytes;
       if (isFull) return { items, next: items.at(-1)![0] };
       items.push([name, schedules.get(PREFIX.schedule + name)!]);
-      bytes += items.at(-1)![1].body.payload.length;
+      bytes += bodyBytes(items.at(-1)![1].body);
     }
     return { items, next: null };
   }

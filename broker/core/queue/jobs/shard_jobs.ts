@@ -1,8 +1,9 @@
 // Everything that writes jobs on one shard (spec/jobs.md): adds, schedules, settings, and the
 // upkeep behind them. Rule: a shard that never had a job stores nothing and runs no timer for them.
 
+import { CHILD_ID_PREFIX } from "@felix/wire";
 import { GroupRefused, invalid } from "../shared/group_refused.ts";
-import type { GroupShard } from "../shared/group_types.ts";
+import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
 import { NotReadyError } from "../../committer.ts";
 import { type AddedJob, addJobs, type AddRequest } from "./add_jobs.ts";
 import { EntrySweeper } from "./entry_sweeper.ts";
@@ -14,6 +15,9 @@ import { chargeOf, JobLedger } from "./job_ledger.ts";
 import { JobMover } from "./job_mover.ts";
 import { allEnded } from "./key_locks.ts";
 import type { TimerSlot } from "../journal/timer_heap.ts";
+import type { Group } from "../group/group.ts";
+import { JobSteps, type StepEntries } from "./job_steps.ts";
+import { nextTickOf } from "./next_tick.ts";
 
 /** Time between checkpoints. It bounds what a new leader reads of the stream. */
 const UPKEEP_MS = 1000;
@@ -30,6 +34,7 @@ const CANCELLED = { timers: 1024, bytes: 4 * 1024 * 1024 };
 /** The jobs of one shard; made by `ShardGroups`. */
 export class ShardJobs {
   readonly ledger: JobLedger;
+  readonly steps: JobSteps;
   readonly #on: GroupShard;
   readonly #clock: JobClock;
   readonly #sweeper: EntrySweeper;
@@ -48,6 +53,7 @@ export class ShardJobs {
     this.#on = on;
     this.#onUpkeep = onUpkeep;
     this.ledger = new JobLedger(on);
+    this.steps = new JobSteps(on, this.ledger);
     this.#clock = new JobClock(on, this.ledger, (error) => this.#failed(error));
     this.#sweeper = new EntrySweeper(on, this.ledger);
     this.#history = new HistorySweeper(on, () => this.ledger.writeCheckpoint());
@@ -74,6 +80,7 @@ export class ShardJobs {
     await allEnded(lost.map((offset) => journal.write(PREFIX.moved + offset, null)));
     await this.ledger.archive.remove(({ end }) => end > tail);
     await this.ledger.recover();
+    await this.steps.recover();
     const wasAhead = await this.#history.clamp(tail);
     if (wasAhead || lost.length > 0 || idBlocks.size < blocks) await journal.secure();
   }
@@ -160,7 +167,26 @@ export class ShardJobs {
   }
 
   /** Ends the de-duplication of ids, each of which names the job at the given offset. */
-  async releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
+  releaseIds(ids: ReadonlyMap<string, number>): Promise<void> {
+    // A parent has yet to read that its child was cancelled.
+    return this.#takeUntil(0, new Map([...ids].filter(([id]) => !id.startsWith(CHILD_ID_PREFIX))));
+  }
+
+  /** Keeps the ids and outcomes of children for `holdMs` from now. */
+  holdChildren(ids: readonly string[], holdMs: number): Promise<void> {
+    const children = ids.filter((id) => id.startsWith(CHILD_ID_PREFIX));
+    const untilMs = Math.floor(this.#on.environment.wallMs()) + holdMs;
+    return this.#takeUntil(untilMs, new Map(children.map((id) => [id, null])));
+  }
+
+  /** Stores steps and progress; see `JobSteps.save`. */
+  saveSteps(group: Group, claim: WorkerClaim, entries: StepEntries): Promise<string> {
+    const bytes = entries.steps.reduce((sum, step) => sum + step.length, JOB_BYTES);
+    return this.#bounded(bytes, () => this.steps.save(group, claim, entries));
+  }
+
+  /** Changes how long ids are taken; an offset other than `null` has to be the id's. */
+  async #takeUntil(takenUntilMs: number, ids: ReadonlyMap<string, number | null>): Promise<void> {
     if (ids.size === 0) return;
     const { journal: { jobs: { entries } }, secureStream } = this.#on;
     // As in a checkpoint: an entry must not name a record that could still be lost.
@@ -171,8 +197,8 @@ export class ShardJobs {
       () =>
         allEnded([...ids].map(([id, offset]) => {
           const entry = entries.get(PREFIX.id + id);
-          if (entry?.type !== "placed" || entry.offset !== offset) return undefined;
-          return this.ledger.put(PREFIX.id + id, { ...entry, takenUntilMs: 0 });
+          if (entry?.type !== "placed" || entry.offset !== (offset ?? entry.offset)) return;
+          return this.ledger.put(PREFIX.id + id, { ...entry, takenUntilMs });
         })),
     );
   }
@@ -185,13 +211,19 @@ export class ShardJobs {
       const before = schedules.get(key);
       const lastMs = before?.lastMs ?? 0;
       // An application puts its schedules at every start, which must not skip a missed tick.
-      const nextMs = JSON.stringify(before?.rule) === JSON.stringify(rule)
-        ? before!.nextMs
-        : jobs.nextTick(rule, Math.max(wallMs(), lastMs));
-      if (nextMs === NEVER_MS) throw invalid(`the pattern "${rule.cron}" never matches`);
+      const isSame = JSON.stringify(before?.rule) === JSON.stringify(rule);
+      const afterMs = Math.max(wallMs(), lastMs);
+      const nextMs = isSame ? before!.nextMs : nextTickOf(jobs, rule, afterMs, 0);
+      if (nextMs === NEVER_MS && jobs.nextTick(rule, afterMs) === NEVER_MS) {
+        throw invalid(`the pattern "${rule.cron}" never matches`);
+      }
+      // A changed rule counts from 0, but still must not overlap the previous job.
+      const isCounted = rule.count !== undefined || rule.skip_overlap === true;
+      const fired = isCounted && before?.fired &&
+        { fired: isSame ? before.fired : { ...before.fired, count: 0 } };
       if (before === undefined) checkCount(schedules.size, MAX_SCHEDULES, "schedules");
       const own = { ...body, payload: body.payload.slice(), block: body.block.slice() };
-      const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own };
+      const schedule: Schedule = { type: "schedule", rule, lastMs, nextMs, body: own, ...fired };
       const growth = chargeOf(schedule) - (before === undefined ? 0 : chargeOf(before));
       this.ledger.admit(Math.max(growth, 0));
       await this.enable(group);
@@ -230,6 +262,9 @@ export class ShardJobs {
       const settings: QueueSettings = Object.fromEntries(merged.filter(([, value]) => value !== 0));
       if ((settings.rate_max === undefined) !== (settings.rate_per_ms === undefined)) {
         throw invalid("a rate needs both rate_max and rate_per_ms");
+      }
+      if ((settings.key_rate_max === undefined) !== (settings.key_rate_per_ms === undefined)) {
+        throw invalid("a rate per key needs both key_rate_max and key_rate_per_ms");
       }
       await this.enable();
       await journal.write(PREFIX.settings + group, encodeJson(settings));
@@ -291,6 +326,7 @@ export class ShardJobs {
 
   #cancelled(key: string, { request }: Timer): Promise<void> {
     const offset = this.#on.log.tail;
+    this.#on.changes.add(null, "cancelled", key.slice(PREFIX.id.length));
     return this.ledger.put(key, { type: "cancelled", offset, request, takenUntilMs: 0 });
   }
 
@@ -340,6 +376,7 @@ export class ShardJobs {
     if (this.ledger.appender.failure !== null) return;
     await this.#sweeper.step();
     await this.#history.step();
+    await this.steps.sweep();
     await this.#mover.sweep();
     if (this.ledger.appender.failure === null) await this.#onUpkeep();
   }

@@ -22,6 +22,7 @@ import type { ClaimBatch, Epochs, Letter, Position, Retry } from "./journal_form
 import { JournalState, type StoredGroup } from "./journal_state.ts";
 import { LegacyDeadLetters } from "./legacy_dead_letters.ts";
 import { OffsetSet } from "./offset_set.ts";
+import { parseStepOwner } from "./stored_steps.ts";
 
 /** The logs of a journal; only the legacy format uses the second. */
 export type JournalLogName = "group_cursors" | "group_dead_letters";
@@ -103,6 +104,9 @@ export class GroupJournal {
     // A new group must not inherit the history of a deleted one that is not swept yet.
     for (const owner of journal.jobs.history.owners.keys()) {
       state.lastEpoch = Math.max(state.lastEpoch, parseOwner(owner).created);
+    }
+    for (const owner of journal.jobs.steps.owners.keys()) {
+      state.lastEpoch = Math.max(state.lastEpoch, parseStepOwner(owner).epoch);
     }
     journal.#isUnified = state.version !== Version.legacy;
     if (state.version >= Version.unified || !storage.hasDeadLetterLog) return journal;

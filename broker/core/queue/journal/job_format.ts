@@ -14,6 +14,8 @@ export const PREFIX = {
   history: `${SEPARATOR}history${SEPARATOR}`,
   ids: `${SEPARATOR}ids${SEPARATOR}`,
   moved: `${SEPARATOR}moved${SEPARATOR}`,
+  step: `${SEPARATOR}step${SEPARATOR}`,
+  deliveries: `${SEPARATOR}deliveries${SEPARATOR}`,
 } as const;
 /** Holds a `Checkpoint`. */
 export const CHECKPOINT_KEY = `${SEPARATOR}checkpoint`;
@@ -65,6 +67,11 @@ export interface TickRule {
   readonly time_zone?: string;
   readonly every_ms?: number;
   readonly missed?: "one" | "none" | "all";
+  /** These four need version 4. */
+  readonly start_ms?: number;
+  readonly end_ms?: number;
+  readonly count?: number;
+  readonly skip_overlap?: boolean;
 }
 
 /** A recurring job. */
@@ -74,6 +81,8 @@ export interface Schedule {
   readonly lastMs: number;
   readonly nextMs: number;
   readonly body: JobBody;
+  /** The jobs that it has added, and the offset of the last; only if its rule needs them. */
+  readonly fired?: { readonly count: number; readonly offset: number };
 }
 
 /** An entry that stamps change. Entries are replaced, never modified. */
@@ -92,6 +101,10 @@ export interface QueueSettings {
   readonly result_ttl_ms?: number;
   readonly retention_ms?: number;
   readonly dead_retention_ms?: number;
+  readonly key_rate_max?: number;
+  readonly key_rate_per_ms?: number;
+  readonly backoff_ms?: number;
+  readonly max_backoff_ms?: number;
 }
 
 /** A record of the stream that was copied into the journal. */
@@ -134,8 +147,9 @@ export function hasDurableClaims(settings: QueueSettings): boolean {
 }
 
 /** Whether a group limits its deliveries. */
-export function hasLimits({ concurrency, key_concurrency, rate_max }: QueueSettings): boolean {
-  return (concurrency ?? key_concurrency ?? rate_max) !== undefined;
+export function hasLimits(settings: QueueSettings): boolean {
+  const { concurrency, key_concurrency, rate_max, key_rate_max } = settings;
+  return (concurrency ?? key_concurrency ?? rate_max ?? key_rate_max) !== undefined;
 }
 
 /** How long a group's outcomes are stored. */
@@ -225,7 +239,7 @@ export function decodeTimer(value: Uint8Array): Timer {
 export function encodeEntry(entry: Entry): Uint8Array {
   if (entry.type === "producer") return encodeJson({ sequence: entry.sequence, runs: entry.runs });
   if (entry.type === "schedule") {
-    const rule = encodeJson(entry.rule);
+    const rule = encodeJson({ ...entry.rule, fired: entry.fired });
     const out = new FieldWriter(16 + rule.length + bodyBytes(entry.body));
     out.uint(6, entry.lastMs).uint(6, entry.nextMs).uint(4, rule.length).bytes(rule);
     return writeBody(out, entry.body);
@@ -242,8 +256,10 @@ export function decodeEntry(key: string, value: Uint8Array): Entry {
   if (key.startsWith(PREFIX.schedule)) {
     const fields = new FieldReader(value.slice());
     const [lastMs, nextMs] = [fields.uint(6), fields.uint(6)];
-    const rule = decodeJson<TickRule>(fields.bytes(fields.uint(4)));
-    return { type: "schedule", rule, lastMs, nextMs, body: readBody(fields) };
+    const json = fields.bytes(fields.uint(4));
+    const { fired, ...rule } = decodeJson<TickRule & Pick<Schedule, "fired">>(json);
+    const body = readBody(fields);
+    return { type: "schedule", rule, lastMs, nextMs, body, ...fired && { fired } };
   }
   const fields = new FieldReader(value, 1);
   const type = value[0] === Tag.placed ? "placed" : "cancelled";

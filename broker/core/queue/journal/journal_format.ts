@@ -62,6 +62,10 @@ export interface RetryDetail {
   readonly started: boolean;
   /** The job's worker was lost, and no handler has reported on it since. */
   readonly wasLost: boolean;
+  /** The delay is no back-off: the job waits for children or the end of a sleep. */
+  readonly isParked: boolean;
+  /** No other job of its key is delivered during the delay. */
+  readonly blocksKey: boolean;
 }
 
 /** First deliveries of one poll to a worker, none known to have started. Needs version 4. */
@@ -106,6 +110,8 @@ const FINISHES = 2;
 const HAS_TIME = 4;
 const STARTED = 1;
 const WAS_LOST = 2;
+const PARKED = 4;
+const BLOCKS_KEY = 8;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -172,23 +178,27 @@ export function encodeRetry(retry: Retry): Uint8Array {
   if (detail === undefined) {
     return pack([epoch, attempts, dueMs, ...limit + claimMs === 0 ? [] : [limit, claimMs]]);
   }
-  const { token, sinceMs, delayMs, started, wasLost } = detail;
-  const flags = (started ? STARTED : 0) | (wasLost ? WAS_LOST : 0);
+  const { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey } = detail;
+  const flags = (started ? STARTED : 0) | (wasLost ? WAS_LOST : 0) | (isParked ? PARKED : 0) |
+    (blocksKey ? BLOCKS_KEY : 0);
   return pack([epoch, attempts, dueMs, limit, claimMs, token, sinceMs, delayMs, flags]);
 }
 
 /** `null`: malformed. */
 export function decodeRetry(value: Uint8Array): Retry | null {
   if (![24, 40, 72].includes(value.length)) return null;
-  const short = { epoch: field(value, 0), attempts: field(value, 1), dueMs: field(value, 2) };
-  if (value.length === 24) return short;
-  const retry = { ...short, limit: field(value, 3), claimMs: field(value, 4) };
-  if (value.length === 40) return retry;
+  const [epoch, attempts, dueMs] = [field(value, 0), field(value, 1), field(value, 2)];
+  if (value.length === 24) return { epoch, attempts, dueMs };
+  const [limit, claimMs] = [field(value, 3), field(value, 4)];
+  if (value.length === 40) return { epoch, attempts, dueMs, limit, claimMs };
   const flags = field(value, 8);
-  if (flags > (STARTED | WAS_LOST)) return null;
+  if (flags > (STARTED | WAS_LOST | PARKED | BLOCKS_KEY)) return null;
   const [token, sinceMs, delayMs] = [field(value, 5), field(value, 6), field(value, 7)];
   const [started, wasLost] = [(flags & STARTED) !== 0, (flags & WAS_LOST) !== 0];
-  return { ...retry, detail: { token, sinceMs, delayMs, started, wasLost } };
+  const [isParked, blocksKey] = [(flags & PARKED) !== 0, (flags & BLOCKS_KEY) !== 0];
+  const detail = { token, sinceMs, delayMs, started, wasLost, isParked, blocksKey };
+  // No spread, which would double the memory of each parked job's retry.
+  return { epoch, attempts, dueMs, limit, claimMs, detail };
 }
 
 /** The value of a `claims` key. */

@@ -1,5 +1,6 @@
 // What a journal holds of jobs, in memory. Payloads of timers and outcomes stay on disk.
 
+import { CHILD_ID_PREFIX } from "@felix/wire";
 import { keyHash } from "@felix/storage";
 import { SEPARATOR } from "./journal_format.ts";
 import type { StoredRate } from "./rate_window.ts";
@@ -8,6 +9,10 @@ import { describeBlock, type IdBlock } from "./id_block.ts";
 import { CHECKPOINT_KEY, decodeEntry, decodeJson, dueIn, PREFIX } from "./job_format.ts";
 import type { Checkpoint, Entry, QueueSettings, Schedule } from "./job_format.ts";
 import { TimerHeap } from "./timer_heap.ts";
+import { StoredSteps } from "./stored_steps.ts";
+
+/** Starts the key of a child's id. */
+export const CHILD_KEY: string = PREFIX.id + CHILD_ID_PREFIX;
 
 /** The job entries of one journal. */
 export class StoredJobs {
@@ -27,6 +32,11 @@ export class StoredJobs {
   lastIdBlock = 0;
   /** Bytes of the jobs that were copied from the stream, by offset. */
   readonly moved = new Map<number, number>();
+  readonly steps: StoredSteps = new StoredSteps();
+  /** Recent deliveries of the groups that have a rate per key, by journal key. */
+  readonly deliveries = new Map<string, Uint8Array>();
+  /** Offsets of the children in `entries`, whose outcomes do not expire. */
+  readonly children = new Set<number>();
   /** Filled by the replay. Afterwards `JobLedger` maintains these three, ahead of the journal. */
   readonly timers: TimerHeap = new TimerHeap();
   readonly entries = new Map<string, Entry>();
@@ -62,7 +72,11 @@ export class StoredJobs {
     if (isLedgerKey(key)) return true;
     if (key.startsWith(PREFIX.history)) this.history.apply(key, value);
     else if (key.startsWith(PREFIX.outcome)) this.#applyOutcome(key, value !== null);
-    else if (key.startsWith(PREFIX.moved)) {
+    else if (key.startsWith(PREFIX.step)) this.steps.apply(key, value);
+    else if (key.startsWith(PREFIX.deliveries)) {
+      if (value === null) this.deliveries.delete(key);
+      else this.deliveries.set(key, value.slice());
+    } else if (key.startsWith(PREFIX.moved)) {
       setNumbered(this.moved, key, value?.length);
     } else if (key.startsWith(PREFIX.ids)) {
       const number = setNumbered(this.idBlocks, key, value ? describeBlock(value) : undefined);
@@ -81,6 +95,11 @@ export class StoredJobs {
 
   /** Sets or deletes an entry; schedules are also listed by themselves. */
   setEntry(key: string, entry: Entry | null): void {
+    if (key.startsWith(CHILD_KEY)) {
+      const before = this.entries.get(key);
+      if (before?.type === "placed") this.children.delete(before.offset);
+      if (entry?.type === "placed") this.children.add(entry.offset);
+    }
     if (entry !== null) this.entries.set(key, entry);
     else if (this.entries.size > 0 && this.entries.delete(key)) this.schedules.delete(key);
     if (entry?.type === "schedule") this.schedules.set(key, entry);

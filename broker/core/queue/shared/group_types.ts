@@ -9,6 +9,7 @@ import type { Holder } from "./claim.ts";
 import type { ClaimedRecord } from "./read_claims.ts";
 import type { RecordPages } from "./record_pages.ts";
 import type { Watchers } from "./watchers.ts";
+import type { JobChanges } from "./job_changes.ts";
 
 /** What a consumer asks for. */
 export interface PollRequest {
@@ -41,6 +42,13 @@ export interface WorkerPoll {
   readonly free: number;
   /** Whether its claims are journaled, as far as the journal has the format. */
   readonly isDurable: boolean;
+}
+
+/** Names one claim of a worker. */
+export interface WorkerClaim {
+  readonly offset: number;
+  readonly attempts: number;
+  readonly token: number;
 }
 
 /** What a consumer says with a nack or a dead letter. */
@@ -96,6 +104,7 @@ export type JobState =
   | "waiting"
   | "active"
   | "retrying"
+  | "parked"
   | "completed"
   | "dead"
   | "cancelled"
@@ -141,6 +150,9 @@ export interface GroupShard {
   /** The groups with a waiting poll, which are notified of appends. */
   readonly waiting: Set<Appendable>;
   readonly watchers: Watchers;
+  readonly changes: JobChanges;
+  /** Notified of each job that is completed or cancelled, whose steps can then be deleted. */
+  readonly steps: { ended(owner: string, offset: number): void };
   /** Resolves when all of `log` is fsynced and on a majority. @throws {StorageError} */
   secureStream(): Promise<unknown>;
 }

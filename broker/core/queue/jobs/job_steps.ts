@@ -1,0 +1,187 @@
+// Stores the steps and progress of running jobs, and deletes those of finished ones (spec/jobs.md
+// §8). Rules: a step is written only under the job's latest claim; a load returns every step that
+// was acknowledged before; the steps of an unfinished or dead job are never deleted.
+
+import { JOB_LIMITS } from "@felix/wire";
+import type { Group } from "../group/group.ts";
+import { resultTtlMsOf } from "../journal/job_format.ts";
+import { parseStepOwner, PROGRESS_SLOT, stepKey } from "../journal/stored_steps.ts";
+import { GroupRefused } from "../shared/group_refused.ts";
+import type { GroupShard, WorkerClaim } from "../shared/group_types.ts";
+import type { JobLedger } from "./job_ledger.ts";
+import { allEnded } from "./key_locks.ts";
+
+/** Memory charged for a job with steps, which may be parked, and for each of its slots. */
+const CHARGE = { job: 800, slot: 50 };
+/** Finished jobs of a shard whose steps can still be read. */
+const MAX_FINISHED = 1000;
+/** Jobs that one sweep checks for a missed end, and whose steps it deletes in one turn. */
+const SWEEP = { checks: 64, deletes: 1024 };
+
+/** The stored entries of one job. */
+export interface StepEntries {
+  readonly steps: readonly Uint8Array[];
+  readonly progress?: Uint8Array | undefined;
+}
+
+interface StepJob {
+  readonly owner: string;
+  readonly offset: number;
+}
+
+/** The steps of one shard. All methods may throw a `StorageError`. */
+export class JobSteps {
+  readonly #on: GroupShard;
+  readonly #ledger: JobLedger;
+  /** Jobs that have ended, oldest first, with the monotonic time of their end. */
+  readonly #ended = new Map<string, StepJob & { readonly endedMs: number }>();
+  #pass: Iterator<StepJob, undefined> | null = null;
+  #chargedBytes = 0;
+
+  constructor(on: GroupShard, ledger: JobLedger) {
+    this.#on = on;
+    this.#ledger = ledger;
+  }
+
+  /** Whether no job has steps or progress. */
+  get isEmpty(): boolean {
+    return this.#on.journal.jobs.steps.jobCount === 0;
+  }
+
+  /** Deletes the steps of offsets that the stream has lost, and queues those of finished jobs. */
+  async recover(): Promise<void> {
+    const { journal, log: { tail } } = this.#on;
+    const lost: StepJob[] = [];
+    for (const job of this.#all()) {
+      if (job.offset >= tail) lost.push(job);
+      else if (this.#isOver(job)) this.ended(job.owner, job.offset);
+    }
+    await this.#delete(lost);
+    if (lost.length > 0) await journal.secure();
+  }
+
+  /** Appends steps and replaces the progress; resolves to the job's owner. @throws {GroupRefused} */
+  save(group: Group, claim: WorkerClaim, { steps, progress }: StepEntries): Promise<string> {
+    const { journal, log, watchers, changes } = this.#on;
+    const { offset } = claim;
+    return this.#ledger.locks.run([stepKey(group.checkClaim(claim), offset, 0)], async () => {
+      const owner = group.checkClaim(claim);
+      if (steps.length === 0 && progress === undefined) return owner;
+      const sizes = journal.jobs.steps.sizesOf(owner, offset) ?? [];
+      const first = Math.max(sizes.length, PROGRESS_SLOT + 1);
+      const bytes = steps.reduce((sum, step) => sum + step.length, 0);
+      const storedBytes = sizes.slice(PROGRESS_SLOT + 1).reduce((sum, size) => sum + size, 0);
+      checkLimit(first - 1 + steps.length, JOB_LIMITS.steps, "steps");
+      checkLimit(storedBytes + bytes, JOB_LIMITS.stepBytes, "bytes of steps");
+      checkLimit(progress?.length ?? 0, JOB_LIMITS.progressBytes, "bytes of progress");
+      // A job that has begun may finish, which frees memory.
+      if (sizes.length === 0) this.#ledger.admit(CHARGE.job);
+      log.checkSpace(bytes);
+      await allEnded([
+        progress && journal.write(stepKey(owner, offset, PROGRESS_SLOT), progress),
+        ...steps.map((step, at) => journal.write(stepKey(owner, offset, first + at), step)),
+      ]).finally(() => this.#recharge());
+      if (log.isSynced && steps.length > 0) await journal.syncLikeStream();
+      if (progress !== undefined) {
+        watchers.notify(offset);
+        changes.add(parseStepOwner(owner).group, "progress", offset);
+      }
+      return owner;
+    });
+  }
+
+  /** A job's committed progress entry, and with `withSteps` its steps. */
+  async read(owner: string, offset: number, withSteps: boolean): Promise<StepEntries> {
+    const { cache, jobs } = this.#on.journal;
+    const sizes = jobs.steps.sizesOf(owner, offset);
+    if (sizes === undefined) return { steps: [] };
+    const keys = sizes.slice(0, withSteps ? Infinity : 1).map((_, at) =>
+      stepKey(owner, offset, at)
+    );
+    const values = await cache.valuesOf(keys);
+    const [progress, ...steps] = keys.map((key) => values.get(key));
+    return { progress, steps: steps.filter((step) => step !== undefined) };
+  }
+
+  /** Changes with each write of a job's progress; 0: it has none. */
+  progressVersion(owner: string, offset: number): number {
+    const { cache, jobs } = this.#on.journal;
+    if (!jobs.steps.sizesOf(owner, offset)?.[PROGRESS_SLOT]) return 0;
+    return (cache.entryOf(stepKey(owner, offset, PROGRESS_SLOT))?.version ?? -1) + 1;
+  }
+
+  /** Queues the steps of a completed or cancelled job, if it has any, for deletion. */
+  ended(owner: string, offset: number): void {
+    const { journal: { jobs: { steps } }, environment } = this.#on;
+    if (steps.jobCount === 0 || steps.sizesOf(owner, offset) === undefined) return;
+    const key = stepKey(owner, offset, 0);
+    if (!this.#ended.has(key)) {
+      this.#ended.set(key, { owner, offset, endedMs: environment.nowMs() });
+    }
+  }
+
+  /** Deletes the steps that are no longer needed. One call at a time. */
+  async sweep(): Promise<void> {
+    const { journal: { groups, jobs: { steps, settings } }, environment: { nowMs } } = this.#on;
+    if (steps.jobCount === 0) return this.#ended.clear();
+    // Retention and failed writes end jobs without a notification.
+    for (let checks = 0; checks < SWEEP.checks; checks++) {
+      const job = (this.#pass ??= this.#all()).next().value;
+      if (job === undefined) this.#pass = null;
+      if (job === undefined) break;
+      if (this.#isOver(job)) this.ended(job.owner, job.offset);
+    }
+    const doomed: StepJob[] = [];
+    for (const [owner, jobs] of steps.owners) {
+      const { group, epoch } = parseStepOwner(owner);
+      if (groups.get(group)?.position?.epoch === epoch) continue;
+      for (const offset of jobs.keys()) doomed.push({ owner, offset });
+    }
+    for (const [key, job] of this.#ended) {
+      const ttlMs = resultTtlMsOf(settings.get(parseStepOwner(job.owner).group));
+      if (this.#ended.size <= MAX_FINISHED && job.endedMs + ttlMs > nowMs()) break;
+      this.#ended.delete(key);
+      doomed.push(job);
+    }
+    for (let at = 0; at < doomed.length; at += SWEEP.deletes) {
+      await this.#delete(doomed.slice(at, at + SWEEP.deletes).filter((job) => this.#isOver(job)));
+    }
+  }
+
+  *#all(): Generator<StepJob, undefined> {
+    for (const [owner, jobs] of this.#on.journal.jobs.steps.owners) {
+      for (const offset of jobs.keys()) yield { owner, offset };
+    }
+  }
+
+  /** Whether the committed state has the job as finished and not dead, or its epoch as ended. */
+  #isOver({ owner, offset }: StepJob): boolean {
+    const { group, epoch } = parseStepOwner(owner);
+    const stored = this.#on.journal.groups.get(group);
+    if (stored?.position?.epoch !== epoch) return true;
+    return !stored.retries.has(offset) && !stored.letters.has(offset) && stored.isFinished(offset);
+  }
+
+  async #delete(jobs: readonly StepJob[]): Promise<void> {
+    const { journal } = this.#on;
+    const keys = jobs.flatMap(({ owner, offset }) =>
+      (journal.jobs.steps.sizesOf(owner, offset) ?? []).flatMap((size, slot) =>
+        size > 0 ? stepKey(owner, offset, slot) : []
+      )
+    );
+    await allEnded(keys.map((key) => journal.write(key, null))).finally(() => this.#recharge());
+  }
+
+  #recharge(): void {
+    const { jobCount, slotCount } = this.#on.journal.jobs.steps;
+    const bytes = jobCount * CHARGE.job + slotCount * CHARGE.slot;
+    this.#ledger.charge(bytes - this.#chargedBytes);
+    this.#chargedBytes = bytes;
+  }
+}
+
+function checkLimit(value: number, max: number, what: string): void {
+  if (value <= max) return;
+  const message = `a job has at most ${max} ${what}`;
+  throw new GroupRefused("limit_exceeded", "fatal", message, "step_limit");
+}

@@ -1,0 +1,62 @@
+// The index of the steps that a journal holds (spec/jobs.md §5); their contents stay on disk. A job
+// has numbered slots: slot 0 is its progress entry, and each further slot is written once.
+
+import { PREFIX } from "./job_format.ts";
+import { SEPARATOR } from "./journal_format.ts";
+
+/** The slot of a job's progress entry. */
+export const PROGRESS_SLOT = 0;
+
+/** Names the steps of a group within one epoch, so that a seek or a delete voids them. */
+export function stepOwner(group: string, epoch: number): string {
+  return PREFIX.step + group + SEPARATOR + epoch;
+}
+
+/** The group and epoch of a `stepOwner`. */
+export function parseStepOwner(owner: string): { group: string; epoch: number } {
+  const [group, epoch] = owner.slice(PREFIX.step.length).split(SEPARATOR);
+  return { group: group!, epoch: Number(epoch) };
+}
+
+/** The journal key of one slot. */
+export function stepKey(owner: string, offset: number, slot: number): string {
+  return [owner, offset, slot].join(SEPARATOR);
+}
+
+/** The steps of all groups of one shard. */
+export class StoredSteps {
+  /** By owner and offset, the size of each slot; 0: the slot is empty. */
+  readonly owners: Map<string, Map<number, readonly number[]>> = new Map();
+  /** Jobs that have any slot. */
+  jobCount = 0;
+  /** Slots in use. */
+  slotCount = 0;
+
+  /** The sizes of a job's slots; `undefined` if it has none. */
+  sizesOf(owner: string, offset: number): readonly number[] | undefined {
+    return this.owners.get(owner)?.get(offset);
+  }
+
+  /** Applies a put, or a delete (`null`). @throws {SyntaxError} */
+  apply(key: string, value: Uint8Array | null): void {
+    const [group, ...digits] = key.slice(PREFIX.step.length).split(SEPARATOR);
+    const [epoch, offset, slot] = digits.map(Number) as [number, number, number];
+    if (![epoch, offset, slot].every(Number.isSafeInteger) || slot < 0 || slot > 0xffff) {
+      throw new SyntaxError("not the key of a step");
+    }
+    const owner = stepOwner(group!, epoch);
+    const jobs = this.owners.get(owner) ?? new Map<number, readonly number[]>();
+    const before = jobs.get(offset) ?? [];
+    // A new array of the exact length: one that has grown reserves 16 more elements.
+    const sizes = new Array<number>(Math.max(before.length, slot + 1));
+    for (let at = 0; at < sizes.length; at++) sizes[at] = before[at] ?? 0;
+    sizes[slot] = value === null ? 0 : Math.max(1, value.length);
+    this.slotCount += Math.sign(sizes[slot]) - Math.sign(before[slot] ?? 0);
+    this.jobCount -= jobs.size;
+    if (sizes.some((size) => size > 0)) jobs.set(offset, sizes);
+    else jobs.delete(offset);
+    this.jobCount += jobs.size;
+    if (jobs.size > 0) this.owners.set(owner, jobs);
+    else this.owners.delete(owner);
+  }
+}

@@ -1,0 +1,114 @@
+// The recent state changes of a shard's jobs, for clients that follow a queue (spec/jobs.md §9).
+// They are recorded in memory, and only while a client reads them.
+
+import type { GroupEnvironment } from "./group_environment.ts";
+import type { JobState } from "./group_types.ts";
+import type { Watchers } from "./watchers.ts";
+
+/** Changes that a reader may fall behind by. */
+const CAPACITY = 65_536;
+/** Recording stops when no client has read for this long. */
+const IDLE_MS = 90_000;
+const WATCHED = "changes";
+
+/** A job's new state, or that it has reported progress. */
+export interface JobChange {
+  /** `null`: it concerns all groups. */
+  readonly group: string | null;
+  readonly state: JobState | "progress";
+  /** An offset, or the id of a delayed job. */
+  readonly job: number | string;
+  /** Unix time. */
+  readonly atMs: number;
+}
+
+/** Changes in order, and the cursor after them. */
+export interface ChangePage {
+  readonly changes: readonly JobChange[];
+  readonly next: string;
+  /** Changes between the given cursor and these were missed. */
+  readonly hasGap: boolean;
+}
+
+interface Recording {
+  /** Distinguishes its cursors from those of earlier recordings and other leaders. */
+  readonly id: string;
+  /** Change number n is at `n % CAPACITY`. */
+  readonly ring: JobChange[];
+  end: number;
+  /** The stream's records below this offset have been recorded as added. */
+  tail: number;
+  readMs: number;
+}
+
+/** The changes of one shard. */
+export class JobChanges {
+  readonly #shard: { readonly tail: number };
+  readonly #watchers: Watchers;
+  readonly #environment: GroupEnvironment;
+  #recording: Recording | null = null;
+
+  constructor(shard: { readonly tail: number }, watchers: Watchers, environment: GroupEnvironment) {
+    this.#shard = shard;
+    this.#watchers = watchers;
+    this.#environment = environment;
+  }
+
+  /** Records a change, if a client is reading. */
+  add(group: string | null, state: JobChange["state"], job: number | string): void {
+    if (this.#recording === null) return;
+    this.appended();
+    this.#push({ group, state, job, atMs: this.#environment.wallMs() });
+  }
+
+  /** Records the stream's new records as waiting jobs. */
+  appended(): void {
+    const recording = this.#recording;
+    if (recording === null) return;
+    if (this.#environment.nowMs() - recording.readMs > IDLE_MS) {
+      return void (this.#recording = null);
+    }
+    const atMs = this.#environment.wallMs();
+    while (recording.tail < this.#shard.tail) {
+      this.#push({ group: null, state: "waiting", job: recording.tail++, atMs });
+    }
+  }
+
+  /** Up to `max` changes after a cursor; waits for the first. Without a cursor, starts now. */
+  async read(
+    after: string | undefined,
+    max: number,
+    waitMs: number,
+    hurry: AbortSignal,
+  ): Promise<ChangePage> {
+    const { nowMs, wallMs } = this.#environment;
+    const recording = this.#recording ??= {
+      id: `${Math.floor(wallMs())}-${Math.floor(nowMs())}`,
+      ring: [],
+      end: 0,
+      tail: this.#shard.tail,
+      readMs: 0,
+    };
+    recording.readMs = nowMs();
+    const [id, digits] = after?.split(".") ?? [];
+    const isKnown = id === recording.id && /^\d+$/.test(digits!) && +digits! <= recording.end;
+    const wanted = isKnown ? Number(digits) : recording.end;
+    if (isKnown && wanted === recording.end) {
+      await this.#watchers.wait(WATCHED, Math.min(waitMs, IDLE_MS / 2), hurry);
+    }
+    const from = Math.max(wanted, recording.end - CAPACITY);
+    const length = Math.min(max, recording.end - from);
+    return {
+      changes: Array.from({ length }, (_, at) => recording.ring[(from + at) % CAPACITY]!),
+      next: `${recording.id}.${from + length}`,
+      hasGap: from > wanted || (after !== undefined && !isKnown),
+    };
+  }
+
+  #push(change: JobChange): void {
+    const recording = this.#recording;
+    if (recording === null) return;
+    recording.ring[recording.end++ % CAPACITY] = change;
+    this.#watchers.notify(WATCHED);
+  }
+}

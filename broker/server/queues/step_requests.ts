@@ -1,0 +1,83 @@
+// Requests about the steps, waits and state changes of jobs (spec/jobs.md §8, §9).
+
+import { JOB_LIMITS } from "@felix/wire";
+import type * as wire from "@felix/wire";
+import { GroupRefused } from "../../core/mod.ts";
+import type { JournalCall, Reply } from "../request_types.ts";
+
+/** Bytes charged for a pending `deno.job_save` and its response. */
+export function saveBytes({ steps, progress, load }: wire.JobSaveMessage): number {
+  const bytes = steps.reduce((sum, step) => sum + 64 + step.length, progress?.length ?? 0);
+  return bytes + (load ? 1024 * 1024 : 0);
+}
+
+/** Answers `deno.job_save`. */
+export async function save(request: wire.JobSaveMessage, call: JournalCall): Reply {
+  const { context, client, groups, groups: { jobs } } = call;
+  const { steps, attempts, token, load, request_id } = request;
+  if (steps.length > 0) {
+    const bytes = steps.reduce((sum, step) => sum + step.length, 0);
+    const overQuota = context.quotas?.of(client.grants)?.write(steps.length, bytes, true);
+    if (overQuota) return overQuota;
+  }
+  if (!jobs.isEnabled) await jobs.enable();
+  const claim = { offset: Number(request.offset), attempts, token };
+  const owner = await jobs.saveSteps(groups.group(request.group), claim, request);
+  const stored = load ? await jobs.steps.read(owner, claim.offset, true) : { steps: [] };
+  return {
+    type: "deno.job_saved",
+    request_id,
+    now_ms: BigInt(Math.floor(context.wallMs())),
+    steps: stored.steps,
+    ...stored.progress && { progress: stored.progress },
+  };
+}
+
+/** Answers `deno.job_park`. */
+export async function park(request: wire.JobParkMessage, { groups }: JournalCall): Reply {
+  const { attempts, token, wakes, whole_key: blocksKey, request_id } = request;
+  if (!groups.jobs.isEnabled) await groups.jobs.enable();
+  const delayMs = Math.min(Number(request.delay_ms), JOB_LIMITS.timeMs);
+  await groups.group(request.group).park(
+    { offset: Number(request.offset), attempts, token },
+    wakes === undefined ? { delayMs, blocksKey } : { delayMs, wakes },
+  );
+  return { type: "cache_ok", request_id };
+}
+
+/** Answers `deno.job_wake`. */
+export async function wake(request: wire.JobWakeMessage, { groups }: JournalCall): Reply {
+  const found = await groups.group(request.group).wake(Number(request.offset), request.count);
+  return { type: "deno.job_changed", request_id: request.request_id, found };
+}
+
+/** Answers `deno.job_hold`. */
+export async function hold(request: wire.JobHoldMessage, { groups }: JournalCall): Reply {
+  const { ids, hold_ms, request_id } = request;
+  if (ids.length > JOB_LIMITS.batch || hold_ms > JOB_LIMITS.timeMs) {
+    const message = `hold at most ${JOB_LIMITS.batch} ids for at most ${JOB_LIMITS.timeMs} ms`;
+    throw new GroupRefused("invalid_request", "fatal", message);
+  }
+  await groups.jobs.holdChildren(ids, Number(hold_ms));
+  return { type: "deno.job_changed", request_id, found: true };
+}
+
+/** Answers `deno.queue_events`. */
+export async function events(request: wire.QueueEventsMessage, call: JournalCall): Reply {
+  const { group: name, after, wait_ms, request_id } = request;
+  const { groups, shard, hurry } = call;
+  const page = await groups.queries.changes(name, groups.group(name), after, wait_ms, hurry);
+  await shard.log!.confirm();
+  return {
+    type: "deno.queue_event_page",
+    request_id,
+    events: page.changes.map(({ state, atMs, job, id }) => ({
+      state,
+      at_ms: BigInt(Math.floor(atMs)),
+      ...typeof job === "number" ? { offset: BigInt(job) } : { id: job },
+      ...id !== undefined && { id },
+    })),
+    next: page.next,
+    ...page.hasGap && { gap: true },
+  };
+}

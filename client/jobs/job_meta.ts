@@ -1,0 +1,76 @@
+// The options of a job that only workers act on. They travel as JSON in one header, which brokers
+// do not read (spec/jobs.md §7). Any producer can write it, so malformed members are ignored.
+
+import { JOB_LIMITS, nameProblem } from "@felix/wire";
+import { refuse, whole } from "./job_content.ts";
+import type { JobBackoff, JobFields, JobName } from "./queue_types.ts";
+
+/** Name of the header. */
+export const META_HEADER = "felix-job";
+
+/** Where the parent of a child job is. */
+export interface ParentPlace {
+  readonly namespace: string;
+  readonly queue: string;
+  readonly group: string;
+  readonly shard: number;
+  readonly offset: number;
+}
+
+/** The contents of the header. */
+export interface JobMeta {
+  readonly name?: string | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly backoff?: JobBackoff | undefined;
+  readonly parent?: ParentPlace | undefined;
+}
+
+const NO_META: JobMeta = {};
+
+/** The header's value; `null`: the job needs none. @throws {InvalidArgumentError} */
+export function metaText(
+  { name, attemptTimeoutMs: timeoutMs, backoff }: JobFields<JobName>,
+  parent: ParentPlace | undefined,
+  operation: string,
+): string | null {
+  if ((name ?? timeoutMs ?? backoff ?? parent) === undefined) return null;
+  if (name !== undefined) refuse(nameProblem("a job's name", name), operation);
+  if (timeoutMs !== undefined) {
+    whole(timeoutMs, "attemptTimeoutMs", 1, JOB_LIMITS.timeMs, operation);
+  }
+  const checked = backoff === undefined ? undefined : checkBackoff(backoff, operation);
+  return JSON.stringify({ name, timeoutMs, backoff: checked, parent });
+}
+
+/** A back-off with its default filled in. @throws {InvalidArgumentError} */
+export function checkBackoff(backoff: JobBackoff, operation: string): Required<JobBackoff> {
+  const baseMs = whole(backoff?.baseMs, "backoff.baseMs", 1, 2 ** 32 - 1, operation);
+  const { maxMs = Math.max(baseMs, 300_000) } = backoff;
+  return { baseMs, maxMs: whole(maxMs, "backoff.maxMs", 1, 2 ** 32 - 1, operation) };
+}
+
+/** The valid members of a header's value. */
+export function parseMeta(text: string | undefined): JobMeta {
+  if (text === undefined) return NO_META;
+  try {
+    const { name, timeoutMs, backoff, parent } = JSON.parse(text);
+    const isPlace = [parent?.namespace, parent?.queue, parent?.group].every(isText) &&
+      [parent.shard, parent.offset].every(isWhole);
+    return {
+      name: isText(name) ? name : undefined,
+      timeoutMs: isWhole(timeoutMs) && timeoutMs > 0 ? timeoutMs : undefined,
+      backoff: [backoff?.baseMs, backoff?.maxMs].every(isWhole) ? backoff : undefined,
+      parent: isPlace ? parent : undefined,
+    };
+  } catch {
+    return NO_META;
+  }
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === "string" && value !== "";
+}
+
+function isWhole(value: unknown): boolean {
+  return Number.isSafeInteger(value) && value as number >= 0;
+}

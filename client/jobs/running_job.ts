@@ -1,0 +1,293 @@
+// A job as its handler sees it (spec/jobs.md §8). Rule: a call that has to wait never settles, so no
+// `catch` or `finally` of the handler runs; once no step is running, the job is parked.
+
+import { JOB_LIMITS, nameProblem } from "@felix/wire";
+import { JobError } from "../errors/classes.ts";
+import type { FelixClaim } from "../groups/claim.ts";
+import type { WorkerJob } from "../groups/worker/worker_job.ts";
+import { isPassing } from "../groups/worker/worker_plan.ts";
+import type { Park } from "../groups/worker/worker_verdict.ts";
+import { fromUtf8 } from "../internal/bytes.ts";
+import * as known from "../internal/known_options.ts";
+import { afterWrites, backgroundTimeout } from "../runtime/runtime.ts";
+import { MAX_CHILDREN, runChildren } from "./children.ts";
+import { encode, milliseconds, refuse } from "./job_content.ts";
+import { positionId } from "./job_handle.ts";
+import { type JobMeta, META_HEADER, parseMeta } from "./job_meta.ts";
+import type { FelixQueue } from "./queue_handle.ts";
+import type { QueueLink } from "./queue_link.ts";
+import type * as types from "./queue_types.ts";
+import type { ProgressEntry, StepEntry } from "./step_format.ts";
+import { stepLimit, StepStore } from "./step_store.ts";
+
+/** A handler that uses its signal learns of a cancel from this time on. */
+const WATCH_AFTER_MS = 250;
+const MAX_PROGRESS_LENGTH = 4096;
+const MAX_LINE_LENGTH = 1000;
+
+interface Wait {
+  readonly untilMs: number;
+  /** Absent: a `retryAfter`. */
+  readonly wakes?: number;
+  readonly wholeKey?: boolean;
+}
+
+/** What a run has once its handler uses steps; most never do. */
+interface Steps {
+  readonly store: StepStore;
+  readonly names: Set<string>;
+  readonly waits: Wait[];
+  /** The errors of failed `children` calls, with their names. */
+  readonly childFailures: Map<unknown, string>;
+  readonly reports: Set<Promise<void>>;
+  /** Calls that are in progress. */
+  busy: number;
+}
+
+/** One run of a job's handler. */
+export class RunningJob<Data> implements types.Job<Data> {
+  readonly id: string;
+  data!: Data;
+  readonly key: string | undefined;
+  readonly name: string | undefined;
+  readonly attempts: number;
+  readonly schedule: types.Job["schedule"];
+  readonly #link: QueueLink;
+  readonly #claim: FelixClaim;
+  readonly #job: WorkerJob;
+  readonly #meta: JobMeta;
+  readonly #onPark: (park: Park) => void;
+  #steps: Steps | undefined;
+  #abort: AbortController | undefined;
+  #stopWatching: (() => void) | undefined;
+  /** Set when the run has ended, with the reason for its signal if that fires. */
+  #end: { readonly reason: unknown } | undefined;
+
+  /** `onPark` is called if the handler has to wait; its promise then never settles. */
+  constructor(link: QueueLink, job: WorkerJob, onPark: (park: Park) => void) {
+    const claim = job.claim as FelixClaim;
+    const { recordKey, record: { job_id, schedule: name, tick_ms, block } } = claim;
+    this.#meta = parseMeta(block && claim.header(META_HEADER));
+    this.id = job_id ?? positionId(claim.shard, claim.offset);
+    this.key = recordKey && fromUtf8(recordKey);
+    this.name = this.#meta.name;
+    this.attempts = claim.attempts;
+    this.schedule = name === undefined ? undefined : { name, at: new Date(Number(tick_ms)) };
+    this.#link = link;
+    this.#claim = claim;
+    this.#job = job;
+    this.#onPark = onPark;
+  }
+
+  /** The options that the job was added with. */
+  get meta(): JobMeta {
+    return this.#meta;
+  }
+
+  get signal(): AbortSignal {
+    if (this.#abort !== undefined) return this.#abort.signal;
+    const abort = this.#abort = new AbortController();
+    const { signal } = this.#job;
+    if (this.#end?.reason !== undefined) abort.abort(this.#end.reason);
+    else if (signal.aborted) abort.abort(signal.reason);
+    else signal.addEventListener("abort", () => abort.abort(signal.reason));
+    if (this.#end === undefined && this.#job.isFenced) {
+      this.#stopWatching = backgroundTimeout(() => void this.#watchForCancel(), WATCH_AFTER_MS);
+    }
+    return abort.signal;
+  }
+
+  header(name: string): string | undefined {
+    return this.#claim.header(name);
+  }
+
+  step<Value>(name: string, run: () => Value | Promise<Value>): Promise<Value> {
+    const [operation, { codec }] = ["job.step", this.#link];
+    return this.#call(name, "step", async ({ store }, stored) => {
+      refuse(typeof run === "function" ? null : "a step needs a function", operation);
+      const data = stored?.data ?? encode(codec, await run(), operation);
+      if (stored === undefined) await store.save({ kind: "step", name, data });
+      // Decoded also in the first run, so that every run sees the same value.
+      return { value: (data.length === 0 ? undefined : codec.decode(data)) as Value };
+    });
+  }
+
+  sleep(name: string, delayMs: number): Promise<void> {
+    return this.#call(name, "sleep", async ({ store }, stored) => {
+      const untilMs = stored?.until ?? store.nowMs + delayOf(delayMs, "job.sleep");
+      if (stored === undefined) await store.save({ kind: "sleep", name, until: untilMs });
+      return untilMs > store.nowMs ? { untilMs, wakes: 0 } : { value: undefined };
+    });
+  }
+
+  children<Input, Result>(
+    name: string,
+    queue: Pick<types.QueueHandle<unknown, Result, Input>, "add">,
+    items: readonly Input[],
+    options: types.ChildOptions<Input> = {},
+  ): Promise<Result[]> {
+    return this.#call(name, "planned", async ({ store, childFailures }) => {
+      const target = queue as FelixQueue<unknown, Result, Input>;
+      const isValid = typeof target?.childJobs === "function" && Array.isArray(items);
+      refuse(isValid ? null : "children needs a name, a queue and an array", "job.children");
+      if (items.length > MAX_CHILDREN) {
+        throw stepLimit(`a call has at most ${MAX_CHILDREN} children`);
+      }
+      if (items.length === 0) return { value: [] };
+      const { route: { namespace, name: own }, group } = this.#link.scope;
+      const { shard, offset } = this.#claim;
+      const place = { namespace, queue: own, group, shard, offset: Number(offset) };
+      const link = await store.retrying(() => target.link());
+      const parent = { link: this.#link, job: this.#job };
+      const jobs = () => target.childJobs(items, options, place);
+      const state = await runChildren({ name, parent, store, link, count: items.length, jobs })
+        .catch((error) => {
+          if (error instanceof JobError) childFailures.set(error, name);
+          throw error;
+        });
+      if (!("results" in state)) return state;
+      const decode = (bytes: Uint8Array) =>
+        bytes.length === 0 ? undefined : link.codec.decode(bytes);
+      return { value: state.results.map(decode) as Result[] };
+    });
+  }
+
+  retryAfter(delayMs: number, options: { readonly wholeKey?: boolean } = {}): Promise<never> {
+    const operation = "job.retryAfter";
+    return this.#call<never>(null, "sleep", ({ store }) => {
+      this.#link.jobs.groups.context.core.hooks.optionNames
+        .check(operation, options, known.RETRY_AFTER);
+      const wholeKey = Boolean(options.wholeKey);
+      return Promise.resolve({ untilMs: store.nowMs + delayOf(delayMs, operation), wholeKey });
+    });
+  }
+
+  progress(value: unknown): Promise<void> {
+    const text = JSON.stringify(value) ?? "null";
+    if (text.length > MAX_PROGRESS_LENGTH) {
+      refuse(`progress has at most ${MAX_PROGRESS_LENGTH} characters as JSON`, "job.progress");
+    }
+    return this.#report((entry) => entry.progress = JSON.parse(text));
+  }
+
+  log(line: string): Promise<void> {
+    const text = String(line).slice(0, MAX_LINE_LENGTH).toWellFormed();
+    return this.#report((entry) =>
+      entry.logs.push([this.#steps!.store.nowMs, this.attempts, text])
+    );
+  }
+
+  /** Whether `error` is the failure of a child, which has had its own attempts. */
+  isChildFailure(error: unknown): boolean {
+    return this.#steps?.childFailures.has(error) ?? false;
+  }
+
+  /**
+   * Ends the run: further steps never start, and with a `reason` the signal fires. Resolves when
+   * what it has reported is stored; `null`: there is nothing to wait for. Never rejects.
+   */
+  end(hasFailed: boolean, reason?: unknown): Promise<unknown> | null {
+    this.#end = { reason };
+    this.#stopWatching?.();
+    if (reason !== undefined) this.#abort?.abort(reason);
+    if (this.#steps === undefined) return null;
+    const { store, reports, childFailures } = this.#steps;
+    const failed = hasFailed ? [...childFailures.values()] : [];
+    const saves = failed.map((name) => store.save({ kind: "failed", name }));
+    return Promise.allSettled([...reports, ...saves]).then(() => store.idle);
+  }
+
+  #useSteps(): Steps {
+    return this.#steps ??= {
+      store: new StepStore(this.#link, this.#job),
+      names: new Set(),
+      waits: [],
+      childFailures: new Map(),
+      reports: new Set(),
+      busy: 0,
+    };
+  }
+
+  /** Runs one call of the handler; `stored` is the first entry of `name`, if it has one. */
+  async #call<Value>(
+    name: string | null,
+    kind: StepEntry["kind"],
+    run: (steps: Steps, stored: StepEntry | undefined) => Promise<Wait | { value: Value }>,
+  ): Promise<Value> {
+    const [steps, operation] = [this.#useSteps(), "job.step"];
+    if (name !== null) {
+      refuse(nameProblem("a step's name", name), operation);
+      refuse(steps.names.has(name) ? `the step name "${name}" is used twice` : null, operation);
+      steps.names.add(name);
+    }
+    steps.busy++;
+    try {
+      if (this.#end === undefined) await steps.store.load();
+      if (this.#end === undefined) {
+        const [stored] = name === null ? [] : steps.store.entriesOf(name);
+        const isSame = stored === undefined || stored.kind === kind;
+        refuse(isSame ? null : `"${name}" was another kind of step before`, operation);
+        const state = await run(steps, stored);
+        if (!("value" in state)) steps.waits.push(state);
+        else if (this.#end === undefined) return state.value;
+      }
+    } catch (error) {
+      // After the end nothing handles a rejection.
+      if (this.#end === undefined) throw error;
+    } finally {
+      // Not at once: the handler may start another step with this one's result.
+      if (--steps.busy === 0 && steps.waits.length > 0) afterWrites(() => this.#parkIfIdle(steps));
+    }
+    return await new Promise<never>(() => {});
+  }
+
+  #parkIfIdle({ busy, waits, store }: Steps): void {
+    if (busy > 0 || this.#end !== undefined) return;
+    const retry = waits.find(({ wakes }) => wakes === undefined);
+    if (retry !== undefined) {
+      return this.#onPark(store.park(retry.untilMs, { whole_key: retry.wholeKey! }));
+    }
+    const counts = waits.flatMap(({ wakes }) => wakes || []);
+    const wakes = counts.length === 0 ? 0 : Math.min(...counts);
+    this.#onPark(store.park(Math.min(...waits.map(({ untilMs }) => untilMs)), { wakes }));
+  }
+
+  #report(change: (entry: ProgressEntry) => void): Promise<void> {
+    if (this.#end !== undefined) return Promise.resolve();
+    const { store, reports } = this.#useSteps();
+    const report = store.report(change).catch((error) => {
+      const fields = { queue: this.#link.scope.route.name, id: this.id, reason: String(error) };
+      this.#link.jobs.groups.context.core.hooks.log("warn", "progress was not stored", fields);
+    }).finally(() => reports.delete(report));
+    reports.add(report);
+    return report;
+  }
+
+  /** Extensions would show a cancel only every few seconds. */
+  async #watchForCancel(): Promise<void> {
+    const { shard, offset } = this.#claim;
+    const stop = new AbortController();
+    this.#stopWatching = () => stop.abort();
+    try {
+      while (this.#end === undefined) {
+        const job = await this.#link.jobs.results.wait(this.#link, shard, { offset }, stop.signal);
+        if (job?.state === "cancelled" && this.#end === undefined) {
+          const init = { message: `job ${this.id} was cancelled`, operation: "queue.work" };
+          this.#job.abort(new JobError("cancelled", init));
+        }
+        if (job === undefined || !["active", "waiting", "retrying"].includes(job.state)) return;
+      }
+    } catch (error) {
+      if (this.#end !== undefined || !isPassing(error)) return;
+      this.#stopWatching = backgroundTimeout(() => void this.#watchForCancel(), 4 * WATCH_AFTER_MS);
+    }
+  }
+}
+
+/** A delay that was computed from a deadline may have run out. @throws {InvalidArgumentError} */
+function delayOf(delayMs: number, operation: string): number {
+  const bounded = Number.isFinite(delayMs)
+    ? Math.min(Math.max(delayMs, 0), JOB_LIMITS.timeMs)
+    : NaN;
+  return Number(milliseconds(bounded, "the delay", operation));
+}

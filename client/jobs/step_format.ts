@@ -1,0 +1,128 @@
+// The entries that a worker stores with a running job (spec/jobs.md §8). A step entry is a line of
+// JSON and then bytes. Entries are only appended, and may appear twice. Pure.
+
+import { CHILD_ID_PREFIX, JOB_LIMITS } from "@felix/wire";
+import { fromUtf8 } from "../internal/bytes.ts";
+import type { JobLogLine } from "./queue_types.ts";
+
+/** Which jobs a `children` call has. */
+export interface ChildSet {
+  readonly namespace: string;
+  readonly queue: string;
+  readonly group: string;
+  /** Random; with a child's index, it makes the child's id. */
+  readonly nonce: string;
+  readonly count: number;
+  /** The shard of each child; absent: 0. */
+  readonly shards?: readonly number[];
+}
+
+/** One fact about the step `name`. */
+export interface StepEntry {
+  /**
+   * `step` has a result, and `sleep` a due time. The others belong to children: they are `planned`,
+   * `added`, `held` for longer, `failed` the attempt, were `retried`, have `results`, are `released`.
+   */
+  readonly kind:
+    | "step"
+    | "sleep"
+    | "planned"
+    | "added"
+    | "held"
+    | "failed"
+    | "retried"
+    | "results"
+    | "released";
+  readonly name: string;
+  /** Unix time by the broker's clock. */
+  readonly at: number;
+  readonly until?: number;
+  readonly children?: ChildSet;
+  readonly data?: Uint8Array;
+}
+
+/** What the progress entry holds. */
+export interface ProgressEntry {
+  progress?: unknown;
+  /** Unix time, attempt and text of each line, oldest first. */
+  logs: [number, number, string][];
+}
+
+const MAX_LOG_LINES = 100;
+const NEWLINE = 10;
+const encoder = new TextEncoder();
+
+/** The id of a child. */
+export function childId({ nonce }: ChildSet, index: number): string {
+  return `${CHILD_ID_PREFIX}${nonce}.${index}`;
+}
+
+/** A step as the broker stores it. */
+export function encodeStep({ data = new Uint8Array(0), ...head }: StepEntry): Uint8Array {
+  const line = encoder.encode(`${JSON.stringify(head)}\n`);
+  const bytes = new Uint8Array(line.length + data.length);
+  bytes.set(line);
+  bytes.set(data, line.length);
+  return bytes;
+}
+
+/** Decodes stored steps, and leaves out what is none. */
+export function decodeSteps(stored: readonly Uint8Array[] = []): StepEntry[] {
+  return stored.flatMap((bytes) => {
+    const end = bytes.indexOf(NEWLINE);
+    const head = parseObject(bytes.subarray(0, Math.max(end, 0))) as Partial<StepEntry>;
+    const isStep = typeof head.name === "string" && typeof head.at === "number";
+    return isStep ? { ...head as StepEntry, data: bytes.subarray(end + 1) } : [];
+  });
+}
+
+/** Joins the results of children, each after its length. */
+export function joinResults(results: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(results.reduce((sum, { length }) => sum + 4 + length, 0));
+  const view = new DataView(bytes.buffer);
+  let at = 0;
+  for (const result of results) {
+    view.setUint32(at, result.length);
+    bytes.set(result, at + 4);
+    at += 4 + result.length;
+  }
+  return bytes;
+}
+
+/** The inverse of `joinResults`, as views. */
+export function splitResults(bytes: Uint8Array): Uint8Array[] {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const results: Uint8Array[] = [];
+  for (let at = 0; at + 4 <= bytes.length; at += 4 + results.at(-1)!.length) {
+    results.push(bytes.subarray(at + 4, at + 4 + view.getUint32(at)));
+  }
+  return results;
+}
+
+/** Encodes the progress entry, and drops the oldest lines of `entry` that do not fit. */
+export function encodeProgress(entry: ProgressEntry): Uint8Array {
+  entry.logs.splice(0, entry.logs.length - MAX_LOG_LINES);
+  for (;; entry.logs.splice(0, 10)) {
+    const bytes = encoder.encode(JSON.stringify(entry));
+    if (bytes.length <= JOB_LIMITS.progressBytes || entry.logs.length === 0) return bytes;
+  }
+}
+
+/** A stored progress entry, or an empty one. */
+export function decodeProgress(bytes: Uint8Array | undefined): ProgressEntry {
+  const { logs, ...rest } = bytes === undefined ? {} : parseObject(bytes) as Partial<ProgressEntry>;
+  return { ...rest, logs: Array.isArray(logs) ? logs.filter(Array.isArray) : [] };
+}
+
+/** Log lines as the application sees them. */
+export function logLinesOf({ logs }: ProgressEntry): JobLogLine[] {
+  return logs.map(([at, attempt, text]) => ({ at: new Date(at), attempt, text: String(text) }));
+}
+
+function parseObject(bytes: Uint8Array): object {
+  try {
+    return Object(JSON.parse(fromUtf8(bytes)));
+  } catch {
+    return {};
+  }
+}

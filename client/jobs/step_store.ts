@@ -1,0 +1,168 @@
+// Loads and stores the steps and progress of one running job (spec/jobs.md §8). Rules: one request
+// is in flight, and what is saved meanwhile shares the next; a request is repeated through outages
+// for as long as the job is this worker's.
+
+import { JOB_LIMITS, type JobParkMessage, type JobSavedMessage } from "@felix/wire";
+import { FelixError } from "../errors/felix_error.ts";
+import { StaleClaimError } from "../errors/classes.ts";
+import type { FelixClaim } from "../groups/claim.ts";
+import type { HeldClaim } from "../groups/claim_types.ts";
+import { groupFields } from "../groups/group_scope.ts";
+import { logField } from "../groups/settle_request.ts";
+import type { WorkerJob } from "../groups/worker/worker_job.ts";
+import { isPassing } from "../groups/worker/worker_plan.ts";
+import { Park } from "../groups/worker/worker_verdict.ts";
+import { backgroundTimeout, monotonicMs } from "../runtime/runtime.ts";
+import type { QueueLink } from "./queue_link.ts";
+import { tooOld } from "./queue_settings.ts";
+import { decodeProgress, decodeSteps, encodeProgress, encodeStep } from "./step_format.ts";
+import type { ProgressEntry, StepEntry } from "./step_format.ts";
+
+const OPERATION = "job.step";
+/** The pause before a failed request is repeated. */
+const RETRY_MS = 250;
+
+/** The error for steps or children beyond a limit; the job becomes dead at once. */
+export function stepLimit(message: string): FelixError {
+  const detail = { reason: "step_limit" };
+  return new FelixError("limit_exceeded", { message, operation: OPERATION, detail });
+}
+
+/** The stored entries of one job, as of its claim. */
+export class StepStore {
+  readonly #link: QueueLink;
+  readonly #job: WorkerJob;
+  readonly #entries = new Map<string, StepEntry[]>();
+  #progress: ProgressEntry | null = null;
+  #isProgressDirty = false;
+  /** The claim that the entries were loaded under. */
+  #loadedBy: HeldClaim | null = null;
+  /** The broker's Unix time minus the monotonic clock. */
+  #clockOffsetMs = 0;
+  #unsent: Uint8Array[] = [];
+  /** The request that has not started yet, and the end of the last one. */
+  #next: Promise<void> | null = null;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(link: QueueLink, job: WorkerJob) {
+    this.#link = link;
+    this.#job = job;
+  }
+
+  /** The broker's Unix time. Needs `load`. */
+  get nowMs(): number {
+    return Math.floor(monotonicMs() + this.#clockOffsetMs);
+  }
+
+  /** Resolves when nothing is being saved; never rejects. */
+  get idle(): Promise<unknown> {
+    return this.#last;
+  }
+
+  /** The stored entries of one step, oldest first. Needs `load`. */
+  entriesOf(name: string): readonly StepEntry[] {
+    return this.#entries.get(name) ?? [];
+  }
+
+  /** Resolves when the job is this worker's and all its steps are known. @throws {FelixError} */
+  async load(): Promise<void> {
+    await this.retrying(() => this.#job.renewIfLapsed());
+    // Between two claims of this worker, another one may have stored steps.
+    if (this.#loadedBy !== this.#job.claim) await this.#flush();
+  }
+
+  /** Stores an entry. @throws {FelixError} */
+  async save(fields: Omit<StepEntry, "at">): Promise<void> {
+    const entry = { ...fields, at: this.nowMs };
+    const bytes = encodeStep(entry);
+    if (
+      this.#unsent.reduce((sum, { length }) => sum + length, bytes.length) > JOB_LIMITS.stepBytes
+    ) {
+      throw stepLimit(`a job has at most ${JOB_LIMITS.stepBytes} bytes of steps`);
+    }
+    this.#unsent.push(bytes);
+    await this.#flush();
+    this.#add(entry);
+  }
+
+  /** Changes and stores the progress entry. @throws {FelixError} */
+  async report(change: (entry: ProgressEntry) => void): Promise<void> {
+    if (this.#progress === null) await this.#flush();
+    change(this.#progress!);
+    this.#isProgressDirty = true;
+    await this.#flush();
+  }
+
+  /** The settlement that gives the job back for a while without using an attempt. */
+  park(untilMs: number, how: Pick<JobParkMessage, "wakes" | "whole_key">): Park {
+    return new Park((claim) => {
+      const delay_ms = BigInt(Math.max(0, Math.ceil(untilMs - this.nowMs)));
+      return this.#link.jobs.groups.settles.settle({
+        ...this.#request(claim),
+        answer: "cache_ok",
+        message: (id) => ({ type: "deno.job_park", ...this.#fields(claim, id), delay_ms, ...how }),
+      });
+    });
+  }
+
+  /** Repeats `work` after passing failures, for as long as the handler is running. */
+  async retrying<Result>(work: () => Promise<Result>): Promise<Result> {
+    for (const job = this.#job;;) {
+      const { claim } = job;
+      try {
+        return await work();
+      } catch (error) {
+        if (error instanceof StaleClaimError && claim !== job.claim) continue;
+        if (error instanceof StaleClaimError) job.abort(error);
+        const isOver = job.state !== "running" || job.isRefused || !(error instanceof FelixError);
+        if (isOver || !isPassing(error)) throw error;
+      }
+      await new Promise<void>((resolve) => backgroundTimeout(resolve, RETRY_MS));
+    }
+  }
+
+  #flush(): Promise<void> {
+    if (this.#next !== null) return this.#next;
+    const next = this.#next = this.#last.then(() => {
+      const steps = this.#unsent;
+      const progress = this.#isProgressDirty && { progress: encodeProgress(this.#progress!) };
+      [this.#next, this.#unsent, this.#isProgressDirty] = [null, [], false];
+      return this.retrying(() => this.#send({ steps, ...progress }));
+    });
+    this.#last = next.catch(() => {});
+    return next;
+  }
+
+  async #send(body: { steps: Uint8Array[]; progress?: Uint8Array }): Promise<void> {
+    const { claim } = this.#job;
+    if (claim.token === undefined) throw tooOld("a job with steps or progress", OPERATION);
+    const load = this.#loadedBy !== claim;
+    if (!load && body.steps.length === 0 && body.progress === undefined) return;
+    const saved = await this.#link.jobs.groups.settles.settle({
+      ...this.#request(claim),
+      answer: "deno.job_saved",
+      message: (id) => ({ type: "deno.job_save", ...this.#fields(claim, id), ...body, load }),
+    }) as JobSavedMessage;
+    this.#clockOffsetMs = Number(saved.now_ms) - monotonicMs();
+    if (!load) return;
+    this.#entries.clear();
+    for (const entry of decodeSteps(saved.steps)) this.#add(entry);
+    this.#progress ??= decodeProgress(saved.progress);
+    this.#loadedBy = claim;
+  }
+
+  #add(entry: StepEntry): void {
+    this.#entries.set(entry.name, [...this.entriesOf(entry.name), entry]);
+  }
+
+  #request({ shard }: HeldClaim) {
+    const { scope } = this.#link;
+    return { operation: OPERATION, scope, shard, feature: "consumerGroup" } as const;
+  }
+
+  #fields(claim: HeldClaim, request_id: bigint) {
+    const { shard, offset, attempts, token, logId } = claim as FelixClaim;
+    const delivery = { offset, attempts, token: token!, ...logField(logId) };
+    return { ...groupFields(this.#link.scope, shard), request_id, ...delivery };
+  }
+}

@@ -1,0 +1,79 @@
+// Steps, waits and state changes of jobs (spec/jobs.md §6), members in the order they are written.
+
+import { BOOL, BYTES, list, message, optional, required, TEXT, U32, U64 } from "./json_schema.ts";
+import type { MessageSchema } from "./json_schema.ts";
+import { JOB_CHANGE, JOB_CONTENT, SCHEDULE_RULE } from "../messages/value_shapes.ts";
+
+const SHARD = [
+  required("tenant_id", TEXT),
+  required("namespace", TEXT),
+  required("stream", TEXT),
+  required("shard", U32),
+  required("request_id", U64),
+];
+const GROUP = [...SHARD, required("group", TEXT)];
+const CLAIM = [
+  ...GROUP,
+  required("offset", U64),
+  required("attempts", U32),
+  required("token", U32),
+  optional("log_id", TEXT),
+];
+
+/** Tables of the messages in messages_job_steps.ts. */
+export const JOB_STEP_MESSAGES: readonly MessageSchema[] = [
+  message(
+    "deno.job_save",
+    ...CLAIM,
+    required("steps", list(BYTES)),
+    optional("progress", BYTES),
+    optional("load", BOOL),
+  ),
+  message(
+    "deno.job_saved",
+    required("request_id", U64),
+    required("now_ms", U64),
+    required("steps", list(BYTES)),
+    optional("progress", BYTES),
+  ),
+  message(
+    "deno.job_park",
+    ...CLAIM,
+    required("delay_ms", U64),
+    optional("wakes", U32),
+    optional("whole_key", BOOL),
+  ),
+  message(
+    "deno.job_wake",
+    ...GROUP,
+    required("offset", U64),
+    required("count", U32),
+  ),
+  message(
+    "deno.job_hold",
+    ...GROUP,
+    required("ids", list(TEXT)),
+    required("hold_ms", U64),
+  ),
+  message(
+    "deno.queue_events",
+    ...GROUP,
+    optional("after", TEXT),
+    required("wait_ms", U32),
+  ),
+  message(
+    "deno.queue_event_page",
+    required("request_id", U64),
+    required("events", list(JOB_CHANGE)),
+    required("next", TEXT),
+    optional("gap", BOOL),
+  ),
+  message(
+    "deno.schedule_set",
+    ...SHARD,
+    optional("group", TEXT),
+    required("name", TEXT),
+    required("rule", SCHEDULE_RULE),
+    required("job", JOB_CONTENT),
+  ),
+];
